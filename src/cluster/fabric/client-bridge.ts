@@ -141,7 +141,7 @@ export class ClientBridge implements ActorCalls {
 
   /** Puts the faults of this client between its sockets and the network of simulated pods. */
   socketsIn(open: (name: string) => ClientSockets | undefined): ClientSockets | undefined {
-    const sockets = open(this.#options.name ?? 'test');
+    const sockets = open(this.#options.name ?? 'bridge');
     return sockets && ((receive) => this.#carrying(true, sockets(this.#carrying(false, receive))));
   }
 

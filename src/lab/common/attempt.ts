@@ -13,6 +13,7 @@ import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { OutcomeKind } from '../stress/core/meter.ts';
 import { causesOf } from '../user-code/user-lines.ts';
+import { networkOutcome } from './network-errors.ts';
 
 export type Attempt<T> =
   | { readonly type: 'done'; readonly value: T }
@@ -35,7 +36,7 @@ function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof StreamEndedError && isCausedByFault(error)) return 'unclear';
   if (error instanceof StoreRequestError) return error.definite ? 'refused' : 'unclear';
   const status = error instanceof StatusError ? error.status : statusOfClientNode(error);
-  if (status === undefined) return 'failed';
+  if (status === undefined) return networkOutcome(error) ?? 'failed';
   if (status.code === 409) return 'conflict';
   return isOutcomeUnknown(status) ? 'unclear' : 'refused';
 }

@@ -44,7 +44,13 @@ export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'opti
  * written, it goes to a temporary folder.
  */
 export function writeFailure(file: string, { trial, trace, violation }: FailedTrial): string {
-  const failure = { version: packageVersion(), violated: [violation.claim], ...trial, trace: trace ?? '' };
+  const failure = {
+    version: packageVersion(),
+    node: process.versions.node,
+    violated: [violation.claim],
+    ...trial,
+    trace: trace ?? '',
+  };
   return writeOrKeep(file, (path) => {
     // The path of the module is relative to the file, so that both can be moved together.
     const module = trial.module === null ? null : relative(dirname(resolve(path)), trial.module).replaceAll(sep, '/');

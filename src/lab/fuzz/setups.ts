@@ -16,6 +16,7 @@ import { AimingGenerator } from './core/aiming-generator.ts';
 import { ControllerGenerator } from './core/controller-generator.ts';
 import { hasChosenParts } from './core/draw-cluster.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
+import { ServiceGenerator } from './core/service-generator.ts';
 import { type Setup, WorkloadGenerator } from './core/workload-generator.ts';
 
 /** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
@@ -120,7 +121,8 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   if ('controller' in test) return new ControllerGenerator({ module, options }, random);
   checkArguments({ excludeFaults: [test.excludeFaults ?? [], faultKindList] });
   const whole = { module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) };
-  const isLayered = mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
+  const hasPods = [test, ...(test.machines ?? [])].some(({ runtime }) => runtime === 'worker');
+  const isLayered = !hasPods && mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
   const setups = isLayered ? layered(whole) : [whole];
   const cheapest = {
     ...(setups.at(-1) ?? whole),
@@ -128,7 +130,8 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
     testsCluster: hasBuiltInWorkloads(test),
     excluded: test.excludeFaults,
   };
-  return new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
+  const aiming = new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
+  return hasPods ? new ServiceGenerator(aiming, cheapest, random.copy().fork('pods')) : aiming;
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */

@@ -81,7 +81,7 @@ class Pods implements SimulatedPods, PodWorld {
     const { kernel } = this;
     const thread = this.#threadOf(path);
     const address = this.#gateways.get(path)?.address ?? addressIn('10.1', this.#gateways.size + 1);
-    const station = { address, end: `${memberOf(path)}/apiserver`, name: path };
+    const station: Station = { address, end: `${memberOf(path)}/apiserver`, name: path, isApi: true };
     this.#gateways.set(path, station);
     kernel.network.stations.set(address, station);
     const random = new Random(this.#universe.seed, path);
@@ -140,7 +140,7 @@ class Pods implements SimulatedPods, PodWorld {
 
   #addClient(client: SocketClient): SocketStack {
     const { number, name } = client;
-    const station = { address: addressIn('10.2', number), end: name, name };
+    const station = { address: addressIn('10.2', number), end: name, name: `main/${name}` };
     const router: Router = (...query) =>
       this.latestRoutes === undefined ? nowhere(...query) : this.latestRoutes.route(station.address, ...query);
     const stack = new SocketStack(this.kernel.network, station, router, (event) => this.toClient(client, event));

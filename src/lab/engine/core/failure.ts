@@ -11,6 +11,8 @@ import type { Trial } from './trial.ts';
 export interface Failure extends Trial {
   /** The version of threemaster that ran the test. */
   readonly version: string;
+  /** The version of Node.js, on which the run of a pod can depend. Absent in files before 0.6.0. */
+  readonly node?: string;
   /** The violated claims, such as `cluster: nobody has two seats`. */
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */

@@ -10,7 +10,15 @@ import type { RareSituation } from './rare-situations.ts';
 export interface Feedback
   extends Pick<
     Coverage,
-    'messages' | 'marks' | 'injectionPoints' | 'clients' | 'actors' | 'hasChildren' | 'controllers' | 'userRequests'
+    | 'messages'
+    | 'marks'
+    | 'injectionPoints'
+    | 'clients'
+    | 'actors'
+    | 'hasChildren'
+    | 'controllers'
+    | 'userRequests'
+    | 'services'
   > {
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;

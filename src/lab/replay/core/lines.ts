@@ -32,7 +32,7 @@ export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> |
   const head = kind === type || content === '' ? kind : `${kind}:`;
   const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
   const twice = message.isDuplicated ? '(delivered twice)' : '';
-  return [head, content, repetition, faultText(message), failureText(message), twice]
+  return [head, content, repetition, faultText(message), heldText(message), failureText(message), twice]
     .filter((text) => text !== '')
     .join(' ');
 }
@@ -52,6 +52,11 @@ function faultText({ fault, lostTo, isUnsent, lateMs, isOverdue, issuedMs }: Run
     return `(${lateMs === undefined ? '' : `${durationText(lateMs)} late, `}after the timeout)`;
   if (lateMs !== undefined) return `(${durationText(lateMs)} late)`;
   return fault === undefined ? '' : `(${fault})`;
+}
+
+function heldText({ heldUntilMs }: RunMessage): string {
+  if (heldUntilMs === undefined) return '';
+  return `(held by the partition${heldUntilMs === null ? ', and never read' : ` until ${seconds(heldUntilMs)}`})`;
 }
 
 function failureText({ failure }: RunMessage): string {
@@ -79,7 +84,13 @@ export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>
   if (!('number' in each) && /^partition \w+:/.test(each.text)) return ['', time, '', '', each.text];
   if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
   const text = `${messageText(each, subject)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
-  return [each.isUnsent ? '-' : String(each.number), time, placeOf(each.from), `> ${placeOf(each.to)}`, text];
+  return [
+    each.isUnsent ? '-' : String(each.number),
+    time,
+    placeOf(each.from),
+    each.traffic === 'note' ? '' : `> ${placeOf(each.to)}`,
+    text,
+  ];
 }
 
 export function remarkRow({ text }: Remark): Row {

@@ -5,6 +5,7 @@
 
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { ClientFaultListener } from '../../../cluster/fabric/core/client-faults.ts';
+import { withoutNumbers } from '../../../cluster/faults/core/requests.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import { sendFailures } from '../../../runtime/actor/failure.ts';
@@ -14,6 +15,7 @@ import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
 import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
 import type { Disturbance } from '../../../runtime/host/faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import { TrafficBody, trafficOf } from '../../../runtime/host/traffic.ts';
 import { addTo } from '../../common/core/collections.ts';
 import { Recorder } from '../../engine/core/recorder.ts';
 import { type Attempt, CallerLog } from './caller-log.ts';
@@ -24,6 +26,7 @@ import { ofPayload } from './messages/actor-messages.ts';
 import { apiRequestIn, describe } from './messages/describe.ts';
 import { PayloadAbridger } from './messages/payload-abridger.ts';
 import { ActorName } from './messages/payload-tree.ts';
+import { ofTraffic } from './messages/pod-messages.ts';
 import { clientPath, isStore, isUser, pathOfTarget, placeOf, programPath } from './places.ts';
 import { withMasterNames } from './replica-names.ts';
 import type { CallFailure, Description, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
@@ -159,7 +162,9 @@ export class MessageLog extends Recorder {
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;
     const client = this.clientOf(message);
     const from = client === undefined ? message.from : clientPath(client);
-    const lateMs = this.#lateness.of(message, decided);
+    const traffic = trafficOf(envelope);
+    // The connections between two pods do not wait for each other.
+    const lateMs = traffic === undefined ? this.#lateness.of(message, decided) : decided.delayMs;
     const isItem = envelope[0] === operation.item;
     const own = namesOf(parts);
     // A reply concerns what the request named.
@@ -187,6 +192,8 @@ export class MessageLog extends Recorder {
       ...(lateMs === 0 ? {} : { lateMs }),
       ...(repeats === undefined ? {} : { repeats }),
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
+      ...(traffic && { traffic: traffic.type }),
+      ...(traffic?.isHeld && { heldUntilMs: null }),
       ...(reason === undefined ? {} : { reason }),
       ...(line === undefined ? {} : { line }),
       ...(heldMs === undefined ? {} : { issuedMs: atMs - heldMs }),
@@ -200,7 +207,8 @@ export class MessageLog extends Recorder {
       this.#terms.set(from, leadsTerm);
       this.#events.push({ after: number - 1, atMs, about: from, text: `leads the store in term ${leadsTerm}` });
     }
-    if (identity !== undefined)
+    if (traffic !== undefined) this.#numbers.set(body as object, number);
+    else if (identity !== undefined)
       for (let copy = 0; copy < decided.copies; copy += 1) addTo(this.#onTheirWay, identity, number);
     return decided;
   }
@@ -226,6 +234,8 @@ export class MessageLog extends Recorder {
     this.#handling.set(path, number);
     if (number === undefined) return;
     this.#handled.set(path, number);
+    const message = this.#messages[number - 1];
+    if (message?.heldUntilMs === null) this.#messages[number - 1] = { ...message, heldUntilMs: nowMs };
     for (const name of this.#messages[number - 1]?.names ?? []) this.#handled.set(`${path} ${name}`, number);
   }
 
@@ -242,6 +252,13 @@ export class MessageLog extends Recorder {
   }
 
   #describe(message: Pick<SentMessage, 'from' | 'to' | 'envelope'>, asked: Body | null): Description {
+    const traffic = trafficOf(message.envelope);
+    if (traffic !== undefined) {
+      const kind = withoutNumbers(
+        `${message.from} ${traffic.head} ${asked instanceof TrafficBody && asked.traffic.head}`,
+      );
+      return ofTraffic(traffic, (type, value) => ofPayload(type, value, (tree) => this.#abridger.lineOf(kind, tree)));
+    }
     return describe(message, asked, (type, encoded) => {
       const payload = this.#decode(encoded, (path) => new ActorName(path));
       return ofPayload(type, payload, (tree) => this.#abridger.lineOf(`${type} ${asked?.type}`, tree));

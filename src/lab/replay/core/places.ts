@@ -49,9 +49,9 @@ export function placeOf(path: string): string {
   return path.replace('/controllers/', '/');
 }
 
-/** Each client counts as a member of its own. */
+/** Each client and each pod counts as a member of its own. */
 export function memberOf(path: string): string {
-  if (isProgram(path)) return placeOf(path);
+  if (isProgram(path) || path.startsWith('pod/')) return placeOf(path);
   return path.split('/', 1)[0] ?? '';
 }
 

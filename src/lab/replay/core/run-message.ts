@@ -1,4 +1,5 @@
 /** The messages and events of a repeated run. */
+import type { Traffic } from '../../../runtime/host/traffic.ts';
 
 const uidShown = 4;
 const contentMax = 20_000;
@@ -39,6 +40,10 @@ export interface RunMessage {
   readonly repeats?: number;
   /** True for a reply that arrives after the timeout of its request, so nobody reads it. Absent for others. */
   readonly isOverdue?: true;
+  /** Set for what a pod sends, receives or does. @internal */
+  readonly traffic?: Traffic['type'];
+  /** For traffic behind a partition: when it arrived, or null if it never did. @internal */
+  readonly heldUntilMs?: number | null;
   /** True for a tell that a fault has delivered twice. @internal */
   readonly isDuplicated?: true;
   /** For a request that a fault of its client has delayed until `atMs`: when the client made it. */

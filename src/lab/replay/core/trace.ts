@@ -5,6 +5,7 @@ import { shortened } from '../../reports/core/format.ts';
 import { excerptOf } from '../../stress/core/source-line.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
 import { explain } from './causes/explanation.ts';
+import { explainService } from './causes/service-trace.ts';
 import { mentions, termsOf, vaguenessOf } from './causes/terms.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
@@ -39,7 +40,7 @@ const eventsMax = 10;
 const detailMax = 160;
 /** Faults shortly before the first message belong to the trace. */
 const lookBackMs = 500;
-const legend = 'Trace (message number, time, sender > receiver). Each write increments the revision.';
+const legend = 'Trace (message number, time, sender > receiver).';
 
 /** Events of fault plans that other events or the messages tell more clearly. */
 const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
@@ -51,7 +52,10 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
   const detail = detailOf(violation, stuck ? Infinity : detailMax);
   const faults = conditionsOf(record);
-  const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, legend];
+  const key = record.messages.some(({ traffic }) => traffic !== undefined)
+    ? legend
+    : `${legend} Each write increments the revision.`;
+  const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, key];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
   if (stuck?.object !== undefined) {
     const subject = { has: concerning(stuck, text) };
@@ -63,8 +67,9 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const isThrown = violation.source !== undefined && !claim.startsWith('cluster:');
   const changed = isThrown ? 0 : Number(/(?:"revision":|\(written at revision )(\d+)/.exec(text)?.[1] ?? 0);
   const number = violation.message ?? replyToChange(record, changed) ?? (later === -1 ? null : later);
+  const end = number ?? record.messages.length;
   const causes = isOfUser(violation, record)
-    ? explain(record, violation, number ?? record.messages.length, changed)
+    ? (explainService(record, violation, end) ?? explain(record, violation, end, changed))
     : null;
   if (causes !== null) return tell(record, causes.selection, causes.subject, head, causes.foot);
   const subject = new Subject(names, record.messages);
@@ -87,7 +92,7 @@ export function detailOf({ text, names }: RunViolation, lengthMax: number): stri
 function isOfUser({ claim, source, message, stuck }: RunViolation, { messages }: RunRecord): boolean {
   if (source !== undefined) return true;
   const isOfCluster = message !== undefined || stuck !== undefined || claim.startsWith('cluster:');
-  return !isOfCluster && messages.some(({ line }) => line !== undefined);
+  return !isOfCluster && messages.some(({ line, traffic }) => (line ?? traffic) !== undefined);
 }
 
 /** Returns the names of a violation, with the ids in the error of a user. */
@@ -161,7 +166,9 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
     /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
   // No message shows by how much it was delayed on the link of a client.
   const isTold = ({ about, text }: RunEvent): boolean =>
-    repeatedEvent.test(text) && !(text.startsWith('delay') && about.split(', ').some(isProgram));
+    repeatedEvent.test(text) &&
+    !(about.startsWith('pod/') && text.startsWith('pause')) &&
+    !(text.startsWith('delay') && about.split(', ').some(isProgram));
   const past = events.filter((event) => event.atMs <= untilMs && !isTold(event) && !isIdle(event.text));
   if (hasAllFaults && past.length <= 2 * eventsMax) return past;
   const shown = past.filter(({ atMs, about, text }) => {
@@ -185,7 +192,8 @@ export function withUnanswered(
   if (text !== 'killed') return event;
   const answered = new Set(messages.slice(0, after).map(({ answers }) => answers));
   const since = events.findLast((other) => other.text === text && other.about === about && other.after < after)?.after;
-  const isOpen = ({ number, from, to, type, answers, watch, fault, failure }: RunMessage): boolean =>
+  const isOpen = ({ number, from, to, type, answers, watch, fault, failure, traffic }: RunMessage): boolean =>
+    traffic === undefined &&
     fault !== 'lost' &&
     (failure?.atMs ?? Infinity) >= event.atMs &&
     number > (since ?? 0) &&

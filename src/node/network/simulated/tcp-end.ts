@@ -3,6 +3,7 @@
  * are sometimes split. The timeouts are the defaults of Linux and libuv.
  */
 import { assert, must } from '../../../base/assert.ts';
+import { concatBytes } from '../../../base/bytes.ts';
 import { isBroken } from '../../../runtime/ports/pod-faults.ts';
 import type { SocketEventBody } from '../../../runtime/ports/simulated-pods.ts';
 import type { Network, Station, TrafficObserver } from './network.ts';
@@ -26,6 +27,7 @@ export class TcpEnd {
   readonly #station: Station;
   readonly #observer: TrafficObserver;
   readonly #emit: (event: SocketEventBody) => void;
+  readonly #written: Uint8Array[] = [];
   #other: TcpEnd | undefined;
   /** The segments behind a partition, or null if there are none. */
   #held: Segment[] | null = null;
@@ -54,8 +56,14 @@ export class TcpEnd {
     return must(this.#other, 'the ends are joined before their first use');
   }
 
+  /** The writes of one moment travel together, such as the head and the body of a request. */
   write(bytes: Uint8Array): void {
-    if (this.#isClosed) return;
+    if (this.#written.push(bytes) === 1) this.#network.world.schedule(0, () => this.#flush());
+  }
+
+  #flush(): void {
+    const bytes = concatBytes(this.#written.splice(0));
+    if (this.#isClosed || bytes.length === 0) return;
     const { random } = this.#network.world;
     const { isLost, delayMs, arrived } = this.#observer.wrote(this.#station, this.#peer.#station, bytes, this.#isCut());
     // TCP cannot skip bytes, so they can only be lost with their connection.
@@ -77,12 +85,14 @@ export class TcpEnd {
   }
 
   shutdown(): void {
+    this.#flush();
     if (this.#hasSentEnd || this.#isClosed) return;
     this.#hasSentEnd = true;
     this.#send({ event: { type: 'end' } });
   }
 
   close(isReset: boolean): void {
+    this.#flush();
     if (this.#isClosed) return;
     if (isReset) this.#send({ event: reset });
     else this.shutdown();

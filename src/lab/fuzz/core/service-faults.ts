@@ -1,0 +1,64 @@
+/** Draws the incidents that a service meets: those of its pods, their nodes, the network, and the API if it uses it. */
+import type { Random } from '../../../base/random.ts';
+import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { Services } from './service-log.ts';
+
+interface Victims {
+  readonly pods: readonly string[];
+  readonly nodes: readonly string[];
+  readonly others: readonly string[];
+  readonly services: Services;
+  readonly random: Random;
+}
+
+/** Each returns the faults that begin together, without their duration, or none if it does not apply. */
+const incidents: readonly ((victims: Victims) => readonly Partial<FaultAction>[])[] = [
+  ({ pods }) => [{ kill: pods }],
+  ({ pods }) => [{ pause: pods }],
+  ({ pods }) => [{ isolate: pods }],
+  ({ nodes }) => [{ kill: nodes }],
+  ({ nodes }) => [{ isolate: nodes }],
+  // A loss of power, which tells no peer.
+  ({ nodes }) => [{ isolate: nodes }, { kill: nodes }],
+  ({ pods, others, random }) =>
+    others.length === 0 ? [] : [{ partition: [pods, others], oneWay: random.chance(0.5) }],
+  ({ pods, services }) => (services.usesApi ? [{ partition: [pods, 'every master'] }] : []),
+  ({ services }) => (services.usesApi ? [{ kill: 'every master/apiserver' }] : []),
+  ({ services }) => (services.usesApi ? [{ refuseWrites: 'every master', chance: 0.5 }] : []),
+  ({ pods, random }) => [{ delay: pods, by: ['1ms', `${random.pick([20, 200, 1_000])}ms`] }],
+  ({ pods }) => [{ deletePods: pods }],
+  ({ nodes, random }) => [{ skewClock: nodes, by: `${random.pick([-30, -2, 2, 30])}s` }],
+  ({ services: { clients }, random }) => (clients.length === 0 ? [] : [{ isolate: random.pick(clients) }]),
+];
+
+/** The faults that a search should have tried, in the words of its report. */
+export const serviceAims = ['kill', 'pause', 'isolate', 'delay']
+  .map((fault) => `${fault} of a pod`)
+  .concat('kill of a node');
+
+/** Returns one to three incidents. Those with consecutive numbers begin with different kinds. */
+export function drawIncidents(services: Services, number: number, runMs: number, random: Random): readonly FaultStep[] {
+  const count = random.pick([1, 2, 2, 3]);
+  return Array.from({ length: count }, (_, index) => {
+    const shuffled = random.shuffle(services.pods);
+    const hit = shuffled.slice(0, random.chance(0.6) ? 1 : random.integer(1, shuffled.length + 1));
+    const pods = hit.map(({ name }) => name);
+    const others = shuffled.slice(hit.length).map(({ name }) => name);
+    const victims = { pods, others, nodes: [...new Set(hit.map(({ node }) => node))], services, random };
+    const possible = incidents.map((draw) => draw(victims)).filter(({ length }) => length > 0);
+    const faults =
+      index === 0 || random.chance(0.4) ? (possible[number % possible.length] ?? []) : random.pick(possible);
+    // A long fault outlasts leases and timeouts. Times are not round, because those of requests are.
+    const isLong = random.chance(0.5);
+    const forMs = Math.round(isLong ? runMs * (0.3 + 0.35 * random.fraction()) : 10 * 100 ** random.fraction());
+    const atMs = Math.max(0, runMs * 0.9 - forMs) * random.fraction();
+    return faults.map(
+      (fault, order): FaultStep =>
+        ({
+          at: `${(atMs + order / 10).toFixed(1)}ms`,
+          ...fault,
+          ...(!('deletePods' in fault) && { for: `${forMs}ms` }),
+        }) as FaultStep,
+    );
+  }).flat();
+}

@@ -1,0 +1,110 @@
+/**
+ * Generates the trials for a test with `worker` pods: rules at their requests, in turns with random incidents. The
+ * names of pods depend on the seed, so a run without faults shows them, and the next trials have its seed.
+ */
+import type { Random } from '../../../base/random.ts';
+import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
+import { type Trial, withoutFaults } from '../../engine/core/trial.ts';
+import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { type RequestKind, Rules } from './rules.ts';
+import { drawIncidents, serviceAims } from './service-faults.ts';
+import type { Services } from './service-log.ts';
+import type { Setup } from './workload-generator.ts';
+
+const turns = ['incidents', 'sweep', 'incidents', 'sweep', 'incidents', 'mix', 'other'] as const;
+const trialsPerSeed = 20;
+/** Containers restart and clients time out within seconds, so a test that has not chosen its length gets this one. */
+const usualSeconds = 8;
+const secondsMax = 60;
+/** A reply after a sync takes about this long. */
+const replyMs = 5;
+
+export class ServiceGenerator implements FuzzGenerator {
+  readonly isOwn = true;
+  readonly #others: FuzzGenerator;
+  readonly #ofOthers = new Set<Trial>();
+  readonly #setup: Setup;
+  readonly #random: Random;
+  readonly #rules: Rules;
+  /** The last run without faults. */
+  #quiet: { readonly seed: Trial['seed']; readonly services: Services } | undefined;
+  #needsOthers: boolean;
+  #count = 0;
+  #incidents = 0;
+
+  /** `others` gets turns if the test also has actors, or clients of the cluster itself. */
+  constructor(others: FuzzGenerator, setup: Setup, random: Random) {
+    this.#others = others;
+    this.#setup = setup;
+    this.#random = random;
+    this.#rules = new Rules(random.copy().fork('rules'), setup.excluded);
+    this.#needsOthers = setup.testsCluster === true;
+  }
+
+  get aims(): readonly string[] {
+    return serviceAims.filter((aim) => !this.#setup.excluded?.some((fault) => aim.startsWith(`${fault} `)));
+  }
+
+  matters(): boolean {
+    return false;
+  }
+
+  next(): Trial {
+    const { module, options, excluded, mayLastLonger } = this.#setup;
+    const seconds = mayLastLonger
+      ? Math.min(secondsMax, Math.max(usualSeconds, this.#rules.neededSeconds))
+      : this.#setup.seconds;
+    const base = { subject: 'workloads', module, options: { ...options, seconds } } as const;
+    const turn = turns[this.#count % turns.length];
+    this.#count += 1;
+    if (this.#quiet === undefined || this.#count % trialsPerSeed === 0)
+      return { seed: this.#random.integer(1, 2 ** 31), ...base, steps: [] };
+    const { seed, services } = this.#quiet;
+    if (services.pods.length === 0 || (turn === 'other' && this.#needsOthers)) {
+      const trial = this.#others.next();
+      this.#ofOthers.add(trial);
+      return trial;
+    }
+    const runMs = seconds * 1_000;
+    const aimed = turn === 'sweep' ? this.#rules.sweep(runMs) : turn === 'mix' ? this.#rules.mix(2, runMs) : [];
+    const steps =
+      aimed.length > 0
+        ? aimed.map((step) => this.#withTargets(step, services))
+        : drawIncidents(services, this.#incidents++, runMs, this.#random);
+    return withoutFaults({ seed, ...base, steps }, excluded);
+  }
+
+  learn(trial: Trial, feedback: Feedback): void {
+    const { services, actors, userRequests = [] } = feedback;
+    this.#needsOthers ||= actors.length + userRequests.length > 0;
+    if (this.#ofOthers.delete(trial)) return this.#others.learn(trial, feedback);
+    if (services === undefined || trial.steps.length > 0) return;
+    this.#quiet = { seed: trial.seed, services };
+    this.#rules.learn(kindsOf(services), []);
+  }
+
+  /** The rules know receivers by their positions. Half of their restarts hit the node, and so the unsynced data. */
+  #withTargets(step: FaultStep, { pods }: Services): FaultStep {
+    if (!('kill' in step) || !Array.isArray(step.kill)) return step;
+    const target = this.#random.pick(['name', 'node'] as const);
+    return {
+      ...step,
+      overlap: false,
+      kill: [...new Set(step.kill.flatMap((index) => pods[Number(index) % pods.length]?.[target] ?? []))],
+    };
+  }
+}
+
+function kindsOf({ pods, requests, leaseMs }: Services): readonly RequestKind[] {
+  return requests.map(({ when, count, receivers }) => ({
+    when: when as FaultTrigger,
+    count,
+    replyMs,
+    ttlMs: leaseMs,
+    isRead: when.includes(' sends GET '),
+    canKillSender: when.startsWith('any pod'),
+    canDuplicate: false,
+    receivers: pods.flatMap(({ name }, index) => (receivers.includes(name) ? [String(index)] : [])),
+    peers: null,
+  }));
+}

@@ -1,0 +1,68 @@
+/** Records which pods a run has, and what they and their clients send, so that later runs can aim faults at them. */
+import { nameOfTraffic, senderOfTraffic } from '../../../cluster/faults/core/requests.ts';
+import { requestForm } from '../../../cluster/faults/core/triggers.ts';
+import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import type { Traffic } from '../../../runtime/host/traffic.ts';
+
+export interface ServiceRequest {
+  /** Such as `any pod sends POST /charges`. */
+  readonly when: string;
+  count: number;
+  /** The pods that have got it. */
+  readonly receivers: string[];
+}
+
+export interface Services {
+  /** Sorted by name. */
+  readonly pods: readonly { readonly name: string; readonly node: string }[];
+  readonly clients: readonly string[];
+  readonly requests: readonly ServiceRequest[];
+  readonly usesApi: boolean;
+  /** The longest duration of a Lease that a pod has written, or 0. */
+  readonly leaseMs: number;
+}
+
+const requestsMax = 100;
+
+export class ServiceLog {
+  readonly #nodes = new Map<string, string>();
+  readonly #clients = new Set<string>();
+  readonly #requests = new Map<string, ServiceRequest>();
+  #usesApi = false;
+  #leaseMs = 0;
+  #isFaultTime = false;
+
+  get services(): Services {
+    return {
+      pods: [...this.#nodes.keys()].sort().map((name) => ({ name, node: this.#nodes.get(name) ?? '' })),
+      clients: [...this.#clients],
+      requests: [...this.#requests.values()],
+      usesApi: this.#usesApi,
+      leaseMs: this.#leaseMs,
+    };
+  }
+
+  setFaultTime(isOpen: boolean): void {
+    this.#isFaultTime = isOpen;
+  }
+
+  take({ from, to }: SentMessage, traffic: Traffic): void {
+    if (traffic.head === 'start') this.#nodes.set(from, String(traffic.payload?.()).replace('on ', ''));
+    const sender = senderOfTraffic(from);
+    const name = nameOfTraffic(traffic);
+    if (sender === null || name === null) return;
+    const isToPod = this.#nodes.has(to);
+    this.#usesApi ||= to.endsWith('/gateway');
+    if (!isToPod && name.includes('/leases')) {
+      const lease = traffic.payload?.() as { readonly spec?: { readonly leaseDurationSeconds?: number } } | undefined;
+      this.#leaseMs = Math.max(this.#leaseMs, 1_000 * (Number(lease?.spec?.leaseDurationSeconds) || 0));
+    }
+    const when = `any ${sender === from ? 'pod' : 'client'} sends ${name}`;
+    if (!this.#isFaultTime || !requestForm.test(when)) return;
+    if (sender !== from) this.#clients.add(sender);
+    const request = this.#requests.get(when) ?? { when, count: 0, receivers: [] };
+    if (this.#requests.size < requestsMax) this.#requests.set(when, request);
+    request.count += 1;
+    if (isToPod && !request.receivers.includes(to)) request.receivers.push(to);
+  }
+}

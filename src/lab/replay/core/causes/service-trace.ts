@@ -1,0 +1,137 @@
+/**
+ * Chooses the traffic that explains the failure of a service. Most of it repeats, so a trace shows what the violation
+ * names, what the faults have touched, and the points at which a sender's requests begin to have another outcome.
+ */
+import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
+import { groupBy } from '../../../common/core/collections.ts';
+import type { RunViolation } from '../../../engine/core/violation.ts';
+import { countText } from '../../../reports/core/format.ts';
+import { seconds } from '../lines.ts';
+import { isProgram } from '../places.ts';
+import type { RunMessage, RunRecord } from '../run-message.ts';
+import type { Explanation } from './explanation.ts';
+import { mentions, termsOf, vaguenessOf } from './terms.ts';
+
+/** A request with its reply, or a single message. */
+type Exchange = readonly [RunMessage, RunMessage?];
+
+/** How many exchanges are shown for each reason. */
+const shownMax = { named: 8, disturbed: 5, processes: 8, logs: 6, changes: 8, changesBesideNames: 2 };
+/** A word of the violation that is in more exchanges identifies none of them. */
+const commonFrom = 24;
+
+/** Returns null if no pod has done anything. */
+export function explainService(record: RunRecord, violation: RunViolation, end: number): Explanation | null {
+  const traffic = record.messages.slice(0, end).filter((message) => message.traffic !== undefined);
+  if (traffic.length === 0) return null;
+  const replies = new Map(traffic.map((message) => [message.answers, message]));
+  const all = traffic.flatMap((message): Exchange[] => {
+    const reply = replies.get(message.number);
+    return message.answers !== undefined ? [] : [reply === undefined ? [message] : [message, reply]];
+  });
+  const firstFault = record.events.find(({ text }) => /begins|^killed|^paused/.test(text))?.after ?? 0;
+  const series = [...groupBy(all, seriesOf).values()];
+  const { named, term } = namedIn(all, violation);
+  const focus = named[0]?.[0].number ?? end;
+  const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
+    some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
+  const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
+    series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
+  const changes = series.flatMap((same) => changesIn(same, firstFault));
+  const chosen = new Set([
+    ...named,
+    ...all.filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from)).slice(-1),
+    ...nearest(
+      series.flatMap((same) => nearest(same.filter(isDisturbed), 1)),
+      shownMax.disturbed,
+    ),
+    ...nearest(
+      all.filter(([{ type, number }]) => /^(starts|exits|loses)$/.test(type) && number > firstFault),
+      shownMax.processes,
+    ),
+    ...nearest(
+      bounds(([{ type }]) => type === 'logs'),
+      shownMax.logs,
+    ),
+    ...changes
+      .toSorted(([one], [other]) => one.number - other.number)
+      .slice(0, named.length > 1 ? shownMax.changesBesideNames : shownMax.changes),
+  ]);
+  const messages = [...new Set([...chosen].flatMap((exchange) => withSyncs(exchange, traffic)))];
+  const suffixes = new Map(series.flatMap((same) => suffixesOf(same, chosen)));
+  const advice = `To list all about a name or a pod, replay with --about ${term ?? 'NAME'}`;
+  return {
+    selection: {
+      messages: messages.sort((one, other) => one.number - other.number),
+      remarks: [],
+      end,
+      leftOut: 0,
+      hasAllFaults: true,
+      suffixes,
+    },
+    subject: { has: () => true },
+    foot: [`(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`],
+  };
+}
+
+/** Returns the exchanges with the rarest words of the violation. Of those that repeat, two are enough. */
+function namedIn(
+  all: readonly Exchange[],
+  violation: RunViolation,
+): { readonly named: readonly Exchange[]; readonly term: string | undefined } {
+  const about = (term: string): readonly Exchange[] => {
+    const found = all.filter((exchange) => exchange.some((each) => each?.parts.some((part) => mentions(part, term))));
+    const repeated = groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
+    return [...repeated.values()].flatMap((same) => same.slice(0, same[0]?.[0].type.startsWith('GET') ? 1 : 2));
+  };
+  const groups = termsOf(violation, (term) => about(term).length > 0)
+    .map((term) => ({ term, found: about(term) }))
+    .filter(({ term, found }) => vaguenessOf(term) === 0 && found.length < commonFrom);
+  const named = [...new Set(groups.slice(0, 2).flatMap(({ found }) => found))].slice(0, shownMax.named);
+  return { named, term: groups[0]?.term };
+}
+
+/** Equal for exchanges of the same parties with the same kind of request and the same outcome. */
+function seriesOf([{ from, to, type, traffic, parts }, reply]: Exchange): string {
+  const what = withoutNumbers(traffic === 'note' ? `${type} ${parts[0]?.text}` : type);
+  return [isProgram(from) ? withoutNumbers(from) : from, to, what, reply?.parts[0]?.text.slice(0, 3)].join();
+}
+
+/** Returns the first exchange of a series that a fault has begun, or else the last one of a series among pods. */
+function changesIn(same: readonly Exchange[], firstFault: number): readonly Exchange[] {
+  const [first] = same[0] as Exchange;
+  if (first.traffic === 'note') return [];
+  if (first.number > firstFault) return same.slice(0, 1);
+  return isProgram(first.from) || /^GET (?!.*watch=)/.test(first.type) ? [] : same.slice(-1);
+}
+
+function isDisturbed(exchange: Exchange): boolean {
+  const [{ traffic, type }] = exchange;
+  if (traffic === 'connection') return type !== 'closes the connection';
+  return exchange.some((each) => each?.fault !== undefined || each?.heldUntilMs !== undefined);
+}
+
+/** A reader must see whether a receiver has synced before its reply. */
+function withSyncs([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
+  if (reply === undefined) return [request];
+  const isSync = ({ type, from, number }: RunMessage): boolean =>
+    type === 'syncs' && from === request.to && number > request.number && number < reply.number;
+  return [request, ...traffic.filter(isSync).slice(-1), reply];
+}
+
+function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): readonly (readonly [number, string])[] {
+  const [first] = same[0] as Exchange;
+  const [last] = same.at(-1) as Exchange;
+  return same
+    .filter((exchange) => chosen.has(exchange))
+    .map(([message, reply]) => {
+      const unanswered = message.traffic === 'request' && reply === undefined ? ' (no reply)' : '';
+      const position =
+        message === first
+          ? ` (first of ${same.length} until ${seconds(last.atMs)})`
+          : message === last
+            ? ` (last of ${same.length})`
+            : '';
+      return [message.number, unanswered + (same.length > 2 ? position : '')];
+    });
+}

@@ -1,0 +1,37 @@
+/** Describes the traffic of pods, and what happens within them. */
+import type { Traffic } from '../../../../runtime/host/traffic.ts';
+import { shortened } from '../../../reports/core/format.ts';
+import { type Description, described, mention, withContent } from '../run-message.ts';
+
+const lineMax = 160;
+const connectionEnds: Readonly<Record<string, string>> = {
+  close: 'closes the connection',
+  'close without a reply': 'closes the connection before the reply',
+  ECONNRESET: 'resets the connection',
+  ECONNREFUSED: 'refuses the connection',
+  ETIMEDOUT: 'is silent until the connection times out',
+};
+const notes: Readonly<Record<string, string>> = {
+  start: 'starts',
+  exit: 'exits',
+  log: 'logs',
+  sync: 'syncs',
+  lost: 'loses',
+};
+
+export function ofTraffic(
+  { type, head, payload }: Traffic,
+  ofPayload: (type: string, payload: unknown) => Description,
+): Description {
+  if (type === 'connection') return described(connectionEnds[head] ?? head, [mention('')]);
+  const value = payload?.();
+  if (type === 'note') {
+    const whole = String(value);
+    const line = shortened(whole.replace(/\n +at .*/g, '').replace(/[\p{Cc}\s]+/gu, ' '), lineMax);
+    return described(notes[head] ?? head, [{ ...mention('', line), whole, ...withContent(whole) }]);
+  }
+  const [part = mention('')] = ofPayload(head, value).parts;
+  if (type === 'response') return described('answer', [{ ...part, text: `${head} ${part.text}`.trimEnd() }]);
+  // A path and a query can have the names that a trace is asked about.
+  return described(head, [{ ...part, ...withContent(`${head} ${part.content ?? ''}`) }]);
+}

@@ -1,0 +1,58 @@
+/** Keeps the values of Secrets and tokens out of traces, wherever a pod sends or logs them. */
+import { utf8Text } from '../../base/bytes.ts';
+import { operation } from '../../runtime/host/envelope.ts';
+import type { SentMessage } from '../../runtime/host/inspector.ts';
+
+export const redacted = '<redacted>';
+/** A shorter value would match by chance. */
+const lengthMin = 4;
+const tokens = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g;
+
+interface Secret {
+  readonly data?: Readonly<Record<string, unknown>>;
+  readonly stringData?: Readonly<Record<string, unknown>>;
+}
+
+export class Secrets {
+  readonly #values = new Set<string>();
+
+  /** Must be called with each message. */
+  readonly learn = ({ envelope }: SentMessage): void => {
+    const request = envelope[0] === operation.ask ? envelope[6].request : null;
+    const { resource, body } = (request ?? {}) as { readonly resource?: string; readonly body?: unknown };
+    if (resource !== 'secrets' || !(body instanceof Uint8Array)) return;
+    const { data, stringData } = (parsed(utf8Text(body)) ?? {}) as Secret;
+    const plain = [
+      ...Object.values(stringData ?? {}).map(String),
+      ...Object.values(data ?? {}).map((encoded) => Buffer.from(String(encoded), 'base64').toString()),
+    ];
+    for (const value of plain.filter((each) => each.trim().length >= lengthMin))
+      for (const form of formsOf(value)) this.#values.add(form);
+  };
+
+  redact(text: string): string {
+    const longestFirst = [...this.#values].sort((one, other) => other.length - one.length);
+    return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
+  }
+}
+
+function formsOf(value: string): readonly string[] {
+  const bytes = Buffer.from(value);
+  const text = bytes.toString().trim();
+  return [
+    text,
+    bytes.toString('base64'),
+    bytes.toString('latin1'),
+    JSON.stringify(text).slice(1, -1),
+    encodeURIComponent(text),
+  ];
+}
+
+/** Returns the value of JSON, and any other string as it is. */
+export function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
