@@ -18,6 +18,8 @@ export interface RequestKind {
   readonly isRead: boolean;
   readonly canKillSender: boolean;
   readonly canDuplicate: boolean;
+  /** Its sender learns of a loss, and may send it again to a receiver that has restarted. */
+  readonly hasConnection?: boolean;
   /** The receiver and its replicas, if they are under test. */
   readonly receivers: readonly string[];
   /** The target from which a sender is cut off, or null for everything. */
@@ -46,6 +48,7 @@ const fates = {
   }),
   loseReply: ({ short }) => ({ drop: sender, chance: 1, for: short }),
   hold: ({ long }) => ({ delay: 'that request', by: long }),
+  reset: () => ({ drop: 'that request' }),
   duplicate: () => ({ duplicate: 'that request' }),
   restartReceiver: ({ afterReply, restarted, short }) => ({ at: afterReply, kill: restarted, for: short }),
 } satisfies Record<string, (variant: Variant) => FaultTiming & FaultAction>;
@@ -184,12 +187,19 @@ export class Rules {
 }
 
 /** Leaves out what adds nothing: a paused sender holds its messages anyway, and a cut-off one misses a restart. */
-function combinationsFor({ canKillSender, canDuplicate, receivers }: RequestKind): readonly (readonly Fate[])[] {
+function combinationsFor({
+  canKillSender,
+  canDuplicate,
+  hasConnection,
+  receivers,
+}: RequestKind): readonly (readonly Fate[])[] {
   const end = canKillSender ? 'kill' : 'loseReply';
   const all: Fate[][] = [['pause'], ['cut'], [end], ['hold']];
   if (canKillSender) all.push(['hold', 'kill']);
   if (canDuplicate) all.push(['duplicate']);
   if (receivers.length > 0) all.push(['restartReceiver'], ['restartReceiver', 'pause'], ['restartReceiver', end]);
+  if (hasConnection) all.push(['reset']);
+  if (hasConnection && receivers.length > 0) all.push(['restartReceiver', 'cut']);
   return all;
 }
 

@@ -17,7 +17,7 @@ const trialsPerSeed = 20;
 const usualSeconds = 8;
 const secondsMax = 60;
 /** A reply after a sync takes about this long. */
-const replyMs = 5;
+const replyMs = 3;
 
 export class ServiceGenerator implements FuzzGenerator {
   readonly isOwn = true;
@@ -104,6 +104,7 @@ function kindsOf({ pods, requests, leaseMs }: Services): readonly RequestKind[] 
     isRead: when.includes(' sends GET '),
     canKillSender: when.startsWith('any pod'),
     canDuplicate: false,
+    hasConnection: true,
     receivers: pods.flatMap(({ name }, index) => (receivers.includes(name) ? [String(index)] : [])),
     peers: null,
   }));

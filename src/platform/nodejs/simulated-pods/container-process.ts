@@ -46,13 +46,19 @@ export class ContainerProcess {
       process: this.#process,
       readFile: (path) => files.text(path),
       onUncaught: (error, rejected) => this.#uncaught(error, rejected),
-      onExit: (code) => this.#die(Number(process.exitCode ?? code) & 0xff),
+      onExit: (code) => {
+        this.loop.endStall();
+        this.#die(Number(process.exitCode ?? code) & 0xff);
+      },
       onIdle: () => this.#finish(),
     });
     const { isAlive } = this.loop.simulated;
     this.#parts = {
       files,
-      synced,
+      synced: (path) => {
+        synced(path);
+        this.loop.stall(random.integer(syncMs.min, syncMs.max));
+      },
       hostname: spec.hostname,
       address: station.address,
       network: this.loop.network,

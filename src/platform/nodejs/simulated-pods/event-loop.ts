@@ -5,6 +5,7 @@ import { type Binding, type Router, SocketStack } from '../../../node/network/si
 import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
+import type { SocketCommand } from '../../../runtime/ports/simulated-pods.ts';
 import { busyClock } from '../scopes/busy-clock.ts';
 import { Delays } from '../scopes/delays.ts';
 import { awaitImmediate } from '../scopes/finite-work.ts';
@@ -51,6 +52,8 @@ export class EventLoop {
   readonly #onIdle: (() => void) | undefined;
   /** The tasks that wait for the end of a pause. Null while it runs. */
   #backlog: (() => unknown)[] | null = null;
+  /** The calls that wait for the end of a sync. Null if there is none. */
+  #stalled: SocketCommand[] | null = null;
   #holds = 0;
   #busyUntilMs = 0;
   #isAlive = true;
@@ -70,7 +73,7 @@ export class EventLoop {
     this.#delays = new Delays(() => read().monotonicMs, deferred(kernel, clock));
     this.#delays.loaded();
     this.network = new ProcessNetwork({
-      send: (command) => this.#isAlive && kernel.defer(() => stack.handle(command)),
+      send: (command) => this.#send(command),
       hold: this.hold,
       names: (network) => namesOf(network, program?.readFile ?? (() => '')),
       ports: {
@@ -121,12 +124,31 @@ export class EventLoop {
     if (!isPaused) for (const run of backlog) this.post(run);
   }
 
+  /** Code cannot block for virtual time. Instead, what it sends next leaves later, so that a kill can come between. */
+  stall(durationMs: number): void {
+    if (this.#stalled !== null) return;
+    this.#stalled = [];
+    this.#delays.after(durationMs, () => this.endStall());
+  }
+
+  endStall(): void {
+    const commands = this.#stalled ?? [];
+    this.#stalled = null;
+    for (const command of commands) this.#send(command);
+  }
+
   /** Ends its timers and closes its sockets, without running any of its code. */
   end(): void {
+    this.#stalled = null;
     this.network.abandon();
     this.#isAlive = false;
     this.#delays.close();
     this.#kernel.defer(() => this.#stack.close());
+  }
+
+  #send(command: SocketCommand): void {
+    if (this.#stalled !== null) this.#stalled.push(command);
+    else if (this.#isAlive) this.#kernel.defer(() => this.#stack.handle(command));
   }
 
   #task(run: () => unknown): void {
