@@ -22,6 +22,10 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   const isDeterministic = original.divergence.length === 0;
   if (!original.isSame && isDeterministic)
     terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
+  if (!original.isSame && (failure.node ?? process.versions.node) !== process.versions.node)
+    terminal.warn(
+      `The file is from Node.js ${failure.node}, and this is ${process.versions.node}. Pods can run differently on it.`,
+    );
   if (original.search === null && !original.isSame) terminal.print('It still fails with the saved faults.');
   const isUsual = changes.length === 0 && about === null && until === null;
   if (!isUsual && !isDeterministic) terminal.print(original.divergence.join('\n'));

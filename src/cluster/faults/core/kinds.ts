@@ -192,6 +192,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
   }),
   drop: messageKind('drop', {
     help: 'drops messages',
+    ofRequest: { needs: { when: forms.request }, action: () => ({ type: 'request', copies: 0, delayMs: 0 }) },
     weights: { master: 3, part: 2, node: 1, actor: 8 },
     excuses: { ...interruption, lostHeartbeats: controlPlane },
   }),

@@ -121,6 +121,8 @@ export type FaultAction =
   | { readonly delay: 'that request'; readonly by: FaultDuration }
   /** Drops messages with this probability, 0 to 1. Clients are also valid targets. */
   | ({ readonly drop: FaultTarget; readonly chance: number } & OnLinks)
+  /** Loses the request that `when` names, and resets its TCP connection if it has one. Only in simulation. */
+  | { readonly drop: 'that request' }
   /** Duplicates one-way messages (tells) with this probability. */
   | ({ readonly duplicate: FaultTarget; readonly chance: number } & OnLinks)
   /** Delivers the tell that `when` names twice. Only in simulation. */

@@ -16,7 +16,7 @@ import { mentions, termsOf, vaguenessOf } from './terms.ts';
 type Exchange = readonly [RunMessage, RunMessage?];
 
 /** How many exchanges are shown for each reason. */
-const shownMax = { named: 8, disturbed: 5, processes: 8, logs: 6, changes: 8, changesBesideNames: 2 };
+const shownMax = { named: 8, disturbed: 5, processes: 8, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
 
@@ -37,10 +37,15 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
   const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
     series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
-  const changes = series.flatMap((same) => changesIn(same, firstFault));
+  // Where a series has a named exchange, that stands for the others.
+  const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
+  const changes = unnamed.flatMap((same) => changesIn(same, firstFault));
   const chosen = new Set([
     ...named,
-    ...all.filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from)).slice(-1),
+    ...all
+      .filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from))
+      .slice(-1)
+      .filter((last) => unnamed.some((same) => same.includes(last))),
     ...nearest(
       series.flatMap((same) => nearest(same.filter(isDisturbed), 1)),
       shownMax.disturbed,
@@ -53,9 +58,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       bounds(([{ type }]) => type === 'logs'),
       shownMax.logs,
     ),
-    ...changes
-      .toSorted(([one], [other]) => one.number - other.number)
-      .slice(0, named.length > 1 ? shownMax.changesBesideNames : shownMax.changes),
+    ...changes.toSorted(([one], [other]) => one.number - other.number).slice(0, shownMax.changes),
   ]);
   const messages = [...new Set([...chosen].flatMap((exchange) => withSyncs(exchange, traffic)))];
   const suffixes = new Map(series.flatMap((same) => suffixesOf(same, chosen)));
@@ -100,7 +103,7 @@ function seriesOf([{ from, to, type, traffic, parts }, reply]: Exchange): string
 /** Returns the first exchange of a series that a fault has begun, or else the last one of a series among pods. */
 function changesIn(same: readonly Exchange[], firstFault: number): readonly Exchange[] {
   const [first] = same[0] as Exchange;
-  if (first.traffic === 'note') return [];
+  if (first.traffic === 'note' || first.traffic === 'connection') return [];
   if (first.number > firstFault) return same.slice(0, 1);
   return isProgram(first.from) || /^GET (?!.*watch=)/.test(first.type) ? [] : same.slice(-1);
 }
