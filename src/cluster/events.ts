@@ -42,6 +42,8 @@ export type ClusterEvent =
       readonly targets: readonly string[];
       /** The sides of a partition, for traces. @internal */
       readonly sides?: string;
+      /** Present if the fault has no duration, so that no `faultHealed` follows. @internal */
+      readonly isInstant?: true;
     }
   | { readonly type: 'masterAdded' | 'masterRemoved'; readonly wallMs: number; readonly name: string }
   | { readonly type: 'healed'; readonly wallMs: number }

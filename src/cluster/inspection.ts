@@ -80,7 +80,7 @@ export interface Inspection<Cluster> extends ClusterView {
   /** Gives fault plans sites that they can name. */
   placeInSites(sites: ReadonlyMap<string, readonly string[]>): void;
   /** Returns the same cluster for a new client, which can have faults of its own. `close` removes the client. */
-  openClient(options: ClientOptions): { readonly cluster: Cluster; readonly close: () => void };
+  openClient(options: ClientOptions): { readonly name: string; readonly cluster: Cluster; readonly close: () => void };
   /** Resolves as soon as the client of this `Cluster` is not paused. */
   whenRunning(): Promise<void>;
   isClientPaused(): boolean;
@@ -156,7 +156,7 @@ export function inspectCluster<Cluster>(
     },
     openClient(options) {
       const opened = running.openClient(options);
-      return { cluster: wrap(running, opened.client), close: opened.close };
+      return { name: opened.name, cluster: wrap(running, opened.client), close: opened.close };
     },
     whenRunning: () => client.whenRunning(),
     sockets: () => client.sockets(),

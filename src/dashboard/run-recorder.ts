@@ -6,7 +6,6 @@
 import { Subscription } from 'rxjs';
 import type { ClusterEvent, LogEntry } from '../cluster/events.ts';
 import type { CallListener } from '../cluster/fabric/bridge.ts';
-import { faultKinds } from '../cluster/faults/core/kinds.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { masterParts } from '../cluster/options/core/control-plane.ts';
 import { apiServerPath, balancerPath, storePath } from '../cluster/topology/names.ts';
@@ -14,13 +13,14 @@ import { backendMessages } from '../kubernetes/protocol/balancer.ts';
 import { raftMessageOf } from '../lab/engine/core/flood.ts';
 import { isStore, memberOf } from '../lab/replay/core/places.ts';
 import { operationOf } from '../lab/reports/core/picture/operations.ts';
-import type { MasterState, Recording, StoreMessage } from '../lab/reports/core/picture/recording.ts';
+import type { ClientOperation, MasterState, Recording, StoreMessage } from '../lab/reports/core/picture/recording.ts';
 import { RecordingBuilder } from '../lab/reports/core/picture/recording-builder.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
 import { Universe } from '../runtime/sim/universe.ts';
 import type { StoreLeadership } from '../store/protocol/store.ts';
 import type { Replica } from '../store/replica/replica.ts';
 import type { ReplicaRole } from './core/messages.ts';
+import { FaultTargets } from './fault-targets.ts';
 import { MasterOutages } from './master-outages.ts';
 import { joinSlowCalls } from './slow-calls.ts';
 import { FactReader, type StoredFact, storedFacts$ } from './stored-facts.ts';
@@ -34,6 +34,8 @@ interface Holder {
 interface RecorderOptions {
   /** False leaves out the requests of the program. */
   readonly clients?: boolean;
+  /** True adds a lane for each pod and node that a fault hits. */
+  readonly targets?: boolean;
   /** The time of the cluster that is 0 in the picture. Default: now. */
   readonly startMs?: number;
 }
@@ -45,6 +47,7 @@ export class RunRecorder {
   readonly #startMs: number;
   readonly #sites: ReadonlyMap<string, readonly string[]>;
   readonly #outages: MasterOutages;
+  readonly #targets: FaultTargets | null;
   /** The actor whose state the lane of each master shows: its store, if it has one. */
   readonly #masters = new Map<string, string>();
   readonly #roles = new Map<string, ReplicaRole>();
@@ -53,22 +56,35 @@ export class RunRecorder {
   readonly #unhealthy = new Set<string>();
   #endMs: number | null = null;
 
-  constructor(cluster: ClusterView, { clients = true, startMs = cluster.clock.trueMs() }: RecorderOptions = {}) {
+  constructor(
+    cluster: ClusterView,
+    { clients = true, targets = false, startMs = cluster.clock.trueMs() }: RecorderOptions = {},
+  ) {
     const { faults, universe, replicaViews$, events$, logs$ } = cluster;
     this.#cluster = cluster;
     this.#startMs = startMs;
     this.#sites = cluster.sites();
     this.#outages = new MasterOutages(cluster);
+    this.#targets = targets
+      ? new FaultTargets((name, its) => this.#builder.lanes.noteTarget(name, this.#nowMs(), its))
+      : null;
+    const withPods = targets && cluster.options.runtime !== 'simulated';
     this.#noteMasters(0);
     this.#builder.noteRules(0, faults.rules());
-    if (universe !== null) this.#listenTo(universe);
+    if (universe !== null) this.#listenTo(universe, new FactReader(withPods));
     else {
       this.#subscription.add(replicaViews$.subscribe((view) => this.noteReplica(view.master, view)));
-      this.#subscription.add(storedFacts$(cluster).subscribe((fact) => this.#noteFact(fact)));
+      this.#subscription.add(storedFacts$(cluster, withPods).subscribe((fact) => this.#noteFact(fact)));
     }
     this.#subscription.add(logs$.subscribe((entry) => this.#noteHealthCheck(entry)));
     this.#subscription.add(events$.subscribe((event) => this.#noteEvent(event)));
     if (clients) this.#listenToClients();
+  }
+
+  /** Takes an operation of a user's workload that has just ended. */
+  noteOperation(client: string, lastedMs: number, end: Pick<ClientOperation, 'text' | 'result'>): void {
+    const untilMs = this.#nowMs();
+    this.#builder.noteWorkloadCall(client, { atMs: untilMs - lastedMs, untilMs, ...end });
   }
 
   /** Takes the ends of the log of a master. A simulation needs no such call. */
@@ -123,8 +139,7 @@ export class RunRecorder {
     );
   }
 
-  #listenTo(universe: Universe): void {
-    const facts = new FactReader();
+  #listenTo(universe: Universe, facts: FactReader): void {
     const look = (thread: string, path: string): void => {
       const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
       for (const [replica, type] of exposed) {
@@ -158,6 +173,8 @@ export class RunRecorder {
   }
 
   #noteFact(fact: StoredFact): void {
+    if (fact.type === 'workload' && fact.object.kind === 'Pod')
+      return this.#targets?.place(fact.object, fact.isDeleted);
     if (fact.type === 'workload') return this.#builder.lanes.noteWorkload(this.#nowMs(), fact.object, fact.isDeleted);
     this.#holders.set(fact.role, { master: fact.master, hasDied: false });
     this.#noteHolders(this.#nowMs());
@@ -202,6 +219,7 @@ export class RunRecorder {
     const builder = this.#builder;
     const atMs = this.#nowMs();
     if (event.type === 'stopped') return this.close();
+    this.#targets?.take(event);
     const [, hitInPart] = /^(master-\d+)\/(?:store|api|apiserver)$/.exec('name' in event ? event.name : '') ?? [];
     if (hitInPart && this.#cluster.roster.has(hitInPart, 'apiserver')) builder.lanes.showApiServers();
     if (this.#outages.take(event)) this.#noteMasters(atMs);
@@ -211,10 +229,9 @@ export class RunRecorder {
         builder.beginFault(
           atMs,
           text,
-          event.targets.map((target) => target.replace(/\/.*/, '')),
+          event.targets.map((target) => (target.startsWith('pod/') ? target : target.replace(/\/.*/, ''))),
         );
-      if (event.type === 'faultHealed' || !('for' in faultKinds[event.fault].needs))
-        builder.endFault(atMs, (its) => its === text);
+      if (event.type === 'faultHealed' || event.isInstant) builder.endFault(atMs, (its) => its === text);
     } else if (event.type === 'partitioned' || event.type === 'healed') {
       builder.endFault(atMs, (text) => text.startsWith('partition: '));
       const groups = event.type === 'healed' ? [] : event.groups.map((group) => group.join(', '));

@@ -1,4 +1,4 @@
-/** What the picture of a run takes from the store: who holds the elected roles, and the status of workloads. */
+/** What the picture of a run takes from the store: who holds the elected roles, the status of workloads, and pods. */
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { electionKeys } from '../cluster/topology/names.ts';
@@ -15,11 +15,12 @@ export type StoredFact =
 
 const workloads = ['deployments', 'statefulsets', 'daemonsets'];
 const prefixes = workloads.map((resource) => prefixOf({ group: 'apps', resource }));
+const podsPrefix = prefixOf({ group: '', resource: 'pods' });
 const roles = new Map<string, string>(Object.entries(electionKeys).map(([role, key]) => [key, role]));
 const retryMs = 500;
 
 /** Emits the current facts of a cluster on threads, and then each change. */
-export function storedFacts$({ observer: { store, api } }: ClusterView): Observable<StoredFact> {
+export function storedFacts$({ observer: { store, api } }: ClusterView, withPods: boolean): Observable<StoredFact> {
   const holders = [...roles.keys()].map(singleKey).map((key) =>
     defer(() => store.range(key)).pipe(
       switchMap(({ keyValues, revision }) =>
@@ -30,7 +31,7 @@ export function storedFacts$({ observer: { store, api } }: ClusterView): Observa
       ),
     ),
   );
-  const workloads$ = from(workloads).pipe(
+  const workloads$ = from(withPods ? [...workloads, 'pods'] : workloads).pipe(
     mergeMap((resource) => api.watch(resource, { namespace: '' })),
     filter(({ type }) => type !== 'BOOKMARK'),
     map(({ type, object }): StoredFact => ({ type: 'workload', object, isDeleted: type === 'DELETED' })),
@@ -42,13 +43,18 @@ export function storedFacts$({ observer: { store, api } }: ClusterView): Observa
 export class FactReader {
   #revision = 0;
   #known = new Map<string, KeyValue>();
+  readonly #prefixes: readonly string[];
+
+  constructor(withPods: boolean) {
+    this.#prefixes = withPods ? [...prefixes, podsPrefix] : prefixes;
+  }
 
   /** Returns what has changed, if this replica is further than all before. */
   read(keyspace: Keyspace): readonly StoredFact[] {
     if (keyspace.revision <= this.#revision) return [];
     this.#revision = keyspace.revision;
     const former = this.#known;
-    const ranges = [...[...roles.keys()].map(singleKey), ...prefixes.map(prefixRange)];
+    const ranges = [...[...roles.keys()].map(singleKey), ...this.#prefixes.map(prefixRange)];
     const present: KeyValue[] = [];
     for (const range of ranges) keyspace.scan(range, keyspace.revision, (keyValue) => present.push(keyValue) > 0);
     this.#known = new Map(present.map((keyValue) => [keyValue.key, keyValue]));

@@ -33,9 +33,14 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
   if (request.type === 'operator') return testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
-  if (request.type === 'hunt') return runFuzz(request, terminal);
-  if (request.type === 'again') return runReplay(request, terminal);
-  return request.type === 'stress' ? runStress(request, terminal) : runFailovers(request, terminal);
+  if (request.type === 'hunt') return runFuzz(request, terminal).finally(exitSoon);
+  if (request.type === 'again') return runReplay(request, terminal).finally(exitSoon);
+  return request.type === 'stress' ? runStress(request, terminal).finally(exitSoon) : runFailovers(request, terminal);
+}
+
+/** Ends the process when its exit code is set and its output is written, even if the test has left a client open. */
+function exitSoon(): void {
+  setTimeout(() => process.stdout.write('', () => process.stderr.write('', () => process.exit()))).unref();
 }
 
 /** Returns 0 only if the cluster passed all checks. */

@@ -317,9 +317,10 @@ export class FaultRun {
     return this.#count - 1;
   }
 
-  #tell(type: 'faultBegan' | 'faultHealed', { fault }: PlannedStep, { targets, sides }: Injection): void {
+  #tell(type: 'faultBegan' | 'faultHealed', { fault, forMs }: PlannedStep, { targets, sides }: Injection): void {
     const { emit, fabric } = this.#sources;
-    emit({ type, wallMs: fabric.wallMs(), fault, targets, ...(sides !== undefined && { sides }) });
+    const instant = forMs === null && ({ isInstant: true } as const);
+    emit({ type, wallMs: fabric.wallMs(), fault, targets, ...instant, ...(sides !== undefined && { sides }) });
   }
 
   #note(

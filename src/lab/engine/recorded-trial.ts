@@ -73,7 +73,8 @@ async function runRecorded(
   let nowMs = (): number => 0;
   const onCluster = (cluster: Cluster): void => {
     nowMs = () => cluster.inspection.clock.trueMs();
-    if (log !== null) pictures.push({ recorder: new RunRecorder(cluster.inspection), fromMs: cluster.nowMs() });
+    if (log !== null)
+      pictures.push({ recorder: new RunRecorder(cluster.inspection, { targets: true }), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
     if (log !== null) followClients(cluster, log);
     cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
@@ -91,6 +92,7 @@ async function runRecorded(
     delays: delays ?? null,
     inspect: (interceptor) => recorder?.around(interceptor) ?? interceptor,
     onCluster,
+    onOperation: log === null ? undefined : (...operation) => pictures[0]?.recorder.noteOperation(...operation),
     onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen, nowMs()),
     tell: (...event) => log?.tell(...event),
   });

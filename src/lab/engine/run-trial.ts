@@ -11,7 +11,7 @@ import { FloodMeter } from './core/flood.ts';
 import { MessageInterceptor } from './core/interceptor.ts';
 import type { RecordedDelays } from './core/recorded-delays.ts';
 import type { TrialPlan } from './core/trial.ts';
-import { clusterFaults, type Trial } from './core/trial.ts';
+import { clusterFaults, messageChanges, type Trial } from './core/trial.ts';
 import type { SubjectContext, SubjectResult, TrialSubject } from './subject.ts';
 
 export interface TrialResult extends SubjectResult {
@@ -19,7 +19,7 @@ export interface TrialResult extends SubjectResult {
   readonly trace: string | null;
 }
 
-export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime'> {
+export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime' | 'onOperation'> {
   /** The delays of an earlier run, which are used again. Default: those of the seed. */
   readonly delays?: RecordedDelays | null;
   /** Returns further options of the test, in place of a module. */
@@ -79,6 +79,8 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
       signal: flooded.signal,
       tell,
       onFaultTime: observer.onFaultTime,
+      onOperation: observer.onOperation,
+      changesMessages: messageChanges(trial).length > 0,
     });
     const result = await Promise.race([flood, running]);
     const verdict = { profile: cluster.inspection.options.profile, ...result.verdict };

@@ -5,6 +5,7 @@ import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import type { RecordedRequests } from '../operators/core/crash-point.ts';
 import type { CrashRun } from '../operators/core/crash-report.ts';
+import type { OperationListener } from '../reports/core/picture/recording.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
 import type { TestScope } from '../user-code/test-scope.ts';
 
@@ -17,6 +18,9 @@ export interface TrialSubject {
 export interface SubjectContext {
   /** The faults of the cluster, which begin when the subject does. */
   readonly faults: FaultPlan | null;
+  /** True if the trial also has faults of single messages. */
+  readonly changesMessages?: boolean | undefined;
+  readonly onOperation?: OperationListener | undefined;
   /** Ends the run at once. Its result then says nothing. */
   readonly signal: AbortSignal;
   /** Takes what happens to the subject, for the trace of the run. */

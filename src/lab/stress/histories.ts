@@ -8,6 +8,7 @@ import { appendFileSync } from 'node:fs';
 import { WorkerPool } from '../../platform/io/worker-pool.ts';
 import { textOf } from '../../store/client/store-client.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
+import { type Conflict, conflictOf } from '../checks/core/linearizability/conflict.ts';
 import type { HistoryRecord, HistoryVerdict } from '../checks/core/linearizability/history.ts';
 import { judgeHistory, judgeUsedKey } from '../checks/core/linearizability/windows.ts';
 import { attempt, hadNoEffect } from '../common/attempt.ts';
@@ -57,6 +58,7 @@ export class Histories {
   readonly #illegal: string[] = [];
   /** The same operations with their times. */
   readonly #seen: Sight[] = [];
+  readonly #conflicts: Conflict[] = [];
   readonly #undecided: string[] = [];
   #judged = 0;
 
@@ -65,8 +67,13 @@ export class Histories {
     this.#nowMs = nowMs;
   }
 
-  /** Runs a call and records it. Rejects like the call. */
-  async record<Reply extends KeyAnswer>(client: string, call: KeyCall, run: () => Promise<Reply>): Promise<Reply> {
+  /** Runs a call and records it. Rejects like the call. `isVoid` tells whether a failed call had no effect. */
+  async record<Reply extends KeyAnswer>(
+    client: string,
+    call: KeyCall,
+    run: () => Promise<Reply>,
+    isVoid = hadNoEffect,
+  ): Promise<Reply> {
     const { startMs } = this.#options;
     const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
     const outcome = await attempt(run);
@@ -75,8 +82,7 @@ export class Histories {
       this.#add({ ...call, client, call_ns, return_ns, ...resultOf(call, outcome.value) });
       return outcome.value;
     }
-    // The user's function can fail in any way. Only refusals by the cluster prove that the call had no effect.
-    if (!hadNoEffect(outcome) && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
+    if (!isVoid(outcome) && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
     throw outcome.error;
   }
 
@@ -98,7 +104,8 @@ export class Histories {
     this.#pool.close();
     if (this.#judged === 0) return null;
     const claim = `${this.#judged} operations are linearizable`;
-    if (this.#illegal.length > 0) return { ...findingOf(about, claim, this.#illegal), seen: this.#seen };
+    if (this.#illegal.length > 0)
+      return { ...findingOf(about, claim, this.#illegal), seen: this.#seen, conflicts: this.#conflicts };
     const [first] = this.#undecided;
     return first === undefined ? findingOf(about, claim, []) : unknownFinding(about, claim, first);
   }
@@ -114,12 +121,13 @@ export class Histories {
       : await this.#pool.run<readonly HistoryRecord[], HistoryVerdict>(name, records);
     this.#judged += records.length;
     if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
-    if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck);
+    if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck, records);
     if (verdict.type === 'UNKNOWN')
       this.#undecided.push(`${key}: too many concurrent operations to check linearizability`);
   }
 
-  #addIllegal(key: string, stuck: HistoryRecord): void {
+  #addIllegal(key: string, stuck: HistoryRecord, records: readonly HistoryRecord[]): void {
+    this.#conflicts.push(conflictOf(records, stuck));
     this.#illegal.push(`${key}: no linearization explains ${JSON.stringify(stuck)}`);
     const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
     this.#seen.push({ atMs, names: [key] });

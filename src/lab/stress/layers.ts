@@ -85,10 +85,11 @@ export function noticingUse(test: StressOptions, cluster: Cluster, onUse: () => 
     spies.set(real, spy);
     return spy;
   };
-  const { setup, check, invariants } = test;
+  const { setup, teardown, check, invariants } = test;
   return {
     ...test,
     ...(setup && { setup: (real) => setup.call(test, spied(real)) }),
+    ...(teardown && { teardown: (real) => teardown.call(test, spied(real)) }),
     ...(check && { check: (real) => check(spied(real)) }),
     ...(invariants && { invariants: (real) => invariants.call(test, spied(real)) }),
     workloads: test.workloads.map((each) => {

@@ -40,6 +40,11 @@ export interface WorkloadOptions {
    * `evictions` and `handovers`.
    */
   readonly rate?: number;
+  /**
+   * Says what an error of your function means. `refused` (no effect) and `indeterminate` are results of a fault, a
+   * `conflict` has no effect and needs no fault, and undefined leaves the error to the built-in rules.
+   */
+  readonly classify?: (error: Error) => 'refused' | 'indeterminate' | 'conflict' | 'violation' | undefined;
 }
 
 export interface StressOptions {
@@ -47,6 +52,8 @@ export interface StressOptions {
   readonly workloads: readonly (WorkloadName | OwnWorkload | WorkloadOptions)[];
   /** Runs before the clients and the faults begin, for example to spawn actors. */
   readonly setup?: (cluster: Cluster) => unknown;
+  /** Closes what the test has opened. It runs last, even after a violation or a failed `setup`, and has 10 s. */
+  readonly teardown?: (cluster: Cluster) => unknown;
   /**
    * Throws if the final state is wrong. It runs after all clients and faults have ended, and is retried until it
    * passes.
@@ -104,6 +111,7 @@ const workloadFields: Fields<Omit<WorkloadOptions, 'run'>> = {
   name: text(),
   clients: wholeNumber(1, 10_000),
   rate: positive,
+  classify: callback,
 };
 const workloadName = either('the name of a workload, or a function', text(), callback);
 const workloadWithOptions = exactFields({ run: workloadName }, workloadFields, 'a name, a function, or { run }');
@@ -112,6 +120,7 @@ const stressFields: Fields<StressOptions> = {
   workloads: listOf((value) => (workloadName(value) === null ? null : workloadWithOptions(value))),
   seconds: finite,
   setup: callback,
+  teardown: callback,
   check: callback,
   settleMs: numberFrom(0),
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
@@ -164,10 +173,10 @@ export function checkOptions(options: StressOptions): readonly CheckedWorkload[]
   });
 }
 
-function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWorkload {
+function checkWorkload({ run, name, clients, rate, classify }: WorkloadOptions): CheckedWorkload {
   if (typeof run === 'function')
     return {
-      make: (context) => new Own(context, run),
+      make: (context) => new Own(context, run, classify),
       name: name ?? (run.name || 'own'),
       clients: clients ?? 1,
       rate: rate ?? null,
@@ -176,6 +185,8 @@ function checkWorkload({ run, name, clients, rate }: WorkloadOptions): CheckedWo
     throw new ClusterOptionsError(
       `unknown workload ${JSON.stringify(run)}; the built-in workloads are ${workloadNames}`,
     );
+  if (classify !== undefined)
+    throw new ClusterOptionsError(`classify is only for your own functions: remove it from the workload ${run}`);
   const known = catalog[run];
   return { make: known.make, name: name ?? run, clients: clients ?? known.clients, rate: rate ?? known.rate };
 }

@@ -38,6 +38,7 @@ import {
 } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
+import { FirstFault } from './first-fault.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
@@ -46,13 +47,14 @@ const secondsDefault = 10;
 const progressMs = 500;
 /** A single operation, such as a rollout, can take this long. */
 const slowestMs = 5_000;
+const teardownMs = 10_000;
 const seedMax = 2 ** 32;
 const agreement = 'all replicas, answers and watches agree with the committed log';
 
 type Invariants = Readonly<Record<string, Invariant>>;
 
 /** How a run on a cluster of its own differs. */
-export interface RunConduct extends Pick<SubjectContext, 'onFaultTime'> {
+export interface RunConduct extends Pick<SubjectContext, 'onFaultTime' | 'onOperation' | 'changesMessages'> {
   /** Faults in addition to those of the options. */
   readonly placed: FaultPlan | null;
   /** The first violation ends the run, as `end` does. The run leaves its objects behind. */
@@ -82,6 +84,7 @@ export class StressRun {
   #hasFailedToConverge = false;
   readonly #slowMasters: SlowMasters;
   readonly #crashes: ActorCrashes;
+  readonly #firstFault = new FirstFault();
   readonly #subscriptions = new Subscription();
   #hasEnded = false;
   #onEnd = (): void => {};
@@ -105,7 +108,9 @@ export class StressRun {
     const workloads = this.#workloads;
     const begun = Promise.race([this.#begin(), this.#ended]);
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
-    const report = await working.finally(() => this.#close());
+    const report = await working.finally(() =>
+      this.#options.teardown === undefined ? this.#close() : this.#tearDown(),
+    );
     const verdict = verdictOf({
       seed: this.#seed,
       profile: this.#cluster.inspection.options.profile,
@@ -163,6 +168,7 @@ export class StressRun {
     const excuses = new Excuses(injected, recoveryOf(cluster.inspection.options.timing));
     for (const workload of this.#workloads) {
       workload.excuses = excuses;
+      workload.firstFaultMs = this.#firstFault.atMs(this.#conduct.changesMessages ? null : injected);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
@@ -223,6 +229,17 @@ export class StressRun {
     this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
   }
 
+  /** Closes the run after the user's hook, which may need the connections of the clients. */
+  async #tearDown(): Promise<void> {
+    this.#over.abort();
+    this.#faultsOver.abort();
+    const closing = attempt(async () => this.#options.teardown?.(this.#cluster));
+    const outcome = await this.#inTime(closing, teardownMs).finally(() => this.#close());
+    if (outcome?.type === 'done') return;
+    const reason = outcome === null ? `it did not end within ${teardownMs / 1_000} s` : String(outcome.error);
+    this.#add(unknownFinding('teardown', 'it ends without an error', reason));
+  }
+
   #close(): void {
     this.#subscriptions.unsubscribe();
     this.#over.abort();
@@ -260,7 +277,6 @@ export class StressRun {
     }
     const { universe, options } = cluster.inspection;
     const isSimulated = universe !== null;
-    const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     // The name is unique: no other run on this cluster begins at the same revision.
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
@@ -269,13 +285,20 @@ export class StressRun {
     if (options.stages.manifests.length > 0) this.#model?.writers.customized.add('kubelet');
     if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
+    this.#subscriptions.add(
+      cluster.inspection.events$.subscribe((event) => this.#firstFault.take(event, cluster.nowMs())),
+    );
     await this.#options.setup?.(cluster);
+    const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
+    const { onOperation } = this.#conduct;
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = () => this.#hasConverged();
     const explain = (violation: string) => this.#convergence().explain(violation);
     const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
     for (const [index, { make, name, clients }] of this.#checked.entries())
-      this.#workloads.push(make({ name, clients, prefix: `${run}-${index}`, hasConverged, explain, ...shared }));
+      this.#workloads.push(
+        make({ name, clients, prefix: `${run}-${index}`, hasConverged, explain, onOperation, ...shared }),
+      );
     for (const workload of this.#workloads) {
       // A feed that began late could miss a deleted object.
       await workload.catchUp();
@@ -361,8 +384,8 @@ export class StressRun {
   }
 
   /** Resolves with null if the promise takes too long. */
-  #inTime<T>(promise: Promise<T>): Promise<T | null> {
-    return withinTime<T | null>(this.#cluster.inspection.clock, promise, maxWaitMs, null);
+  #inTime<T>(promise: Promise<T>, withinMs = maxWaitMs): Promise<T | null> {
+    return withinTime<T | null>(this.#cluster.inspection.clock, promise, withinMs, null);
   }
 }
 

@@ -9,18 +9,20 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { type Conflict, conflictRows } from '../checks/core/linearizability/conflict.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { replayAdvice } from '../engine/core/failure.ts';
 import type { Trial } from '../engine/core/trial.ts';
 import { violationsOf } from '../engine/core/violation.ts';
 import { checkSavable, testOf, writeFailure } from '../engine/failure-file.ts';
-import { runTrial } from '../engine/run-trial.ts';
+import { runTrial, type TrialObserver } from '../engine/run-trial.ts';
 import type { SubjectResult } from '../engine/subject.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
-import { runSection } from '../reports/core/report-page.ts';
+import { type ReportSection, runSection } from '../reports/core/report-page.ts';
 import { reportHtml } from '../reports/report-html.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type StressVerdict, withAdvice } from './core/verdict.ts';
+import { hasBuiltInWorkloads } from './layers.ts';
 import { type StressOptions, stressOptions, testOptions } from './options.ts';
 import { StressRun } from './run.ts';
 import { clusterOptionsOf, completeTest, runWorkloads, type TestOptions } from './workloads-subject.ts';
@@ -45,9 +47,9 @@ export async function stress(
       throw new ClusterOptionsError(
         'failureFile cannot be used with a running cluster: pass the cluster options to stress instead',
       );
-    const run = new StressRun(given, options);
-    const reported = await withReport(options.reportFile, (onCluster) => {
-      onCluster(given);
+    const reported = await withReport(options, ({ onCluster, onFaultTime, onOperation }) => {
+      const run = new StressRun(given, options, { placed: null, endsEarly: false, onFaultTime, onOperation });
+      onCluster?.(given);
       return runWorkloads(given, options, run);
     });
     return reported.verdict;
@@ -68,7 +70,7 @@ export async function stress(
       ? { module: null, options: { ...complete } }
       : { module: pathOfModule(module), options: own };
   const trial: Trial = { seed, subject: 'workloads', ...test, steps: [] };
-  const { verdict, trace } = await withReport(complete.reportFile, (onCluster) => runTrial(trial, { onCluster }));
+  const { verdict, trace } = await withReport(complete, (observer) => runTrial(trial, observer));
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;
   if (failureFile !== undefined) {
@@ -78,19 +80,34 @@ export async function stress(
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;
 }
 
+const aftermathMs = 3_000;
+const conflictsShown = 5;
+
 /** Writes a page with the picture and the verdict of a run, if a file is given. */
 async function withReport<Result extends SubjectResult>(
-  file: string | undefined,
-  run: (onCluster: (cluster: Cluster) => void) => Promise<Result>,
+  test: StressOptions,
+  run: (observer: TrialObserver) => Promise<Result>,
 ): Promise<Result> {
-  if (file === undefined) return run(() => {});
+  const { reportFile: file } = test;
+  if (file === undefined) return run({});
   prepareOutputFile(file);
   const recorders: RunRecorder[] = [];
-  const result = await run((cluster) => recorders.push(new RunRecorder(cluster.inspection))).finally(() =>
-    recorders[0]?.close(),
-  );
-  const { outcome, text, seconds } = result.verdict;
-  const pictures = recorders.map((recorder) => runSection(withoutChecks(recorder.recording(), seconds)));
+  let cluster: Cluster;
+  const result = await run({
+    onCluster: (started) => void (cluster = started),
+    // The picture begins with the load, as the times in the verdict do.
+    onFaultTime: (isOpen) => isOpen && recorders.push(new RunRecorder(cluster.inspection, { targets: true })),
+    onOperation: (...operation) => recorders[0]?.noteOperation(...operation),
+  }).finally(() => recorders[0]?.close());
+  const { outcome, text, seconds, findings } = result.verdict;
+  const pictures = recorders.map((recorder) => {
+    const recording = withoutChecks(recorder.recording(), seconds);
+    // Without built-in workloads, the other lanes have the lab's requests, such as those for the targets of faults.
+    const clients = recording.clients.filter(({ name }) => hasBuiltInWorkloads(test) || !name.startsWith('client at '));
+    // A failing check is retried for a minute, which would leave little room for the load.
+    return runSection({ ...recording, clients, lastedMs: Math.min(recording.lastedMs, seconds * 1_000 + aftermathMs) });
+  });
+  const conflicts = findings.flatMap((finding) => finding.conflicts ?? []).slice(0, conflictsShown);
   const [head = '', ...details] = text.split('\n');
   const verdict = {
     title: 'Workloads, faults and checks',
@@ -98,9 +115,23 @@ async function withReport<Result extends SubjectResult>(
   } as const;
   await writeFile(
     file,
-    reportHtml({ title: `Stress test: ${outcome}`, result: head, sections: [...pictures, verdict] }),
+    reportHtml({
+      title: `Stress test: ${outcome}`,
+      result: head,
+      sections: [...pictures, ...conflicts.map(conflictSection), verdict],
+    }),
   );
   return result;
+}
+
+function conflictSection(conflict: Conflict): ReportSection {
+  return {
+    title: `The history of ${conflict.stuck.key} is not linearizable`,
+    blocks: [
+      { type: 'conflict', rows: conflictRows(conflict) },
+      { type: 'note', text: 'The bars show the order of calls and returns, and are not to scale.' },
+    ],
+  };
 }
 
 const shrinkingAdvice =

@@ -12,6 +12,7 @@ import { Excuses } from '../checks/core/excuses.ts';
 import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../checks/invariants/feed.ts';
 import type { ModelCheck } from '../checks/model-check.ts';
 import { type Attempt, attempt, poll, unlessAbsent } from '../common/attempt.ts';
+import type { OperationListener } from '../reports/core/picture/recording.ts';
 import type { LongestGap } from './core/longest-gap.ts';
 import type { Kind } from './core/manifests.ts';
 import { manifest } from './core/manifests.ts';
@@ -42,6 +43,7 @@ export interface WorkloadContext
   /** Resolves with what is known of the object that a violation names, or with null. */
   readonly explain: (violation: string) => Promise<Stuck | null>;
   readonly onViolation: (finding: Finding) => void;
+  readonly onOperation?: OperationListener | undefined;
 }
 
 export abstract class Workload {
@@ -63,6 +65,8 @@ export abstract class Workload {
   gap: LongestGap | null = null;
   /** What the faults of the run excuse. Set when they have ended. */
   excuses = new Excuses(null, () => 0);
+  /** When the first fault began. Set when all have ended. */
+  firstFaultMs = Infinity;
   readonly #context: WorkloadContext;
   readonly #invariants: WorkloadInvariant[] = [];
   readonly #random: readonly Random[];
@@ -157,10 +161,10 @@ export abstract class Workload {
     return outcome.type === 'done' ? outcome : null;
   }
 
-  /** Runs one operation and counts it by its outcome. */
-  async measure<T>(run: () => Promise<T>): Promise<Attempt<T>> {
+  /** Runs one operation and counts it by its outcome, which `revise` can change. */
+  async measure<T>(run: () => Promise<T>, revise = (outcome: Attempt<T>) => outcome): Promise<Attempt<T>> {
     const startMs = this.cluster.nowMs();
-    const outcome = await attempt(run);
+    const outcome = revise(await attempt(run));
     this.meter.add(outcome.type, this.cluster.nowMs() - startMs);
     if (outcome.type === 'done' || outcome.type === 'conflict') this.gap?.note(this.cluster.nowMs());
     return outcome;
@@ -195,16 +199,16 @@ export abstract class Workload {
   }
 
   /** Returns the cluster as each client sees it. Faults can pause or cut off such a client by itself. */
-  protected openClients(): readonly Cluster[] {
+  protected openClients(): readonly { readonly name: string; readonly cluster: Cluster }[] {
     // One operation can last for the whole run, as that of a leader does.
     const onReply = (reply: unknown): void => {
       const { type, status = 0 } = (reply ?? {}) as { readonly type?: string; readonly status?: number };
       if (type !== 'failed' && status < 500) this.gap?.noteService(this.cluster.nowMs());
     };
     return this.#random.map(() => {
-      const { cluster, close } = this.cluster.inspection.openClient({ onReply });
+      const { name, cluster, close } = this.cluster.inspection.openClient({ onReply });
       this.subscriptions.add(close);
-      return cluster;
+      return { name, cluster };
     });
   }
 

@@ -50,12 +50,18 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
 function runTest(
   cluster: Cluster,
   test: TestOptions,
-  { faults, signal, onFaultTime, scope }: SubjectContext,
+  { faults, signal, onFaultTime, onOperation, changesMessages, scope }: SubjectContext,
 ): Promise<SubjectResult> {
   // A saved failure can have faults that the test has excluded since.
   const allowed = faults && withoutFaults(faults, test.excludeFaults);
   const placed = allowed?.steps.length ? allowed : null;
-  const run = new StressRun(cluster, test, { placed, onFaultTime, endsEarly: test.endsEarly ?? false });
+  const run = new StressRun(cluster, test, {
+    placed,
+    onFaultTime,
+    onOperation,
+    changesMessages,
+    endsEarly: test.endsEarly ?? false,
+  });
   signal.addEventListener('abort', () => run.end());
   return runWorkloads(cluster, test, run, scope);
 }

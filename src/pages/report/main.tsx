@@ -5,6 +5,7 @@ import type { Block, Condition, ReportPage } from '../../lab/reports/core/report
 import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
+import { ConflictChart } from './conflict.tsx';
 import { Intervals } from './intervals.tsx';
 import { Latencies } from './latencies.tsx';
 import { Runs } from './runs.tsx';
@@ -73,6 +74,8 @@ function blockView(block: Block): VNode {
       return <Intervals charts={block.charts} />;
     case 'latencies':
       return <Latencies charts={block.charts} />;
+    case 'conflict':
+      return <ConflictChart rows={block.rows} />;
     case 'runs':
       return <Runs runs={block.runs} />;
   }

@@ -1,5 +1,6 @@
 /** The violations in a verdict, each with its time and the names that lead to its messages. */
 
+import { conflictLines } from '../../checks/core/linearizability/conflict.ts';
 import { isEscape } from '../../stress/core/leaks.ts';
 import { namesInText } from '../../stress/core/names.ts';
 import type { SourceLine } from '../../stress/core/source-line.ts';
@@ -22,6 +23,8 @@ export interface RunViolation {
   readonly source?: SourceLine | undefined;
   /** Present only for a liveness violation, in which something failed to happen. */
   readonly stuck?: Stuck;
+  /** A line for each of the operations that conflict, if a history is not linearizable. @internal */
+  readonly conflict?: readonly string[];
 }
 
 /** Returns the violations in order. Those that were only found at the end come last. */
@@ -42,13 +45,18 @@ export function isUntested({ claim }: Finding): boolean {
   return claim === 'it was tested' || claim === 'it was served most of the time';
 }
 
-function ofFinding({ about, claim, details, seen = [] }: Finding): readonly RunViolation[] {
+function ofFinding({ about, claim, details, seen = [], conflicts }: Finding): readonly RunViolation[] {
   const named = { claim: `${about}: ${claim}` };
   if (seen.length === 0) {
     const text = details[0] ?? claim;
     return [{ ...named, text, atMs: null, names: namesInText(text) }];
   }
-  return seen.map((sight, index) => ({ ...named, text: details[index] ?? claim, ...sight }));
+  return seen.map((sight, index) => ({
+    ...named,
+    text: details[index] ?? claim,
+    ...sight,
+    ...(conflicts && { conflict: conflictLines(conflicts[index]) }),
+  }));
 }
 
 /** Returns whether a run has the same violation, perhaps at another time. */

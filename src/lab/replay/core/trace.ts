@@ -48,14 +48,14 @@ const leading = /^leads the store/;
 
 /** Returns the messages that led to a violation, with a line for each. */
 export function traceOf(record: RunRecord, violation: RunViolation): Trace {
-  const { claim, text, atMs, names, stuck } = violation;
+  const { claim, text, atMs, names, stuck, conflict = [] } = violation;
   const time = atMs === null ? 'found at the end' : `at ${seconds(atMs)}`;
   const detail = detailOf(violation, stuck ? Infinity : detailMax);
   const faults = conditionsOf(record);
   const key = record.messages.some(({ traffic }) => traffic !== undefined)
     ? legend
     : `${legend} Each write increments the revision.`;
-  const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...faults, key];
+  const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...conflict, ...faults, key];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
   if (stuck?.object !== undefined) {
     const subject = { has: concerning(stuck, text) };

@@ -1,4 +1,5 @@
 /** What the page of a report shows, as plain data. src/pages/report draws it. */
+import type { ConflictRow } from '../../checks/core/linearizability/conflict.ts';
 import type { Table } from './format.ts';
 import type { Recording } from './picture/recording.ts';
 
@@ -29,6 +30,7 @@ export type Block =
   | { readonly type: 'table'; readonly label: string; readonly table: Table }
   | { readonly type: 'intervals'; readonly charts: readonly IntervalChart[] }
   | { readonly type: 'latencies'; readonly charts: LatencyCharts }
+  | { readonly type: 'conflict'; readonly rows: readonly ConflictRow[] }
   | { readonly type: 'runs'; readonly runs: readonly NamedRecording[] };
 
 /** One figure for each setup. */

@@ -4,6 +4,7 @@
  */
 
 import { type FaultReport, faultProblem, type InjectedFault } from '../../../cluster/faults/core/report.ts';
+import { type Conflict, conflictLines } from '../../checks/core/linearizability/conflict.ts';
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, profileNote, secondsText } from '../../reports/core/format.ts';
@@ -22,6 +23,8 @@ export interface Finding {
   readonly details: readonly string[];
   /** The violations whose times are known, in order. */
   readonly seen?: readonly Sight[];
+  /** For each history in `details` that is not linearizable, the operations that conflict. @internal */
+  readonly conflicts?: readonly Conflict[];
 }
 
 /** The cases to which a check was not applied for one reason. */
@@ -147,9 +150,12 @@ export function withAdvice(verdict: StressVerdict, advice: string): StressVerdic
 
 function textOf(run: Run, outcome: StressVerdict['outcome']): string {
   const head = `${outcome.toUpperCase()} after ${run.seconds.toFixed(1)} s, seed ${run.seed}`;
-  const findings = run.findings.flatMap(({ about, claim, outcome: each, details }) => [
+  const findings = run.findings.flatMap(({ about, claim, outcome: each, details, conflicts = [] }) => [
     `${(each === 'holds' ? each : each.toUpperCase()).padEnd(8)}  ${about}: ${claim}`,
-    ...details.slice(0, detailsShown).map((detail) => `            ${detail}`),
+    ...details
+      .slice(0, detailsShown)
+      .flatMap((detail, index) => [detail, ...conflictLines(conflicts[index])])
+      .map((line) => `            ${line}`),
     ...(details.length > detailsShown ? [`            and ${details.length - detailsShown} more`] : []),
   ]);
   return [

@@ -43,7 +43,7 @@ interface Believer {
 }
 
 export class Locks extends Workload {
-  readonly #clusters = this.openClients();
+  readonly #clusters = this.openClients().map(({ cluster }) => cluster);
   readonly #exclusive = this.invariant(`one ${this.role} at a time`);
   readonly #fenced = this.invariant('nobody writes without the lock');
   readonly #reported = this.invariant(`a ${this.role} is told of its loss before the next one takes over`);

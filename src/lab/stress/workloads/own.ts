@@ -1,16 +1,18 @@
 /**
- * Runs a function of the user as a workload. The function is called repeatedly. An error that a cluster cannot cause is
+ * Runs a function of the user as a workload. The function is called repeatedly. An error that no fault can cause is
  * a finding.
  */
 
+import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Attempt } from '../../common/attempt.ts';
-import { attempt } from '../../common/attempt.ts';
+import { attempt, hadNoEffect } from '../../common/attempt.ts';
+import { isAbort, networkOutcome } from '../../common/network-errors.ts';
 import { asClient, type Client } from '../../user-code/test-scope.ts';
-import { sourceOf } from '../../user-code/user-lines.ts';
+import { causesOf, sourceOf } from '../../user-code/user-lines.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
@@ -32,44 +34,97 @@ export interface OwnWorkloadContext {
 }
 
 /**
- * Performs one operation and resolves. Errors from the cluster are counted; any other error is reported as a finding.
+ * Performs one operation and resolves. Errors that a fault can cause are counted; any other error is a violation.
  */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
+
+const outcomesByClass = {
+  refused: 'refused',
+  indeterminate: 'unclear',
+  conflict: 'conflict',
+  violation: 'failed',
+} as const;
+
+type Classifier = (error: Error) => keyof typeof outcomesByClass | undefined;
+
+/** `judge` is absent for a success, an error of the cluster, and an unknown error. */
+type Judged<T> = Attempt<T> & { readonly judge?: 'user' | 'network' };
 
 export class Own extends Workload {
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
   /** The reason in the verdict for each status code. */
   readonly #refusals = new Map<number, string>();
-  readonly #clusters = this.openClients();
+  readonly #clients = this.openClients();
+  readonly #classify: Classifier | undefined;
+  readonly #onOperation: WorkloadContext['onOperation'];
+  /** The first error of a service that needs a fault as its explanation. */
+  #firstError: { readonly atMs: number; readonly error: Error } | null = null;
 
-  constructor(context: WorkloadContext, run: OwnWorkload) {
+  constructor(context: WorkloadContext, run: OwnWorkload, classify?: Classifier) {
     super({ ...context, history: { ...context.history, areKeysUsed: true } });
     this.#run = run;
+    this.#classify = classify;
+    this.#onOperation = context.onOperation;
   }
 
   async operate(client: number, random: Random): Promise<Attempt<unknown>> {
     const { signal, histories, name } = this;
-    const cluster = this.#clusters[client] as Cluster;
-    const record: OwnWorkloadContext['record'] = (call, run) => histories.record(`${name}-${client}`, call, run);
+    const { cluster, name: lane } = must(this.#clients[client], 'each client is open');
+    const record: OwnWorkloadContext['record'] = (call, run) =>
+      histories.record(`${name}-${client}`, call, run, (outcome) => {
+        const judged = this.#judged(outcome);
+        // A client that retries reports only its last attempt, so a refused connection proves nothing.
+        return judged.judge !== 'network' && hadNoEffect(judged);
+      });
     const owner: Client = {
       cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
-      onError: (error) => void attempt(() => Promise.reject(error)).then((outcome) => this.#take(outcome)),
+      onError: (error) =>
+        void attempt(() => Promise.reject(error)).then((outcome) => this.#take(this.#judged(outcome))),
     };
     const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
-    return this.#take(await this.measure(() => asClient(owner, run)));
+    const startMs = this.cluster.nowMs();
+    const outcome = await this.measure(
+      () => asClient(owner, run),
+      (each) => this.#judged(each),
+    );
+    this.#onOperation?.(lane, this.cluster.nowMs() - startMs, {
+      text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
+      result: outcome.type === 'done' || outcome.type === 'unclear' ? outcome.type : 'failed',
+    });
+    return this.#take(outcome);
   }
 
   /** The user's objects and keys stay. */
   override async clear(): Promise<void> {}
 
-  #take(outcome: Attempt<unknown>): Attempt<unknown> {
+  protected override async judge(): Promise<void> {
+    if (this.#firstError === null || this.#firstError.atMs >= this.firstFaultMs) return;
+    this.#invariant.doubt = `an operation failed before any fault was injected: ${errorText(this.#firstError.error)}. If the service was still starting, wait in setup until it responds`;
+  }
+
+  #judged<T>(outcome: Attempt<T>): Judged<T> {
     if (outcome.type === 'done') return outcome;
-    const { type, error } = outcome;
-    const isInvalid = error instanceof StoreRequestError && error.code === 'invalidRequest';
-    if (isInvalid || (type === 'failed' && error.name !== 'AbortError'))
+    const { error } = outcome;
+    try {
+      const given = this.#classify?.(error);
+      if (given) return { type: outcomeOfClass(given), error, judge: 'user' };
+    } catch (cause) {
+      return { type: 'failed', error: new Error(`classify failed for ${error}: ${cause}`, { cause }), judge: 'user' };
+    }
+    if (isAbort(error)) return { type: 'unclear', error, judge: 'network' };
+    return networkOutcome(error) === undefined ? outcome : { judge: 'network', ...outcome };
+  }
+
+  #take(outcome: Judged<unknown>): Attempt<unknown> {
+    if (outcome.type === 'done') return outcome;
+    const { type, error, judge } = outcome;
+    const isInvalid = judge !== 'user' && error instanceof StoreRequestError && error.code === 'invalidRequest';
+    const isExpected = type === 'conflict' || (this.signal.aborted && isAbort(error));
+    if (isInvalid || type === 'failed')
       this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+    else if (judge !== undefined && !isExpected) this.#firstError ??= { atMs: this.cluster.nowMs(), error };
     else if (type === 'refused' && isOddStatus(error)) this.#skipRefused(error);
     return outcome;
   }
@@ -80,4 +135,15 @@ export class Own extends Workload {
     this.#refusals.set(code, reason);
     this.#invariant.skip(reason);
   }
+}
+
+function outcomeOfClass(given: keyof typeof outcomesByClass): (typeof outcomesByClass)[typeof given] {
+  if (Object.hasOwn(outcomesByClass, given)) return outcomesByClass[given];
+  throw new TypeError(`it must return ${Object.keys(outcomesByClass).join(', ')} or undefined, but returned ${given}`);
+}
+
+/** `fetch` has its reason only in the cause of its error. */
+function errorText(error: Error): string {
+  const { message = '' } = causesOf(error).at(-1) ?? {};
+  return String(error).includes(message) ? String(error) : `${error} (${message})`;
 }

@@ -53,7 +53,7 @@ export function windowsOf(records: readonly HistoryRecord[], sizeMin = sizeMinDe
   let window: HistoryRecord[] = [];
   let latestReturn = Number.NEGATIVE_INFINITY;
   const close = (): void => {
-    const isPartial = open.length > openMax && mayNeedMore(window);
+    const isPartial = open.length > openMax && mayNeedMore(window, open);
     windows.push({ records: [...window, ...open.slice(-openMax)], isPartial });
   };
   for (const [index, record] of ordered.entries()) {
@@ -91,7 +91,10 @@ function beginWith(key: string, value: string | null, atNs: number): HistoryReco
   return value === null ? { ...when, op: 'delete' } : { ...when, op: 'put', value };
 }
 
-/** Returns whether a write whose value was never read could explain something in this window. */
-function mayNeedMore(window: readonly HistoryRecord[]): boolean {
-  return window.some(({ op, ok, value = null }) => (op === 'get' ? value === null : op !== 'put' && ok !== undefined));
+/** Returns whether a write with unknown outcome could explain something in this window. */
+function mayNeedMore(window: readonly HistoryRecord[], open: readonly HistoryRecord[]): boolean {
+  const values = new Set(open.map(({ op, value }) => (op === 'delete' ? null : value)));
+  return window.some(({ op, ok, value = null }) =>
+    op === 'get' ? values.has(value) : op !== 'put' && ok !== undefined,
+  );
 }

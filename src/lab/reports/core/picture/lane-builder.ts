@@ -1,4 +1,4 @@
-/** Collects the lanes of API servers, of the load balancer, of the elected roles and of workloads. */
+/** Collects the lanes of API servers, of the load balancer, of the elected roles, of workloads and of fault targets. */
 import type { KubernetesObject } from '../../../../kubernetes/api/kubernetes-object.ts';
 import { rounded } from '../statistics.ts';
 import { type Lane, type LaneState, laneTypes, type Outage } from './recording.ts';
@@ -52,6 +52,16 @@ export class LaneBuilder {
     );
   }
 
+  /** Takes the faults that a pod or a node has from now on, or null if it is gone. Its first fault adds its lane. */
+  noteTarget(name: string, atMs: number, faults: readonly string[] | null): void {
+    if (faults === null) return this.#note('target', name, { atMs, look: 'absent', text: 'deleted' });
+    if (faults.length === 0 && !this.#lanes.has(name)) return;
+    const healthy = { look: 'running', text: 'no fault' } as const;
+    if (!this.#lanes.has(name)) this.#note('target', name, { atMs: 0, ...healthy });
+    const look = faults.includes('kill') ? 'down' : faults.includes('pause') ? 'paused' : 'degraded';
+    this.#note('target', name, faults.length === 0 ? { atMs, ...healthy } : { atMs, look, text: faults.join(', ') });
+  }
+
   /** Keeps the states that `since` returns, and forgets the lanes of what is gone. */
   trim(since: (states: readonly LaneState[]) => LaneState[]): void {
     for (const [key, lane] of this.#lanes) {
@@ -73,7 +83,8 @@ export class LaneBuilder {
   }
 
   #note(type: Lane['type'], name: string, state: LaneState, key = name): void {
-    const isLeftOut = state.look === 'absent' || (type === 'workload' && this.#lanes.size >= lanesMax);
+    const isLeftOut =
+      state.look === 'absent' || ((type === 'workload' || type === 'target') && this.#lanes.size >= lanesMax);
     if (isLeftOut && !this.#lanes.has(key)) return;
     const lane = this.#lanes.get(key) ?? { type, name, states: [] };
     this.#lanes.set(key, lane);

@@ -83,6 +83,13 @@ export class RecordingBuilder {
     if (this.#hasRoom()) addTo(this.#clients, name, { ...operation, ...times });
   }
 
+  /** Takes a call of a workload. If its requests to the cluster show its result, it would only hide them. */
+  noteWorkloadCall(client: string, operation: ClientOperation): void {
+    const last = this.#clients.get(client)?.at(-1);
+    const hasRequests = last !== undefined && last.atMs >= rounded(operation.atMs);
+    if (!hasRequests || (operation.result !== 'done' && last.result === 'done')) this.noteOperation(client, operation);
+  }
+
   /** Takes the rules that hold for links from now on. */
   noteRules(atMs: number, rules: readonly FaultRule[]): void {
     const stores = [...this.#masters.keys()].map((name) => `${name}/store`);

@@ -24,6 +24,13 @@ export interface ClientOperation {
   readonly result: 'done' | 'failed' | 'unclear';
 }
 
+/** Takes an operation of a user's workload that has just ended. */
+export type OperationListener = (
+  client: string,
+  lastedMs: number,
+  end: Pick<ClientOperation, 'text' | 'result'>,
+) => void;
+
 export interface FaultArea {
   readonly atMs: number;
   readonly untilMs: number;
@@ -58,7 +65,7 @@ export interface LaneState {
 }
 
 /** The kinds of lanes between those of masters and clients, in their order. */
-export const laneTypes = ['apiserver', 'balancer', 'role', 'workload'] as const;
+export const laneTypes = ['apiserver', 'balancer', 'role', 'workload', 'target'] as const;
 
 export interface Lane {
   readonly type: (typeof laneTypes)[number];
@@ -95,5 +102,8 @@ export function initialMoment({ faults, lastedMs }: Recording): number {
 /** Leaves out the lanes that only have the first read of a stress run, and the checks after its `seconds`. */
 export function withoutChecks(recording: Recording, seconds: number): Recording {
   const isAtWork = ({ atMs }: ClientOperation): boolean => atMs > 0 && atMs < seconds * 1_000;
-  return { ...recording, clients: recording.clients.filter(({ operations }) => operations.some(isAtWork)) };
+  const clients = recording.clients.filter(
+    ({ name, operations }) => name.startsWith('client-') || operations.some(isAtWork),
+  );
+  return { ...recording, clients };
 }
