@@ -77,8 +77,8 @@ export const probes = {
   },
   'node-cache'() {
     const cache = new NodeCache({ checkperiod: 0.005 });
-    cache.set('key', 1, 0.01);
-    return takes(10, () => new Promise((end) => cache.on('expired', end))).finally(() => cache.close());
+    const expired = () => new Promise((end) => cache.on('expired', end).set('key', 1, 0.01));
+    return takes(10, expired).finally(() => cache.close());
   },
   async opossum() {
     const breaker = new CircuitBreaker(never, { timeout: 5, resetTimeout: 10 });
@@ -88,8 +88,8 @@ export const probes = {
   pino: () => new Promise((write) => pino({ base: null }, { write }).info('hello')),
   xstate() {
     const states = { waiting: { after: { 10: 'done' } }, done: { type: 'final' } };
-    const machine = createActor(createMachine({ initial: 'waiting', states })).start();
-    return takes(10, () => toPromise(machine).then(() => machine.sessionId));
+    const machine = createActor(createMachine({ initial: 'waiting', states }));
+    return takes(10, () => toPromise(machine.start()).then(() => machine.sessionId));
   },
 };
 
