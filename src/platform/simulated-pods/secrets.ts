@@ -1,5 +1,6 @@
 /** Keeps the values of Secrets and tokens out of traces, wherever a pod sends or logs them. */
 import { utf8Text } from '../../base/bytes.ts';
+import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
 import { operation } from '../../runtime/host/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 
@@ -19,9 +20,9 @@ export class Secrets {
   /** Must be called with each message. */
   readonly learn = ({ envelope }: SentMessage): void => {
     const request = envelope[0] === operation.ask ? envelope[6].request : null;
-    const { resource, body } = (request ?? {}) as { readonly resource?: string; readonly body?: unknown };
-    if (resource !== 'secrets' || !(body instanceof Uint8Array)) return;
-    const { data, stringData } = (parsed(utf8Text(body)) ?? {}) as Secret;
+    const { resource, body } = (request ?? {}) as Partial<ResourceRequest>;
+    if (resource !== 'secrets' || body?.bytes === undefined) return;
+    const { data, stringData } = (parsed(utf8Text(body.bytes)) ?? {}) as Secret;
     const plain = [
       ...Object.values(stringData ?? {}).map(String),
       ...Object.values(data ?? {}).map((encoded) => Buffer.from(String(encoded), 'base64').toString()),
