@@ -34,6 +34,8 @@ export interface NodeRuntimeState {
   /** The subscribers to changes. */
   readonly listeners: Set<StreamId>;
   readonly routes: ProgramRoutes;
+  /** The uids of the pods that a fault keeps down. */
+  held: readonly string[];
 }
 
 type Asks = RuntimeProtocol['asks'];
@@ -58,6 +60,7 @@ function init(args: NodeRuntimeArgs | null, { random, wallMs }: ActorContext): N
     handler,
     listeners: new Set(),
     routes: new ProgramRoutes(args?.programs?.proxy),
+    held: [],
   };
 }
 
@@ -107,6 +110,12 @@ function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect
       return passTo(runtimeFor(state, body.request.runtimeHandler), state, input);
     case 'pullImage':
       return passTo(runtimeFor(state, body.request.sandbox.runtimeHandler), state, input);
+    case 'holdPods':
+      state.held = body.request.podUids;
+      return passTo(runtimeFor(state, ''), state, input);
+    case 'createContainer':
+      if (isHeld(state, body.request.sandboxId)) return [failure(input.request, 'held', 'a fault keeps the pod down')];
+      return passTo(ownerOf(state, body.request), state, input);
     case 'signalPod':
       return passTo(isSimulated(state, body.request.podUid) ? state.simulated : state.programs, state, input);
     case 'setVolume':
@@ -151,6 +160,12 @@ function runSandbox(state: NodeRuntimeState, input: RuntimeAskInput, config: San
   }
   if (handler === 'simulated') state.programs.disown(uid);
   return passTo(handler === 'simulated' ? state.simulated : state.programs, state, input);
+}
+
+function isHeld({ held, simulated, programs }: NodeRuntimeState, sandboxId: string): boolean {
+  if (held.length === 0) return false;
+  const sandboxes = [...simulated.sandboxes(), ...programs.sandboxes()];
+  return sandboxes.some(({ id, config }) => id === sandboxId && held.includes(config.uid));
 }
 
 function isSimulated({ hasPrograms, simulated }: NodeRuntimeState, podUid: string): boolean {

@@ -214,7 +214,7 @@ export class Faults {
   /** Ends the pause of the programs whose runtime has been resumed or replaced. */
   #resumePrograms(targets: readonly MemberTarget[]): Promise<void> {
     const runtimes = targets.flatMap(pathsOfTarget).filter((path) => path === runtimeOf(memberOf(path)));
-    return this.pods.setPaused(runtimes.map(memberOf), 'node', false);
+    return this.pods.resumeNodes(runtimes.map(memberOf));
   }
 
   #frontsOf(name: string): readonly MemberTarget[] {

@@ -129,16 +129,16 @@ export class FaultInjector {
   /**
    * Injects a fault into targets that `random` chooses. If that fails, rejects and undoes the parts that were injected.
    */
-  async inject(action: PlannedAction, random: Random): Promise<Injection> {
+  async inject(action: PlannedAction, random: Random, hasDuration: boolean): Promise<Injection> {
     this.#review();
-    const injected = await this.#inject(action, random);
+    const injected = await this.#inject(action, random, hasDuration);
     const injection = isNeutral(action) ? { ...injected, futility: () => neutralReason } : injected;
     const reason = injection.futility?.(this.#world.faults.reach) ?? null;
     if (reason !== null) this.#futile.set(injection, reason);
     return injection;
   }
 
-  async #inject(action: PlannedAction, random: Random): Promise<Injection> {
+  async #inject(action: PlannedAction, random: Random, hasDuration: boolean): Promise<Injection> {
     const { faults } = this.#sources;
     const onActors = (targets: readonly string[], heal: Heal, type?: 'pause' | 'slow'): Injection => {
       return { targets, heal, futility: (reach) => reach.ofActors(targets), ...(type && this.#onNodes(type, targets)) };
@@ -146,7 +146,9 @@ export class FaultInjector {
     switch (action.type) {
       case 'kill': {
         const targets = await this.#choose(action.targets, random);
-        const heal = await this.#all(targets.map((name) => () => this.#kill(name)));
+        const kill = (name: string): Promise<Heal> =>
+          faults.pods.isPod(name) ? this.#killPods(name, hasDuration) : this.#kill(name);
+        const heal = await this.#all(targets.map((name) => () => kill(name)));
         return { targets, heal, futility: (reach) => reach.ofKill(targets) };
       }
       case 'pause': {
@@ -281,13 +283,19 @@ export class FaultInjector {
     return ({ faults }) => faults.children.end(holds);
   }
 
-  async #kill(name: string, stop?: InjectorSources['stopGracefully']): Promise<Heal> {
-    if (this.#world.faults.children.isChild(name)) return this.#holdChild('kill', name);
-    if (this.#world.faults.pods.isPod(name)) {
-      await this.#world.faults.pods.kill(name);
+  async #killPods(name: string, hasDuration: boolean): Promise<Heal> {
+    const { pods } = this.#world.faults;
+    if (!hasDuration) {
+      await pods.kill(name);
       // The kubelet restarts the containers.
       return async () => {};
     }
+    const hold = await pods.hold(name);
+    return ({ faults }) => faults.pods.release(hold);
+  }
+
+  async #kill(name: string, stop?: InjectorSources['stopGracefully']): Promise<Heal> {
+    if (this.#world.faults.children.isChild(name)) return this.#holdChild('kill', name);
     await this.#world.held.kill(name, stop);
     return ({ held }) => held.endKill(name);
   }

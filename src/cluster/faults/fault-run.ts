@@ -294,7 +294,7 @@ export class FaultRun {
     }: Pick<BegunFault, 'number' | 'fromMs'> & { readonly name: string; readonly random: Random },
   ): Promise<BegunFault> {
     const { fabric, injector, onFault } = this.#sources;
-    const injection = await this.#change(() => injector.inject(step.action, random));
+    const injection = await this.#change(() => injector.inject(step.action, random, (step.forMs ?? 0) > 0));
     const { index, fault, forMs } = step;
     const begun = { number, fromMs, injection, untilMs: forMs === null ? null : fabric.trueMs() + forMs };
     this.#begun.set(name, begun);

@@ -53,7 +53,9 @@ export type RuntimeFailureCode =
   /** The container could not be started, for example because its command does not exist. */
   | 'startFailed'
   | 'timedOut'
-  | 'unsupported';
+  | 'unsupported'
+  /** A fault keeps the pod down. */
+  | 'held';
 
 export type RuntimeOutcome<Result extends object> = ({ readonly type: 'done' } & Result) | RuntimeFailure;
 
@@ -357,6 +359,11 @@ export interface RuntimeProtocol extends Protocol {
      */
     readonly signalPod: {
       readonly request: { readonly podUid: string; readonly signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' };
+      readonly reply: RuntimeOutcome<Empty>;
+    };
+    /** Replaces the pods that a fault keeps down, for which `createContainer` fails with `held`. Not a part of CRI. */
+    readonly holdPods: {
+      readonly request: { readonly podUids: readonly string[] };
       readonly reply: RuntimeOutcome<Empty>;
     };
     readonly removeContainer: {

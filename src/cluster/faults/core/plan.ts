@@ -97,7 +97,7 @@ interface OnLinks extends Lasting {
 export type FaultAction =
   /** Kills the targets like `kill -9`, and restarts them at the end. */
   | ({ readonly kill: FaultTarget } & Lasting)
-  /** Kills the containers of pods. Their kubelet restarts them, so the fault needs no duration. */
+  /** Kills the containers of pods. Their kubelet restarts them, but not before the end of `for`. */
   | { readonly kill: FaultPods }
   /**
    * Pauses the targets. The target `cluster` pauses all members and their clocks, as when the machine sleeps. `program`

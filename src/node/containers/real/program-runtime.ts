@@ -212,6 +212,8 @@ export class ProgramRuntime implements ContainerRuntime {
         return this.#containers.start(request, ask.request.containerId);
       case 'stopContainer':
         return this.#containers.stop(request, ask.request.containerId, ask.request.graceMs);
+      case 'holdPods':
+        return this.#push([done(request)]);
       case 'signalPod':
         return this.#signalPod(request, ask.request);
       case 'updateContainerResources':

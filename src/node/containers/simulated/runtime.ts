@@ -243,6 +243,8 @@ export class SimulatedRuntime {
         return this.#start(request, ask.request.containerId);
       case 'stopContainer':
         return this.#stop(request, ask.request.containerId, ask.request.graceMs);
+      case 'holdPods':
+        return this.#done(request);
       case 'signalPod':
         return this.#signalPod(request, ask.request);
       case 'updateContainerResources':

@@ -107,10 +107,17 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, tur
   }
   const { config } = verdict;
   const { resources = {} } = record.spec;
-  if (instance?.state === 'exited') record.crashBackoff.count(instance.sinceMs, turn.nowMs);
+  const { nowMs } = turn;
   const operation = begin(record, 'create');
   turn.call('createContainer', { sandboxId: scope.sandboxId, config }, (reply, later) => {
     if (!finish(record, operation)) return;
+    if (reply.type === 'failed' && reply.code === 'held') {
+      // A back-off would keep the pod down for longer than its fault.
+      record.waiting = { reason: 'CreateContainerError', message: reply.message };
+      retryLater(record, scope, later);
+      return;
+    }
+    if (instance?.state === 'exited') record.crashBackoff.count(instance.sinceMs, nowMs);
     if (reply.type !== 'done') {
       failed(record, scope, 'CreateContainerError', reply.type === 'failed' ? reply.message : '', later);
       return;

@@ -39,6 +39,30 @@ test.for([
   expect(restarts(0)(await cluster.api.get('pod/web-0'))).toBe(true);
 });
 
+test.for([
+  [[{ kill: 'pod/db-0', for: '40s' }]],
+  [
+    [
+      { kill: 'pod/db-0', for: '20s' },
+      { at: '10s', kill: 'pod/db-0', for: '30s' },
+    ],
+  ],
+  [
+    [
+      { kill: 'pod/db-0', for: '40s' },
+      { at: '10s', kill: 'every node', for: '1s' },
+    ],
+  ],
+] as const)('%j keeps the pod down for 40 s, and no longer', async ([steps]) => {
+  await using cluster = await clusterWith(pod('db-0'));
+  const plan = cluster.faults.run({ steps });
+  await cluster.sleep(39_000);
+  const [{ ready, state }] = (await cluster.api.get('pod/db-0')).status.containerStatuses;
+  expect([ready, state.waiting?.message]).toEqual([false, 'a fault keeps the pod down']);
+  expect((await plan).faults.filter(({ prevented }) => prevented !== null)).toEqual([]);
+  await cluster.waitFor('pod/db-0', restarts(1), { timeoutMs: 3_000 });
+});
+
 test('a paused pod fails its probes until the last of its pauses has ended', async () => {
   const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 1, failureThreshold: 1 };
   await using cluster = await clusterWith(pod('db-0', { readinessProbe }));
