@@ -123,15 +123,22 @@ export class Faults {
     if (this.children.isChild(name)) return this.children.kill(name);
     if (this.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
-    const target = this.target(name);
+    const target = this.pods.sparingSockets(this.target(name));
     this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
     for (const actor of this.residentsOf(name)) await this.kill(actor);
     if (target.type === 'actors') {
-      await this.#launcher.killActors(target.thread.name, target.paths);
+      await this.#killActors(name, target);
       return;
     }
     await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
+  }
+
+  async #killActors(name: string, { thread, paths }: Extract<MemberTarget, { type: 'actors' }>): Promise<void> {
+    const whole = this.target(name);
+    // A thread that is spared has to run to end its actors.
+    if (whole.type === 'threads') await resumeTargets(this.#fabric, this.#launcher, [whole]);
+    await this.#launcher.killActors(thread.name, paths);
   }
 
   async #killPods(name: string): Promise<void> {
@@ -294,12 +301,12 @@ export class Faults {
     if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
     if (this.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
-    const target = this.target(name);
+    const target = this.pods.sparingSockets(this.target(name));
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
     if (stop !== undefined) await stop();
     await this.children.release([name, ...this.partsOf(name)]);
     if (target.type === 'actors') {
-      await this.#launcher.killActors(target.thread.name, target.paths);
+      await this.#killActors(name, target);
       await this.#launcher.startActorsAgain(target.thread.name, target.paths);
     } else {
       const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));

@@ -232,8 +232,9 @@ export class FaultInjector {
 
   #onNodes(type: 'pause' | 'slow' | 'clock', targets: readonly string[]): Pick<Injection, 'onPods'> {
     const { faults } = this.#world;
-    const nodes = faults.pods.hasPrograms ? faults.nodesIn(targets) : [];
-    return nodes.length === 0 ? {} : { onPods: { type, of: nodes } };
+    if (!faults.pods.hasPrograms) return {};
+    const of = [...faults.nodesIn(targets), ...targets.flatMap((name) => faults.pods.uidsOf(name))];
+    return of.length === 0 ? {} : { onPods: { type, of } };
   }
 
   /** Injects the faults that change the data or the members of the cluster. */

@@ -106,7 +106,10 @@ export function packetRules(input: PacketRulesInput): string {
  * Returns the chains for the faults of the connections that pods have opened. Both see the address of the endpoint:
  * one runs after the translation of a Service address, and the other before its reversal.
  */
-function faultChains({ faults, pods, routes }: PacketRulesInput, untranslated: readonly Route[]): readonly string[] {
+function faultChains(
+  { faults, pods, routes, nodeAddress }: PacketRulesInput,
+  untranslated: readonly Route[],
+): readonly string[] {
   if (faults === undefined) return [];
   const version = chain(faults.version, '', []);
   if (faults.faults.rules.length === 0) return [version];
@@ -114,6 +117,11 @@ function faultChains({ faults, pods, routes }: PacketRulesInput, untranslated: r
     ['out', 'prerouting priority -95', 'ct direction original', 'iifname'],
     ['back', 'postrouting priority filter', 'ct direction reply', 'oifname'],
   ] as const;
+  // The rules of a pod end with it, and its address falls back to the machine, which would send resets across a cut.
+  const toVanished = mapOf(
+    `ct direction reply ip daddr != ${nodeAddress} iifname`,
+    pods.map(({ link }, index) => `"${link}" : goto out${index}`),
+  );
   return directions
     .flatMap(([direction, hook, isOpener, linkName]) => [
       ...pods.map(({ address }, index) =>
@@ -126,7 +134,7 @@ function faultChains({ faults, pods, routes }: PacketRulesInput, untranslated: r
         ),
       ]),
     ])
-    .concat(version);
+    .concat(chain('vanished', 'type filter hook input priority filter', toVanished), version);
 }
 
 /**

@@ -5,6 +5,8 @@ import type { PacketFault } from '../../runtime/ports/pod-faults.ts';
 /** The first and the longest retransmission timeout of Linux. */
 const retransmissionMinMs = 200;
 const retransmissionMaxMs = 120_000;
+/** The probes that libuv asks for after the idle time of a connection. */
+export const keepAlive = { intervalMs: 1_000, probes: 10 } as const;
 
 /** Returns the delay of a datagram, or null if it is lost. */
 export function datagramDelayMs({ drop, delayMinMs, delayMaxMs }: PacketFault, random: Random): number | null {

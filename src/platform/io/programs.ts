@@ -65,7 +65,9 @@ class Programs {
       credentials: settings.tunnel ?? null,
       changed: (changes) => this.#setRoutes(changes),
     });
-    this.#connections = new WorkerConnections(currentPodFaults(), settings.tunnel ?? null);
+    // The nodes of a cluster share this folder, and no other cluster has it.
+    const channelName = `threemaster network ${settings.volumesFolder}`;
+    this.#connections = new WorkerConnections(currentPodFaults(), settings.tunnel ?? null, channelName);
     const parts = this.#parts(node);
     const made = Object.entries(programRuntimes).map(([type, make]) => [type, make(parts)]);
     this.#runtimes = Object.fromEntries(made) as Record<ProgramType, ProgramRuntime>;

@@ -3,6 +3,7 @@
  * version without one gets an error instead of a wrong result.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
+import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 
@@ -21,6 +22,10 @@ export interface InternalSocket extends Socket {
   _reset(): void;
   _undestroy(): void;
   _unrefTimer(): void;
+}
+
+export interface InternalChildProcess extends ChildProcess {
+  spawn(options: { readonly envPairs?: readonly string[]; readonly detached: boolean }): number;
 }
 
 export interface HttpParser {
@@ -71,7 +76,7 @@ export const internals = {
   },
   'TCP handles': {
     neededFor: 'the network of worker pods',
-    names: boundNames,
+    names: [...boundNames, 'reset', 'setKeepAlive', 'bytesRead', 'bytesWritten'],
     sample() {
       const socket = new (builtIn('node:net').Socket)().on('error', () => {});
       // The socket is destroyed before it connects.
@@ -89,6 +94,11 @@ export const internals = {
       socket.close();
       return handle;
     },
+  },
+  'child processes': {
+    neededFor: 'the child processes of worker pods',
+    names: ['spawn'],
+    sample: () => Object.create(builtIn('node:child_process').ChildProcess.prototype),
   },
   'DNS channels': {
     neededFor: 'the name lookups of worker pods',
@@ -155,6 +165,11 @@ export function setDatagramHandle(owner: object, handle: object): void {
   const state = datagramStateOf(owner);
   state?.handle.close();
   Object.assign(state ?? {}, { handle: Object.assign(handle, { [ownerSymbol()]: owner }) });
+}
+
+/** Returns the handle beneath that of a TLS socket, which knows no owner. Undefined for other sockets. */
+export function handleBeneathTls(socket: Socket): object | undefined {
+  return Reflect.get((socket as InternalSocket)._handle ?? {}, '_parent');
 }
 
 export function ownerOf(handle: object): InternalSocket {

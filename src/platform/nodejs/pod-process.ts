@@ -1,8 +1,12 @@
 /** The rules by which the module of a container is a process, on a thread and in simulation. */
+import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 
 /** By default, these do not end Node.js. */
 const ignoredSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH']);
+/** Only at the top level, because the packages in a bundle can have guards of their own. */
+const mainGuard =
+  /^if ?\(.*(require\.main ?===? ?module|module ?===? ?require\.main|import\.meta\.main|!module\.parent)\b/m;
 const numbers: Readonly<Record<string, number>> = constants.signals;
 
 export interface SignalTarget {
@@ -28,13 +32,19 @@ export function deliverSignal(signal: string, { events, die }: SignalTarget): vo
   else events.emit(signal, signal, numbers[signal]);
 }
 
-/** Returns the default export if it is a function for the container, and not a class, an app or a request handler. */
-export function mainFunctionOf({
-  default: main,
-}: {
-  readonly default?: unknown;
-}): ((container: never) => unknown) | undefined {
-  const isMain =
-    typeof main === 'function' && main.length <= 1 && !('listen' in main) && !/^class\b/.test(String(main));
-  return isMain ? (main as (container: never) => unknown) : undefined;
+/**
+ * Returns the default export of the module at `url` if it is a function for the container. A class, an app and a request
+ * handler are not, and a module that asks whether it is the main one has started itself.
+ */
+export function mainFunctionOf(
+  { default: main }: { readonly default?: unknown },
+  url: string,
+): ((container: never) => unknown) | undefined {
+  if (typeof main !== 'function' || 'listen' in main || /^class\b/.test(String(main))) return undefined;
+  const takesContainer = main.length <= 1 || main.name === 'main' || /^[^(]*\(\s*container\b/.test(String(main));
+  return takesContainer && !hasMainGuard(url) ? (main as (container: never) => unknown) : undefined;
+}
+
+function hasMainGuard(url: string): boolean {
+  return url.startsWith('file:') && mainGuard.test(readFileSync(new URL(url), 'utf8'));
 }

@@ -24,8 +24,14 @@ export function startTree(argv: readonly string[], options: SpawnOptions): Child
 export function signalTree(child: ChildProcess, signal: NodeJS.Signals): void {
   if (child.pid === undefined) return;
   if (!system.hasSignals) return stopProgram(child);
+  signalGroup(child.pid, signal);
+}
+
+/** Does the same by the id of a running process that leads a group. */
+export function signalGroup(pid: number, signal: NodeJS.Signals): void {
+  if (!system.hasSignals) return void spawnSync(taskkillPath(), ['/F', '/T', '/PID', String(pid)], hidden);
   try {
-    process.kill(-child.pid, signal);
+    process.kill(-pid, signal);
   } catch {
     // All its processes have ended already.
   }
@@ -35,7 +41,7 @@ export function signalTree(child: ChildProcess, signal: NodeJS.Signals): void {
 export function stopProgram(child: ChildProcess): void {
   // After its exit, the id can be that of another program.
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-  if (!system.hasSignals) spawnSync(taskkillPath(), ['/F', '/T', '/PID', String(child.pid)], hidden);
+  if (!system.hasSignals) signalGroup(child.pid, 'SIGKILL');
   child.kill('SIGTERM');
 }
 

@@ -12,6 +12,7 @@
 import { readlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { isIP } from 'node:net';
+import { constants } from 'node:os';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { interruptedExitCode } from '../../base/line-discipline.ts';
@@ -166,7 +167,8 @@ export class Container {
         }
         if (this.#onSignal !== null) return this.#onSignal(message.signal);
         // Programs that were written for their own process use `process.on` for signals.
-        if (process.emit(message.signal, message.signal)) return undefined;
+        if ((process as NodeJS.EventEmitter).emit('SIGTERM', 'SIGTERM', constants.signals.SIGTERM)) return undefined;
+        process.removeAllListeners('exit');
         return this.exit(exitCodeOfTerm);
       case 'interrupt':
         return this.#interrupt();

@@ -142,14 +142,14 @@ export class ServiceRoutes {
   }
 
   /**
-   * Lets the node connect to a peer. Passes on an address of this machine for that one connection, or null if it is
-   * refused. Returns the function to call if the program will not connect to it.
+   * Lets the node connect to a peer. Passes on an address of this machine for that one connection, null if it is
+   * refused, or undefined after a timeout. Returns the function to call if the program will not connect to it.
    */
-  dial(dial: Dial, take: (address: SocketAddress | null) => void): () => void {
+  dial(dial: Dial, take: (address: SocketAddress | null | undefined) => void): () => void {
     const id = this.#nextRequest();
     let isCancelled = false;
     this.#port.postMessage({ type: 'dial', id, dial } satisfies FromContainer);
-    this.#wait(id, (endpoints) => isCancelled || take(endpoints?.[0] ?? null), connectTimeoutMs);
+    this.#wait(id, (endpoints) => isCancelled || take(endpoints && (endpoints[0] ?? null)), connectTimeoutMs);
     return () => {
       isCancelled = true;
       this.#onReply(id, undefined);

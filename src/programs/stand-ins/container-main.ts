@@ -2,8 +2,9 @@
 
 import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
+import { mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
 import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
@@ -27,7 +28,7 @@ export function runContainer(load: ImportProgram): void {
   const container = new Container(birth, { ...env }, port);
   const faults = new ContainerFaults(birth, port);
   becomePod(birth, container, port, faults);
-  void start(birth, container, faults, load);
+  void start(birth, container, port, faults, load);
 }
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
@@ -43,6 +44,7 @@ function yieldToMasters(): void {
 async function start(
   { start: how }: ContainerBirth,
   container: Container,
+  port: MessagePort,
   faults: ContainerFaults,
   load: ImportProgram,
 ): Promise<void> {
@@ -51,7 +53,7 @@ async function start(
     faults.blockWhilePaused();
     const main =
       how.type === 'module' ? await mainOf(how.url, load) : how.type === 'tool' ? runTool : builtIns[how.name];
-    setImmediate(() => parentPort?.postMessage({ type: 'initialized' } satisfies FromContainer));
+    setImmediate(() => port.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
   } catch (error) {
@@ -64,6 +66,5 @@ async function start(
 async function mainOf(url: string, load: ImportProgram): Promise<ContainerMain | undefined> {
   // Command line programs expect their own path here.
   if (url.startsWith('file:')) process.argv[1] = fileURLToPath(url);
-  const exports = await load(url);
-  return typeof exports.default === 'function' ? (exports.default as ContainerMain) : undefined;
+  return mainFunctionOf(await load(url), url) as ContainerMain | undefined;
 }

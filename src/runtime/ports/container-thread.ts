@@ -43,6 +43,10 @@ export interface ContainerBirth {
   readonly nameServer?: NameServerPlace;
   /** The address of the Service `kubernetes`. Absent outside of a cluster. */
   readonly apiService?: string;
+  /** The environment variable by which the node finds the processes that the program starts. */
+  readonly mark: { readonly name: string; readonly value: string };
+  /** The name of the BroadcastChannel with the cluster's `NetworkNotice`s. */
+  readonly networkChannel: string;
   readonly place: PodPlace;
   readonly faults: PodFaults;
   /** A 32-bit cell with one of `runStates`. A paused thread handles no message, so it waits at this cell. */
@@ -63,6 +67,20 @@ export interface Dial {
   readonly isApi: boolean;
   /** The address from which the connection must come. Absent for any. */
   readonly source?: string;
+}
+
+/** What a keep-alive probe would get on a connection. */
+export type ProbeReply = 'ack' | 'silence' | 'reset';
+
+/** What nodes tell all nodes and containers, because only the node that relays a connection knows both of its ends. */
+export type NetworkNotice =
+  /** The pod has lost its network, so it retransmits nothing. */
+  | { readonly type: 'podGone'; readonly address: string }
+  /** `keys` has the `connectionKey` of each end. */
+  | { readonly type: 'connection'; readonly keys: readonly string[]; readonly reply: ProbeReply };
+
+export function connectionKey(clientPort: number | undefined, { host, port }: SocketAddress): string {
+  return `${clientPort} ${host.replace('::ffff:', '')} ${port}`;
 }
 
 export type ToContainer =
@@ -93,6 +111,9 @@ export type FromContainer =
   /** The program will not connect to the address that it has asked for. */
   | { readonly type: 'cancelDial'; readonly id: number }
   | { readonly type: 'faultsApplied' }
+  /** A child process or another thread of the program has started or ended. */
+  | { readonly type: 'child'; readonly pid: number; readonly isRunning: boolean }
+  | { readonly type: 'thread'; readonly isRunning: boolean }
   | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }

@@ -35,6 +35,12 @@ export interface PodFaults {
 
 export const noPodFaults: PodFaults = { rules: [], nodes: {}, apiServers: [], paused: [] };
 
+/** Why a type of fault reaches only a part of a pod. Such a fault is injected, and reports the miss. */
+export interface PartialMisses {
+  readonly links?: string;
+  readonly pause?: string;
+}
+
 /** A pod with a real program, as its node reports it once the faults are in force. */
 export interface RealPod {
   readonly uid: string;
@@ -48,6 +54,7 @@ export interface RealPod {
   readonly networkObstacle: string | null;
   /** Why it runs although it is paused. Null if it does not. */
   readonly pauseObstacle: string | null;
+  readonly partialMisses?: PartialMisses;
   /** Set in simulation, where the clock faults of its node reach it. */
   readonly hasClockOfNode?: true;
 }

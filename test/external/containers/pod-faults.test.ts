@@ -1,15 +1,16 @@
 /** Faults reach the programs in Linux containers, or say that they do not. */
 import { readFileSync } from 'node:fs';
 import { describe } from 'vitest';
+import { tcpPeer, testPodConnections } from '../../pod-connections.ts';
 import { prober, testPodFaults } from '../../pod-fault-table.ts';
 import { containerObstacle } from './container-obstacle.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 
 describe.runIf(busybox !== undefined && containerObstacle() === null)('with the runtime containers', () => {
-  async function containerOf(cluster) {
+  async function containerOf(cluster, program = prober) {
     // Node.js is mounted, because packing it into the image would take longer than all tests.
     using root = new ImageRoot().program(process.execPath, '/node').write('node', '');
-    root.write('prober.mjs', readFileSync(prober, 'utf8'));
+    root.write('prober.mjs', readFileSync(program, 'utf8'));
     const { image } = await cluster.pushImage('prober:v1', {
       directory: root.folder,
       entrypoint: ['/node', '/prober.mjs'],
@@ -18,4 +19,6 @@ describe.runIf(busybox !== undefined && containerObstacle() === null)('with the 
     return { container: { image, volumeMounts: [{ name: 'node', mountPath: '/node' }] }, spec: { volumes } };
   }
   testPodFaults('containers', containerOf, { registry: true });
+  if (process.env['SECOND_RUNS'] === 'yes')
+    testPodConnections('containers', (cluster) => containerOf(cluster, tcpPeer), { registry: true });
 });

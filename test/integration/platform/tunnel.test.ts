@@ -95,7 +95,7 @@ let giveUp = (): void => {};
 async function localEndOf(port: number): Promise<SocketAddress | null> {
   const own = await makeClientCertificate(certificates, 'machine', [group]);
   const credentials = { ...own, authority: certificates.authority };
-  const connections = new WorkerConnections(noPodFaults, credentials);
+  const connections = new WorkerConnections(noPodFaults, credentials, 'tunnel');
   open.push({ handle: () => {}, close: () => connections.close() });
   const dial = { peer: { host, port, via: tunnel }, isApi: false };
   return new Promise((resolve) => (giveUp = connections.open({ address: '127.70.0.2' }, dial, resolve, () => {})));

@@ -2,10 +2,12 @@
 import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
 import { has } from '../../needs.ts';
+import { tcpPeer, testPodConnections } from '../../pod-connections.ts';
 import { prober, testPodFaults } from '../../pod-fault-table.ts';
 
 describe.runIf(has('loopbackNetwork'))('with the runtime worker', () => {
   testPodFaults('worker', async () => ({ container: { image: prober.href } }), { nodesPerThread: 1 });
+  testPodConnections('worker', async () => ({ container: { image: tcpPeer.href } }), {});
 });
 
 describe.runIf(has('loopbackNetwork'))('with the runtime process', () => {

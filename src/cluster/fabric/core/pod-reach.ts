@@ -34,10 +34,11 @@ export function podTargetName({ namespace, name }: { readonly namespace: string;
   return namespace === 'default' ? `pod/${name}` : `pod/${name} in ${namespace}`;
 }
 
-export function missesOf(effect: PodEffect, scene: PodScene): Misses {
+/** With `whole`, leaves out the pods that the fault reaches in part. */
+export function missesOf(effect: PodEffect, scene: PodScene, extent: 'any' | 'whole' = 'any'): Misses {
   const misses = new Map<string, string>();
   for (const pod of scene.pods) {
-    const reason = missOf(effect, pod, scene);
+    const reason = missOf(effect, pod, scene) ?? (extent === 'any' ? partialMissOf(effect, pod, scene) : null);
     if (reason !== null) misses.set(podTargetName(pod), reason);
   }
   return misses;
@@ -71,6 +72,11 @@ function missOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null
   return effect.type === 'slow'
     ? 'programs in pods keep their speed: use short pauses'
     : 'programs in pods read the clock of the machine: use pause to make them late';
+}
+
+function partialMissOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null {
+  const { links = null, pause = null } = pod.partialMisses ?? {};
+  return missOf(effect, { ...pod, networkObstacle: links, pauseObstacle: pause }, scene);
 }
 
 function obstacleTo({ drop = 0, delayMinMs = 0, delayMaxMs = delayMinMs }: Rule, pod: RealPod): string | null {

@@ -6,6 +6,7 @@ import { assert, must } from '../../../base/assert.ts';
 import { concatBytes } from '../../../base/bytes.ts';
 import { isBroken } from '../../../runtime/ports/pod-faults.ts';
 import type { SocketEventBody } from '../../../runtime/ports/simulated-pods.ts';
+import { keepAlive } from '../packet-times.ts';
 import type { Network, Station, TrafficObserver } from './network.ts';
 
 interface Segment {
@@ -17,7 +18,6 @@ interface Segment {
 const segmentBytesMax = 65_536;
 const splitChance = 0.05;
 const retransmissionLimitMs = 924_600;
-const keepAlive = { intervalMs: 1_000, probes: 10 };
 /** Keeps the order of two segments in spite of rounding. */
 const gapMs = 1e-6;
 const reset = { type: 'failed', code: 'ECONNRESET' } as const;

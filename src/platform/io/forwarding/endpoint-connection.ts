@@ -13,19 +13,27 @@ import { dialerHost, endpointConnectMs } from './limits.ts';
 type Connected = (socket: Socket) => void;
 type Failed = (reason: string) => void;
 
+/** How a direct connection is opened. */
+interface DirectOptions {
+  /** The address from which it comes. */
+  readonly source?: string | undefined;
+  /** Takes the function that gives up the attempt, which then has no time limit but that of the system. */
+  readonly onAttempt?: (giveUp: () => void) => void;
+}
+
 /** The name in the serving certificates of all machines. */
 const serverName = 'kubernetes';
 
 /**
  * Calls exactly one of `connected` and `failed`, the latter also if the endpoint does not answer in time. The socket
- * allows half-open connections. `source` is the address from which a direct connection comes.
+ * allows half-open connections.
  */
 export function connectEndpoint(
   endpoint: SocketAddress,
   credentials: TunnelCredentials | null,
   connected: Connected,
   failed: Failed,
-  source?: string,
+  direct: DirectOptions = {},
 ): void {
   const { via } = endpoint;
   if (via !== undefined) {
@@ -36,7 +44,7 @@ export function connectEndpoint(
   const attempt = (way: SocketAddress, failedThere: Failed): void =>
     way.isSimulated
       ? connectSimulated(way, connected, failedThere)
-      : connectDirectly(way, connected, failedThere, source);
+      : connectDirectly(way, connected, failedThere, direct);
   return attempt(first, (reason) => attempt(second, () => failed(reason)));
 }
 
@@ -48,7 +56,12 @@ function connectSimulated(pod: SocketAddress, connected: Connected, failed: Fail
   return connectThrough(plainRequest({ ...dialer, ...askFor(pod) }), connected, failed);
 }
 
-function connectDirectly({ host, port }: SocketAddress, connected: Connected, failed: Failed, source?: string): void {
+function connectDirectly(
+  { host, port }: SocketAddress,
+  connected: Connected,
+  failed: Failed,
+  { source, onAttempt }: DirectOptions,
+): void {
   const socket = connect({ host, port, localAddress: source, noDelay: true, allowHalfOpen: true });
   const decide = once();
   const fail = ({ message }: Error): void =>
@@ -57,7 +70,9 @@ function connectDirectly({ host, port }: SocketAddress, connected: Connected, fa
       failed(message);
     });
   socket.on('error', fail);
-  socket.setTimeout(endpointConnectMs, () => fail(new Error(`${host}:${port} does not answer`)));
+  const giveUp = (): void => fail(new Error(`${host}:${port} does not answer`));
+  if (onAttempt === undefined) socket.setTimeout(endpointConnectMs, giveUp);
+  else onAttempt(giveUp);
   socket.on('connect', () =>
     decide(() => {
       socket.setTimeout(0);

@@ -22,6 +22,7 @@ export class FaultyDirection {
   #waitingBytes = 0;
   #fault: PacketFault;
   #timer: NodeJS.Timeout | undefined;
+  #refuse: (() => void) | undefined;
 
   /** `onRoom` is called when segments have left. */
   constructor(fault: PacketFault, onRoom: () => void) {
@@ -32,6 +33,17 @@ export class FaultyDirection {
   /** True if the sender has to wait. */
   get isFull(): boolean {
     return this.#waitingBytes >= waitingBytesMax;
+  }
+
+  /** Loses the segments that wait. */
+  clear(): void {
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+  }
+
+  /** From now on, calls `refuse` for each segment that arrives, instead of delivering it. */
+  refuseWith(refuse: () => void): void {
+    this.#refuse = refuse;
   }
 
   /** Replaces the fault. Segments that are on their way keep their delay. */
@@ -56,7 +68,7 @@ export class FaultyDirection {
     const due = this.#waiting.splice(0, firstLate === -1 ? this.#waiting.length : firstLate);
     for (const { bytes, deliver } of due) {
       this.#waitingBytes -= bytes;
-      deliver();
+      (this.#refuse ?? deliver)();
     }
     const [next] = this.#waiting;
     if (next !== undefined) this.#timer = setTimeout(() => this.#deliver(), Math.ceil(next.dueMs - nowMs)).unref();

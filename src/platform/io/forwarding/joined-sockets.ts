@@ -25,6 +25,18 @@ export function disturbSockets(client: Socket, link: Link): void {
   disturb(socket[other], link.back);
 }
 
+/**
+ * Closes a socket whose machine has vanished behind a cut. What it has sent since the cut is lost, and the other side
+ * learns nothing until it sends something, which is answered with a reset.
+ */
+export function abandonSocket(gone: Socket): void {
+  const socket = gone as JoinedSocket;
+  socket.off('data', passOn).off('end', passEndOn).off('close', resetOtherUnlessEnded).destroy();
+  socket[direction]?.clear();
+  socket[other][direction]?.refuseWith(() => afterData(socket, reset));
+  resumeIfRoom(socket[other]);
+}
+
 const other = Symbol('the other socket');
 const direction = Symbol('the way to the other socket');
 

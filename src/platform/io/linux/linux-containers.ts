@@ -254,9 +254,8 @@ export class LinuxContainers implements ProgramRuntime {
   close(): void {
     this.#isClosed = true;
     this.#images.close();
-    this.#rules.close();
     this.#hostPorts.closeAll();
-    this.#node?.close();
+    this.#rules.close(() => this.#node?.close());
   }
 
   /** Returns the process namespace for a new container. Throws if it must join one that does not exist. */

@@ -46,20 +46,7 @@ export class ProcessTable {
   /** Signals the processes of a program by their mark, which also finds those that have left its group. */
   signalMarked(group: number, signal: NodeJS.Signals): void {
     const mark = this.#watched.get(group)?.mark;
-    if (mark === undefined || !system.hasProc) return;
-    for (const pid of pids()) {
-      if (
-        !text(`/proc/${pid}/environ`)
-          .split('\0')
-          .some((each) => each.startsWith(mark))
-      )
-        continue;
-      try {
-        process.kill(pid, signal);
-      } catch {
-        // The process has ended already.
-      }
-    }
+    if (mark !== undefined) signalMarked(mark, signal);
   }
 
   close(): void {
@@ -83,6 +70,19 @@ export class ProcessTable {
       const { memoryLimitBytes, onExcess } = watched;
       if (memoryLimitBytes > 0 && pages * pageBytes > memoryLimitBytes) onExcess('memory');
       else if (count > processesMax) onExcess('processes');
+    }
+  }
+}
+
+/** Signals the processes with a variable that begins with `mark`. */
+export function signalMarked(mark: string, signal: NodeJS.Signals): void {
+  if (!system.hasProc) return;
+  for (const pid of pids()) {
+    if (!`\0${text(`/proc/${pid}/environ`)}`.includes(`\0${mark}`)) continue;
+    try {
+      process.kill(pid, signal);
+    } catch {
+      // The process has ended already.
     }
   }
 }

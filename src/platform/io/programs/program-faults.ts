@@ -45,11 +45,12 @@ export class ProgramFaults {
       Promise.all(Object.values(this.#runtimes).map(async (runtime) => runtime.setFaults?.(faults))),
     ]);
     const pods = new Map<string, RealPod>();
-    for (const [index, { spec }] of running.entries()) {
+    for (const [index, { program, spec }] of running.entries()) {
       const { podUid: uid, pod = { namespace: '', name: '' }, type: runtime, address } = spec;
       const networkObstacle = this.#runtimes[runtime].networkObstacle(spec);
       const pauseObstacle = pauseObstacles[index] ?? pods.get(uid)?.pauseObstacle ?? null;
-      pods.set(uid, { uid, ...pod, node: this.#node, runtime, address, networkObstacle, pauseObstacle });
+      const partialMisses = { ...pods.get(uid)?.partialMisses, ...program.partialMisses?.() };
+      pods.set(uid, { uid, ...pod, node: this.#node, runtime, address, networkObstacle, pauseObstacle, partialMisses });
     }
     return [...pods.values()];
   }

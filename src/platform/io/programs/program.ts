@@ -1,6 +1,6 @@
 /** The interface between the port and a running program, for all types of programs. */
 
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
+import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ProgramLimits, ProgramReading } from '../../../runtime/ports/programs-port.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 
@@ -33,6 +33,7 @@ export interface Program {
    * once that is in force, or with the reason why the program runs in spite of a pause. Absent for connections.
    */
   setFaults?(faults: PodFaults, isPaused: boolean): Promise<string | null>;
+  partialMisses?(): PartialMisses;
   /** Resolves soon. Resolves with null if the usage is unknown. */
   usage(): Promise<ProgramUsage | null>;
 }

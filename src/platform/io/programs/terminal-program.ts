@@ -2,7 +2,7 @@
 
 import { emptyBytes } from '../../../base/bytes.ts';
 import { LineDiscipline, type TerminalEvent, withCarriageReturns } from '../../../base/line-discipline.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
+import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../runtime/ports/programs-port.ts';
 import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { typeaheadBytesMax } from './limits.ts';
@@ -74,6 +74,10 @@ class TerminalProgram implements Program {
 
   async setFaults(faults: PodFaults, isPaused: boolean): Promise<string | null> {
     return (await this.#program.setFaults?.(faults, isPaused)) ?? null;
+  }
+
+  partialMisses(): PartialMisses {
+    return this.#program.partialMisses?.() ?? {};
   }
 
   usage(): Promise<ProgramUsage | null> {

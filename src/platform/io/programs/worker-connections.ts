@@ -4,30 +4,51 @@
  * connection to the peer is opened first, so that the program is refused if the peer refuses.
  */
 import type { Socket } from 'node:net';
-import type { Dial } from '../../../runtime/ports/container-thread.ts';
-import { type Link, type PodFaults, PodLinks, type PodPlace } from '../../../runtime/ports/pod-faults.ts';
+import { BroadcastChannel } from 'node:worker_threads';
+import {
+  connectionKey,
+  type Dial,
+  type NetworkNotice,
+  type ProbeReply,
+} from '../../../runtime/ports/container-thread.ts';
+import { isBroken, type Link, type PodFaults, PodLinks, type PodPlace } from '../../../runtime/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../runtime/ports/routes.ts';
 import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
+import { followPodFaults } from '../../pod-fault-board.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
-import { disturbSockets } from '../forwarding/joined-sockets.ts';
+import { abandonSocket, disturbSockets } from '../forwarding/joined-sockets.ts';
 import { LocalEnds } from '../forwarding/local-ends.ts';
 
 interface Connection {
   readonly from: PodPlace;
   readonly dial: Dial;
   readonly remote: Socket;
+  /** True once the pod at one end has vanished behind a cut. */
+  isAbandoned?: true;
+  /** Absent until it has its first fault. */
+  announced?: Extract<NetworkNotice, { type: 'connection' }>;
 }
 
 export class WorkerConnections {
+  readonly channelName: string;
+  readonly #channel: BroadcastChannel;
   readonly #credentials: TunnelCredentials | null;
   readonly #ends = new LocalEnds();
   /** The open connections, by the socket that leads to the program. */
   readonly #connections = new Map<Socket, Connection>();
   #faults: PodFaults;
+  /** Set while connections outlive their node. */
+  #stopFollowing: (() => void) | undefined;
 
   /** Without `credentials`, no other machine can be reached. */
-  constructor(faults: PodFaults, credentials: TunnelCredentials | null) {
+  constructor(faults: PodFaults, credentials: TunnelCredentials | null, channelName: string) {
+    this.channelName = channelName;
+    this.#channel = new BroadcastChannel(channelName).unref();
+    this.#channel.onmessage = (event): void => {
+      const { data } = event as { readonly data: NetworkNotice };
+      if (data.type === 'podGone') this.#abandon(data.address);
+    };
     this.#faults = faults;
     this.#credentials = credentials;
   }
@@ -38,7 +59,13 @@ export class WorkerConnections {
 
   setFaults(faults: PodFaults): void {
     this.#faults = faults;
-    for (const [client, connection] of this.#connections) disturbSockets(client, this.#linkOf(connection));
+    for (const [client, connection] of this.#connections) this.#disturb(client, connection);
+  }
+
+  /** Loses what a pod of this node has sent into a cut, also on the connections that other nodes relay. */
+  removePod(address: string): void {
+    this.#abandon(address);
+    this.#channel.postMessage({ type: 'podGone', address } satisfies NetworkNotice);
   }
 
   /**
@@ -61,26 +88,67 @@ export class WorkerConnections {
       });
       return undefined;
     };
-    connectEndpoint(dial.peer, this.#credentials, connected, () => opened(null), dial.source);
+    // A peer with a full backlog lets the program wait.
+    const onAttempt = (giveUp: () => void): void => void (cancelEnd = giveUp);
+    connectEndpoint(dial.peer, this.#credentials, connected, () => opened(null), { source: dial.source, onAttempt });
     return () => {
       isCancelled = true;
       cancelEnd();
     };
   }
 
-  /** Closes all connections as the end of their programs would. */
+  /** Closes all connections as the end of their programs would. Those behind a cut stay until their peers notice. */
   close(): void {
     this.#ends.close();
-    for (const [client, { remote }] of this.#connections) for (const socket of [client, remote]) socket.destroy();
+    for (const [client, connection] of this.#connections) {
+      if (connection.isAbandoned || this.#linkOf(connection).out.drop === 1) continue;
+      client.destroy();
+      connection.remote.destroy();
+    }
+    if (this.#connections.size === 0) return this.#channel.close();
+    this.#stopFollowing ??= followPodFaults(async (faults) => {
+      this.setFaults(faults);
+      return [];
+    });
   }
 
   #add(client: Socket, connection: Connection): void {
     this.#connections.set(client, connection);
-    // Behind a cut, one socket outlives the other.
-    const forget = (): unknown => client.destroyed && connection.remote.destroyed && this.#connections.delete(client);
+    const forget = (): void => {
+      // Behind a cut, one socket outlives the other.
+      if (!client.destroyed || !connection.remote.destroyed || !this.#connections.delete(client)) return;
+      this.#announce(client, connection, 'ack');
+      if (this.#stopFollowing === undefined || this.#connections.size > 0) return;
+      this.#stopFollowing();
+      this.#channel.close();
+    };
     client.on('close', forget);
     connection.remote.on('close', forget);
-    if (this.#faults.rules.length > 0) disturbSockets(client, this.#linkOf(connection));
+    if (this.#faults.rules.length > 0) this.#disturb(client, connection);
+  }
+
+  #disturb(client: Socket, connection: Connection): void {
+    const link = this.#linkOf(connection);
+    disturbSockets(client, link);
+    this.#announce(client, connection, isBroken(link) ? 'silence' : connection.isAbandoned ? 'reset' : 'ack');
+  }
+
+  #announce(client: Socket, connection: Connection, reply: ProbeReply): void {
+    const { announced, remote, dial } = connection;
+    if (reply === (announced?.reply ?? 'ack')) return;
+    const keys = announced?.keys ?? [client.remotePort, remote.localPort].map((port) => connectionKey(port, dial.peer));
+    connection.announced = { type: 'connection', keys, reply };
+    this.#channel.postMessage(connection.announced);
+  }
+
+  #abandon(address: string): void {
+    for (const [client, connection] of this.#connections) {
+      const isClient = connection.from.address === address;
+      if (!isClient && connection.dial.peer.host !== address) continue;
+      if (this.#linkOf(connection)[isClient ? 'out' : 'back'].drop < 1) continue;
+      connection.isAbandoned = true;
+      abandonSocket(isClient ? client : connection.remote);
+    }
   }
 
   #linkOf({ from, dial }: Connection): Link {

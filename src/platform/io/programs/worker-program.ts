@@ -12,7 +12,7 @@ import {
   runStates,
   type ToContainer,
 } from '../../../runtime/ports/container-thread.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
+import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { RouteChanges, SocketAddress } from '../../../runtime/ports/routes.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { endpointConnectMs } from '../forwarding/limits.ts';
@@ -21,6 +21,7 @@ import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts
 import type { SharedMemory } from './shared-memory.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
 import { threadNanoseconds } from './thread-time.ts';
+import type { WorkerChildren } from './worker-children.ts';
 import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
@@ -32,6 +33,8 @@ export interface WorkerProgramOptions {
   readonly memory: SharedMemory;
   readonly routes: WorkerRoutes;
   readonly connections: WorkerConnections;
+  /** Null for built-in programs, which start none. */
+  readonly children: WorkerChildren | null;
   readonly podUid: string;
   readonly listener: ProgramListener;
 }
@@ -121,6 +124,8 @@ export class WorkerProgram implements ForegroundProgram {
     if (signal === 'SIGTERM' || this.#isKilled) return;
     this.#isKilled = true;
     this.#setRunState(runStates.killed);
+    // A thread that waits in `execSync` cannot end before its child.
+    this.#options.children?.kill();
     const impatient = setTimeout(() => void this.#worker.terminate(), killWaitMs);
     this.#worker.once('exit', () => clearTimeout(impatient));
   }
@@ -149,12 +154,17 @@ export class WorkerProgram implements ForegroundProgram {
     if (isPaused) this.#setRunState(runStates.paused);
     this.#tell({ type: 'faults', faults });
     if (!isPaused) this.#setRunState(runStates.running);
+    this.#options.children?.setPaused(isPaused);
     // A thread that is still starting has run nothing of its program, and looks at the cell first.
     if (!this.#hasStarted) return null;
     const isLate = await Promise.race([this.#pausing ?? applied, delay(faultWaitMs, true, { ref: false })]);
     return isLate === true && isPaused
       ? 'its thread is busy, and pauses only when it yields: use the runtime process'
       : null;
+  }
+
+  partialMisses(): PartialMisses {
+    return this.#options.children?.misses() ?? {};
   }
 
   #setRunState(state: number): void {
@@ -210,6 +220,7 @@ export class WorkerProgram implements ForegroundProgram {
     worker.stdout.on('data', (bytes: Buffer) => this.#write('stdout', bytes));
     worker.stderr.on('data', (bytes: Buffer) => this.#write('stderr', bytes));
     worker.once('exit', (code) => {
+      this.#options.children?.kill();
       for (const taken of this.#inputs.values()) taken(false);
       this.#inputs.clear();
       for (const resolve of this.#applying.splice(0)) resolve();
@@ -243,6 +254,9 @@ export class WorkerProgram implements ForegroundProgram {
         return this.#dial(message.id, message.dial);
       case 'cancelDial':
         return this.#cancelDial(message.id);
+      case 'child':
+      case 'thread':
+        return this.#options.children?.note(message);
       case 'faultsApplied':
         return this.#applying.shift()?.();
       case 'started':

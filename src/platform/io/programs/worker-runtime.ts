@@ -9,6 +9,7 @@ import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/po
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import { environmentOf, imagePath } from './environment.ts';
+import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
 import { findImage } from './images.ts';
@@ -16,6 +17,7 @@ import type { Program, ProgramListener } from './program.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
+import { WorkerChildren } from './worker-children.ts';
 import { WorkerProgram } from './worker-program.ts';
 
 export class WorkerRuntime implements ProgramRuntime {
@@ -23,6 +25,8 @@ export class WorkerRuntime implements ProgramRuntime {
   readonly #images: ImageStore;
   /** The images of containers, if they were pulled. */
   readonly #imageOf = new Map<string, StoredImage>();
+  /** The uids of the pods that have their own network, by address. */
+  readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
 
   constructor(node: NodeParts) {
@@ -78,7 +82,7 @@ export class WorkerRuntime implements ProgramRuntime {
     return this.#node.folders.removeRoot(container);
   }
 
-  start(_program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
     const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService } = this.#node.settings;
@@ -107,6 +111,8 @@ export class WorkerRuntime implements ProgramRuntime {
       const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
       layOutFiles(root, { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
     }
+    if (address !== null) this.#podAt.set(boundAddress(address), podUid);
+    const mark = { name: markVariable, value: `${folders.base()}/${container}/${program}/` };
     const options = {
       birth: {
         container,
@@ -122,6 +128,8 @@ export class WorkerRuntime implements ProgramRuntime {
         hasOwnNetwork: address !== null,
         stdin,
         tty,
+        mark,
+        networkChannel: connections.channelName,
         place: { address: boundAddress(address), node: { name, address: boundAddress(null) } },
         ...(nameServer === undefined ? {} : { nameServer }),
         ...(apiService === undefined ? {} : { apiService }),
@@ -131,6 +139,7 @@ export class WorkerRuntime implements ProgramRuntime {
       memory: this.#memory,
       routes,
       connections,
+      children: start.type === 'module' ? new WorkerChildren(mark, this.#node.guard()) : null,
       podUid,
     };
     const told = startError === '' ? listener : { ...listener, startFailed: () => listener.startFailed(startError) };
@@ -147,10 +156,17 @@ export class WorkerRuntime implements ProgramRuntime {
 
   forgetPod(podUid: string): void {
     this.#memory.forget(podUid);
+    for (const [address, uid] of this.#podAt) if (uid === podUid) this.#disconnect(address);
   }
 
   close(): void {
+    for (const address of this.#podAt.keys()) this.#disconnect(address);
     this.#images.close();
+  }
+
+  #disconnect(address: string): void {
+    this.#podAt.delete(address);
+    this.#node.connections.removePod(address);
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {

@@ -107,8 +107,8 @@ export class ContainerProcess {
   }
 
   async #run(compiled: Promise<CompiledModule>, container: object): Promise<void> {
-    const { exports } = await instantiateModule(await compiled, true).finally(() => (this.#isLoaded = true));
-    const code = await mainFunctionOf(exports)?.(container as never);
+    const { exports, url } = await instantiateModule(await compiled, true).finally(() => (this.#isLoaded = true));
+    const code = await unscoped(() => mainFunctionOf(exports, url))?.(container as never);
     if (typeof code === 'number') process.exit(code);
   }
 

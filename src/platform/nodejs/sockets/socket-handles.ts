@@ -29,6 +29,10 @@ export interface BoundHandle {
 }
 
 export interface TcpHandle extends BoundHandle {
+  readonly bytesRead: number;
+  readonly bytesWritten: number;
+  reset(...args: unknown[]): unknown;
+  setKeepAlive(isOn: boolean, idleSeconds: number, ...rest: unknown[]): number;
   connect(request: ConnectRequest, host: string, port: number): number;
   /** Does the same for an IPv6 address. */
   connect6(request: ConnectRequest, host: string, port: number): number;

@@ -159,7 +159,9 @@ type Typed = Datagrams & { readonly type?: string };
 function confineDatagrams(network: PodNetwork): void {
   const { bind, connect, send } = Datagrams.prototype;
   function notePort(this: Typed): void {
-    this.once('close', network.opened(this.address().port));
+    const { address, port } = this.address();
+    // Without a port, it has stayed at the address that it has asked for.
+    if (address !== machine) this.once('close', network.opened(port));
   }
   replace(Datagrams.prototype, 'bind', function (this: Typed, ...args: unknown[]): Datagrams {
     onceListening(this, notePort);

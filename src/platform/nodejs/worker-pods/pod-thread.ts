@@ -8,6 +8,8 @@ import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts'
 import { PortTable } from '../../system/port-table.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
+import { enforceKeepAlive } from './keep-alive.ts';
+import { becomeProcess } from './own-process.ts';
 import { mountVolumes } from './pod-files.ts';
 import { confineToPod } from './pod-network.ts';
 import { resolveAsPod } from './pod-resolver.ts';
@@ -28,12 +30,14 @@ export function becomePod(
   }
   leadToServices(new ServiceRoutes(birth, port), faults);
   resolveAsPod(birth, faults);
-  if (birth.start.type === 'module') showPod(birth, birth.start.url);
+  if (birth.start.type === 'module') showPod(birth, birth.start.url, port);
   replace(globalThis as { container?: Container }, 'container', container);
 }
 
-/** Gives a module and its packages the volumes and the host name of the pod. */
-function showPod(birth: ContainerBirth, moduleUrl: string): void {
+/** Gives a module and its packages the process, the volumes and the host name of the pod. */
+function showPod(birth: ContainerBirth, moduleUrl: string, port: MessagePort): void {
+  becomeProcess(birth, port);
+  enforceKeepAlive(birth.networkChannel);
   mountVolumes(birth, moduleUrl);
   replace(os, 'hostname', () => birth.hostname);
   publishPatches();

@@ -94,7 +94,8 @@ function connectThroughNode(open: TcpHandle['connect'], routes: ServiceRoutes, f
       for (const cancel of cancels) cancel();
       setImmediate(() => request.oncomplete(error, this, request, false, false));
     };
-    const connect = (address: SocketAddress | null): void => {
+    const connect = (address: SocketAddress | null | undefined): void => {
+      if (address === undefined) return fail(timedOut);
       if (address === null) return fail(refused);
       const first = open.call(this, request, address.host, address.port);
       const error = first === aborted ? open.call(this, renewed(request), address.host, address.port) : first;

@@ -1,0 +1,57 @@
+/** Makes the thread of a module a process of its own, whose signals and children do not concern the cluster. */
+import threads, { type MessagePort } from 'node:worker_threads';
+import type { ContainerBirth, FromContainer } from '../../../runtime/ports/container-thread.ts';
+import { system } from '../../system/system.ts';
+import { type InternalChildProcess, requireInternals } from '../internals.ts';
+import { replace } from '../patch.ts';
+import { deliverSignal, isFatal, signalName } from '../pod-process.ts';
+
+type Tell = (message: FromContainer) => void;
+
+/** The caller must then call `publishPatches`. */
+export function becomeProcess({ mark }: ContainerBirth, port: MessagePort): void {
+  const tell: Tell = (message) => port.postMessage(message);
+  keepOwnSignals();
+  reportChildren(mark, tell);
+  process.on('worker', (worker) => {
+    tell({ type: 'thread', isRunning: true });
+    worker.once('exit', () => tell({ type: 'thread', isRunning: false }));
+  });
+  replace(threads, 'isMainThread', true);
+  replace(threads, 'parentPort', null);
+  replace(threads, 'workerData', null);
+}
+
+function keepOwnSignals(): void {
+  const { kill, exit } = process;
+  const die = (exitCode: number): void => {
+    process.removeAllListeners('exit');
+    exit(exitCode);
+  };
+  // The process, its group, and all processes. In a container, the program is process 1.
+  const ownIds = [process.pid, -process.pid, 0, -1, 1];
+  replace(process, 'kill', (pid, signal) => {
+    if (!ownIds.includes(Number(pid))) return kill(pid, signal);
+    const name = signalName(signal);
+    if (name === null) return true;
+    if (isFatal(name, process)) deliverSignal(name, { events: process, die });
+    else setImmediate(deliverSignal, name, { events: process, die });
+    return true;
+  });
+}
+
+/** Each child leads a process group. The mark finds those that leave it, and those of `execSync` and other threads. */
+function reportChildren({ name, value }: ContainerBirth['mark'], tell: Tell): void {
+  process.env[name] = value;
+  const prototype = requireInternals('child processes') as InternalChildProcess;
+  const { spawn } = prototype;
+  replace(prototype, 'spawn', function (this: InternalChildProcess, options): number {
+    const envPairs = [...new Set([...(options.envPairs ?? []), `${name}=${value}`])];
+    const result = spawn.call(this, { ...options, envPairs, detached: system.hasSignals });
+    const { pid } = this;
+    if (pid === undefined) return result;
+    tell({ type: 'child', pid, isRunning: true });
+    this.once('exit', () => tell({ type: 'child', pid, isRunning: false }));
+    return result;
+  });
+}

@@ -1,0 +1,2 @@
+// Node.js 20 has no such property.
+if (import.meta.main !== false) console.log('starts');
