@@ -44,9 +44,14 @@ export function testPodConnections(runtime: 'worker' | 'containers', programOf: 
     await server.sees({ deleted: [], idle: [], probing: [] });
     await far.sees({ idle: [], probing: [] });
 
-    await cluster.partition(['node-1', 'pod/deleted'], ['pod/server', 'pod/near']);
+    await cluster.partition(['pod/far', 'pod/deleted'], ['pod/server', 'pod/near']);
     await far.ask('write/idle');
-    await cluster.kill('node-1');
+    const power = new AbortController();
+    const steps = [
+      { isolate: 'node-1', for: '3m' },
+      { kill: 'node-1', for: '3m' },
+    ];
+    const outage = cluster.faults.run({ steps }, { signal: power.signal });
     await deleted.ask('write/deleted');
     await cluster.api.delete('pod/deleted');
     await cluster.pause('pod/paused');
@@ -58,7 +63,8 @@ export function testPodConnections(runtime: 'worker' | 'containers', programOf: 
 
     await cluster.resume('pod/paused');
     await cluster.heal();
-    await cluster.restart('node-1');
+    power.abort();
+    expect((await outage).faults).toMatchObject([{ prevented: null }, { prevented: null }]);
     await paused.sees(backlog);
     for (const [each, name] of [
       [server, 'idle'],

@@ -80,6 +80,8 @@ export class FaultInjector {
    * target can return, take over or get a peer while they last.
    */
   readonly #futile = new Map<Injection, string>();
+  /** The partitions that are not yet in force. */
+  readonly #cutting = new Set<Promise<Injection>>();
   /** The pods that each fault has missed so far, with the reason. */
   readonly #missed = new WeakMap<Injection, Map<string, string>>();
 
@@ -131,7 +133,12 @@ export class FaultInjector {
    */
   async inject(action: PlannedAction, random: Random, hasDuration: boolean): Promise<Injection> {
     this.#review();
-    const injected = await this.#inject(action, random, hasDuration);
+    const injecting = this.#inject(action, random, hasDuration);
+    if (action.type === 'isolate' || action.type === 'partition') {
+      this.#cutting.add(injecting);
+      void Promise.allSettled([injecting]).then(() => this.#cutting.delete(injecting));
+    }
+    const injected = await injecting;
     const injection = isNeutral(action) ? { ...injected, futility: () => neutralReason } : injected;
     const reason = injection.futility?.(this.#world.faults.reach) ?? null;
     if (reason !== null) this.#futile.set(injection, reason);
@@ -146,6 +153,8 @@ export class FaultInjector {
     switch (action.type) {
       case 'kill': {
         const targets = await this.#choose(action.targets, random);
+        // A node that loses power must be cut off before its sockets close.
+        if (faults.pods.hasPrograms && faults.nodesIn(targets).length > 0) await Promise.allSettled(this.#cutting);
         const kill = (name: string): Promise<Heal> =>
           faults.pods.isPod(name) ? this.#killPods(name, hasDuration) : this.#kill(name);
         const heal = await this.#all(targets.map((name) => () => kill(name)));

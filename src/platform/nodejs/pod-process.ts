@@ -33,8 +33,8 @@ export function deliverSignal(signal: string, { events, die }: SignalTarget): vo
 }
 
 /**
- * Returns the default export of the module at `url` if it is a function for the container. A class, an app and a request
- * handler are not, and a module that asks whether it is the main one has started itself.
+ * Returns the default export of the module at `url` if it is a function for the container. A class, an app and a
+ * request handler are not, and a module that asks whether it is the main one has started itself.
  */
 export function mainFunctionOf(
   { default: main }: { readonly default?: unknown },

@@ -110,13 +110,13 @@ export class PacketRules {
   }
 
   /** During a partition, the links go before the rules, or else the last packets of the pods would cross it. */
-  close(closed: () => void): void {
+  close(closed?: () => void): void {
     clearTimeout(this.#timer);
     const node = this.#node;
     this.#node = undefined;
     const finish = (): void => {
       this.#nft?.stdin?.end();
-      closed();
+      closed?.();
     };
     if (node === undefined || !this.#faults.rules.some(({ drop }) => drop === 1)) return finish();
     node.run('for link; do ip link delete "$link" || true; done', [...this.#pods.keys()]).then(finish, finish);

@@ -1,6 +1,6 @@
 /**
- * Fails the connections of this thread whose keep-alive probes a fault would lose. The real probes only go as far as the
- * node that relays a connection, which always answers.
+ * Fails the connections of this thread whose keep-alive probes a fault would lose. The real probes only go as far as
+ * the node that relays a connection, which always answers.
  */
 import { Socket } from 'node:net';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -72,11 +72,11 @@ class Probes {
       else this.#replies.set(key, notice.reply);
     }
     this.#timer ??= setInterval(() => this.#advance(keepAlive.intervalMs), keepAlive.intervalMs).unref();
-    this.#review ??= setImmediate(() => this.#advance(0));
+    clearImmediate(this.#review);
+    this.#review = setImmediate(() => this.#advance(0));
   }
 
   #advance(elapsedMs: number): void {
-    this.#review = undefined;
     for (const [handle, idleSeconds] of this.#idleSeconds) this.#probe(handle, idleSeconds * 1_000, elapsedMs);
     if (this.#replies.size > 0) return;
     clearInterval(this.#timer);

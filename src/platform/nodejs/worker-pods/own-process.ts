@@ -29,9 +29,9 @@ function keepOwnSignals(): void {
     exit(exitCode);
   };
   // The process, its group, and all processes. In a container, the program is process 1.
-  const ownIds = [process.pid, -process.pid, 0, -1, 1];
+  const ownIds = new Set([process.pid, -process.pid, 0, -1, 1]);
   replace(process, 'kill', (pid, signal) => {
-    if (!ownIds.includes(Number(pid))) return kill(pid, signal);
+    if (!ownIds.has(Number(pid))) return kill(pid, signal);
     const name = signalName(signal);
     if (name === null) return true;
     if (isFatal(name, process)) deliverSignal(name, { events: process, die });
