@@ -8,10 +8,10 @@ const page = readFileSync(new URL('../../../../docs/reference/faults.md', import
 const rows = page.split('### Common incidents')[1].split('\n#')[0].split('\n');
 const plans = rows.map((row) => [...row.matchAll(/`(\{.*?\})`/g)].map(([, step]) => step).join(', ')).filter(Boolean);
 
-test('the table has five plans', () => expect(plans).toHaveLength(5));
+test('the table has six plans', () => expect(plans).toHaveLength(6));
 
 test.each(plans)('%s has an effect', async (steps) => {
-  await using cluster = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 1 } });
+  await using cluster = await Cluster.start({ masters: 3, nodes: 2, controllers: [], simulated: { seed: 1 } });
   const { faults } = await cluster.faults.run(`steps: [${steps}]`);
   expect(new Set(faults.map(({ prevented }) => prevented))).toEqual(new Set([null]));
 });
