@@ -78,15 +78,18 @@ test('a plan holds back only the request that it names, also in a fork', async (
   for (const each of [cluster, fork]) expect(await keysAfter(each, 200)).toContain('key/2');
 });
 
-test('a plan duplicates only the tells that it names', async () => {
+test.each([
+  ['duplicate', [1, 2, 2, 3, 3, 4]],
+  ['drop', [1, 4]],
+])('%s hits only the tells that its trigger names', async (kind, notes) => {
   await using cluster = await start({
     when: 'any actor sends tell note',
     skip: 1,
     times: 2,
-    duplicate: 'that request',
+    [kind]: 'that request',
   });
   for (const number of [1, 2, 3, 4]) cluster.actor('a').tell('forward', number);
-  expect(await notesAfter(cluster, 50)).toEqual([1, 2, 2, 3, 3, 4]);
+  expect(await notesAfter(cluster, 50)).toEqual(notes);
 });
 
 test('a message of an actor to itself is left alone', async () => {

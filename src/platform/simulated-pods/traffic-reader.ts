@@ -64,7 +64,8 @@ export class TrafficReader {
 function summaryOf(value: unknown, isSecret: boolean): unknown {
   if (typeof value !== 'object' || value === null || !('metadata' in value || 'object' in value))
     return isSecret && value !== undefined ? redacted : value;
-  const { apiVersion: _apiVersion, kind, metadata, object, items, ...rest } = value as Json;
+  const { kind, metadata, object, items, ...rest } = value as Json;
+  Reflect.deleteProperty(rest, 'apiVersion');
   if (object !== undefined) return { [String(rest['type'])]: summaryOf(object, isSecret) };
   if (kind === 'Status') return rest['message'] ?? rest['status'];
   if (Array.isArray(items)) return items.map((item) => summaryOf(item, isSecret));

@@ -17,7 +17,7 @@ export interface LinkFault {
 /** A fault of the one request that has triggered its step. */
 export interface RequestAction {
   readonly type: 'request';
-  readonly copies: 1 | 2;
+  readonly copies: 0 | 1 | 2;
   readonly delayMs: number;
   /** Known once the request has been sent. */
   readonly sender?: string;

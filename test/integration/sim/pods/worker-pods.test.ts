@@ -171,6 +171,43 @@ test('a probe fails while the pod is paused', async () => {
   expect((await cluster.api.get('pod/server')).status.containerStatuses[0].ready).toBe(false);
 });
 
+test.each([
+  ['gRPC', { grpc: { port: 80 } }],
+  ['TCP', { tcpSocket: { port: 80 } }],
+])('a %s probe passes while the pod serves', async (_, probe) => {
+  const health = `import { createServer } from 'node:http2';
+    const server = createServer((request, response) => {
+      response.setHeader('content-type', 'application/grpc');
+      response.addTrailers({ 'grpc-status': '0' });
+      response.end(Buffer.from([0, 0, 0, 0, 2, 8, 1]));
+    }).listen(80);
+    setInterval(() => server.close(), 5_000);`;
+  const readinessProbe = { ...probe, periodSeconds: 1, failureThreshold: 1 };
+  const { cluster } = await start({ health }, { container: { readinessProbe } });
+  await cluster.waitFor('pod/health', 'Ready');
+  await cluster.sleep(8_000);
+  expect((await cluster.api.get('pod/health')).status.containerStatuses[0]).toMatchObject({
+    ready: false,
+    restartCount: 0,
+  });
+});
+
+test('a NetworkPolicy admits only the pods that it names', async () => {
+  const calling = `setTimeout(() => fetch('http://server/ready')
+    .then(({ status }) => console.log(status), ({ cause }) => console.log(cause.code)), 3_000);
+    setInterval(() => {}, 60_000);`;
+  const { cluster, after } = await start({ server, friend: calling, stranger: calling });
+  const select = (name: string) => ({ podSelector: { matchLabels: { name } } });
+  const spec = { ...select('server'), ingress: [{ from: [select('friend')] }] };
+  await cluster.apply({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'server' },
+    spec,
+  });
+  expect([await after(5_000, 'friend'), await after(0, 'stranger')]).toEqual(['200', 'ETIMEDOUT']);
+});
+
 test('a pod keeps the API through the loss and the addition of masters', async () => {
   const caller = `setInterval(() => fetch('https://kubernetes.default.svc/version').then(({ status }) => console.log(status), () => console.log('failed')), 200);`;
   const { cluster, after } = await start({ caller }, { masters: 3 });
