@@ -187,7 +187,7 @@ export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';
 export type { Flow } from './runtime/actor/flow.ts';
 export type { ThrownError } from './runtime/actor/thrown.ts';
 export type { SlownessOptions } from './runtime/fabric/slowdown.ts';
-export type { FaultRule } from './runtime/host/faults.ts';
+export type { FaultRule } from './runtime/host/faults/link-faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
 export type { ProgramUser } from './runtime/ports/programs-port.ts';
 export type {

@@ -10,7 +10,7 @@ import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
 import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { Fabric } from '../runtime/fabric/fabric.ts';
 import type { SlownessOptions } from '../runtime/fabric/slowdown.ts';
-import type { FaultRule } from '../runtime/host/faults.ts';
+import type { FaultRule } from '../runtime/host/faults/link-faults.ts';
 import { checkCalls } from '../runtime/spawned/checked-calls.ts';
 import { type ActorBehaviour, type ActorDefinition } from '../runtime/spawned/define-actor.ts';
 import type { StoreClient } from '../store/client/store-client.ts';

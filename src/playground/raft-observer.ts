@@ -6,7 +6,7 @@ import { replicaIdOf, storePath } from '../cluster/topology/names.ts';
 import type { MasterView } from '../dashboard/core/messages.ts';
 import { isStore } from '../lab/replay/core/places.ts';
 import { memberOf } from '../runtime/actor/address.ts';
-import { isCut } from '../runtime/host/faults.ts';
+import { isCut } from '../runtime/host/faults/link-faults.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { Replica } from '../store/replica/replica.ts';
 import type { ActorStates } from './actor-states.ts';

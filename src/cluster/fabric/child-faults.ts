@@ -7,8 +7,8 @@ import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
-import type { ActorHold } from '../../runtime/host/actor-holds.ts';
-import type { HostFaults } from '../../runtime/host/host-faults.ts';
+import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
+import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { controllersPath } from '../topology/names.ts';
@@ -31,7 +31,7 @@ export interface ChildFaultSources {
 /** The holds of one fault, and the name of its target. */
 interface Holds {
   readonly name: string;
-  readonly actors: readonly ActorHold[];
+  readonly actors: readonly ActorFaultRule[];
 }
 
 /** How many children an error message lists. */
@@ -119,7 +119,7 @@ export class ChildFaults {
   }
 
   /** Injects faults until `resume` or `release` is called for `name`. */
-  async hold(name: string, actors: readonly ActorHold[]): Promise<void> {
+  async hold(name: string, actors: readonly ActorFaultRule[]): Promise<void> {
     const holds = { name, actors };
     this.#called.add(holds);
     await this.#inject(holds);

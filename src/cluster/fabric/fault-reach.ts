@@ -2,7 +2,7 @@
 import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
-import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
+import { type FaultRule, isCut } from '../../runtime/host/faults/link-faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type Conversation, conversationsOf } from '../topology/conversations.ts';
 import { apiServerPath, balancerPath, controllersPath, storePath } from '../topology/names.ts';

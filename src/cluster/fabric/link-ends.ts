@@ -4,7 +4,7 @@ import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
 import { homesOf } from '../../runtime/fabric/topology.ts';
-import type { FaultRule, PlacedRule } from '../../runtime/host/faults.ts';
+import type { FaultRule, PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import { apiServerPath, etcdPath, gatewayPath, storePath } from '../topology/names.ts';
 import { findTarget, pathsOfTarget } from '../topology/targets.ts';
 

@@ -1,7 +1,7 @@
 /** The active faults of links: the partition, the rules of `disturb`, and those of fault plans. */
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
-import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults.ts';
+import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Faults, FaultyClient, FaultyClients } from './faults.ts';
 import { resolveForPods, resolveRule, withHomes } from './link-ends.ts';

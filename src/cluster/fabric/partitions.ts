@@ -1,6 +1,6 @@
 /** Makes the fault rules of partitions. */
 import { isWithin } from '../../runtime/actor/address.ts';
-import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 
 /**

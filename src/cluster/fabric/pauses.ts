@@ -2,7 +2,7 @@
 import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
-import type { ActorHold } from '../../runtime/host/actor-holds.ts';
+import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
 import { balancerPath } from '../topology/names.ts';
 import { type MemberTarget, pathsOfTarget } from '../topology/targets.ts';
 
@@ -17,7 +17,11 @@ export async function pauseTargets(fabric: Fabric, launcher: Launcher, all: read
  * Returns the pauses that other threads must know of: those of the target's `children` on other threads, and that of a
  * balancer whose port a gateway may have.
  */
-export function sharedPauses({ topology }: Launcher, target: MemberTarget, children: readonly string[]): ActorHold[] {
+export function sharedPauses(
+  { topology }: Launcher,
+  target: MemberTarget,
+  children: readonly string[],
+): ActorFaultRule[] {
   const balancer = pathsOfTarget(target).includes(balancerPath) ? topology.actorAt(balancerPath) : undefined;
   const lendsPort = (balancer?.plan.args('first') as Partial<BalancerArgs> | undefined)?.lendsPort === true;
   return [...children, ...(lendsPort ? [balancerPath] : [])].map((path) => ({ type: 'pause', path }));

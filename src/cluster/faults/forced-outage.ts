@@ -1,7 +1,7 @@
 /** Tells outages that no cluster could avoid from those that it should have survived. */
 
-import { isCut } from '../../runtime/host/faults.ts';
-import { etcdMember } from '../../runtime/host/faulty-calls.ts';
+import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
+import { isCut } from '../../runtime/host/faults/link-faults.ts';
 import type { FaultView } from '../fabric/faults.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 

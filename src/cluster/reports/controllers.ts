@@ -2,7 +2,7 @@
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Topology } from '../../runtime/fabric/topology.ts';
-import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import type { Faults } from '../fabric/faults.ts';
 import { controllersPath } from '../topology/names.ts';
 import type { TroubledController } from './core/problems.ts';

@@ -4,7 +4,7 @@
  */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
-import { type CountedLetter, type DeadLetterReason, LetterCounts } from '../../runtime/host/dead-letters.ts';
+import { type CountedLetter, type DeadLetterReason, LetterCounts } from '../../runtime/host/delivery/dead-letters.ts';
 import type { Reports } from './reports.ts';
 
 const intervalMs = 1_000;

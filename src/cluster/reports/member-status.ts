@@ -2,7 +2,7 @@
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { actorsOf, type ThreadDesign } from '../../runtime/fabric/topology.ts';
-import type { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
+import type { disturbedLinks } from '../../runtime/host/faults/disturbed-links.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import { leaderAmong } from '../../store/replica/member-plan.ts';
 import type { StoreStatus } from '../../store/replica/store-request.ts';

@@ -11,7 +11,7 @@ import { memberOf } from '../../runtime/actor/address.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ThreadDesign, Topology } from '../../runtime/fabric/topology.ts';
-import { disturbedLinks } from '../../runtime/host/disturbed-links.ts';
+import { disturbedLinks } from '../../runtime/host/faults/disturbed-links.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
 import { type StoreClient, textOf } from '../../store/client/store-client.ts';
 import { membershipOf } from '../../store/raft/membership.ts';

@@ -11,7 +11,7 @@ import { parseWatchEvents } from '../../kubernetes/informers/watch-event.ts';
 import type { ApiResponse, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { Body } from '../../runtime/actor/protocol.ts';
-import { operation } from '../../runtime/host/envelope.ts';
+import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Event } from '../../store/mvcc/event.ts';

@@ -16,7 +16,7 @@ import { faultRule, signal } from '../../cluster/cluster-calls.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import { clusterOptions } from '../../cluster/options/core/table.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import type { FaultRule } from '../../runtime/host/faults.ts';
+import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import { clusterFields, clusterOf, type Fields, finite, positive, seed } from '../common/argument-checks.ts';
 import type { OwnWorkload } from '../stress/workloads/own.ts';
 import type { FailoverFault, FailoverRound } from './core/failover-round.ts';

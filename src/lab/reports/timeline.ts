@@ -5,7 +5,7 @@ import { type Check, numberFrom, options, trueOrFalse } from '../../base/argumen
 import type { Cluster } from '../../cluster/cluster.ts';
 import { eventFeed, type FeedEntry } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
-import { operation } from '../../runtime/host/envelope.ts';
+import { operation } from '../../runtime/host/delivery/envelope.ts';
 import { checkArguments, runningCluster } from '../common/argument-checks.ts';
 import { pictureSvg } from './core/picture/picture.ts';
 import type { Recording } from './core/picture/recording.ts';

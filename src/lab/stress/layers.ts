@@ -3,7 +3,7 @@
 import { noApiServer } from '../../cluster/actor-api/cluster-access.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
-import { operation } from '../../runtime/host/envelope.ts';
+import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { containsKey, type KeyRange } from '../../store/mvcc/key-range.ts';
 import type { Layers } from '../engine/core/trial.ts';

@@ -3,8 +3,8 @@
  * simulated network, and the inspectors get an envelope that describes them.
  */
 import type { Fate, Station, TrafficObserver } from '../../node/network/simulated/network.ts';
-import { type Envelope, operation } from '../../runtime/host/envelope.ts';
-import { undisturbed } from '../../runtime/host/faults.ts';
+import { type Envelope, operation } from '../../runtime/host/delivery/envelope.ts';
+import { undisturbed } from '../../runtime/host/faults/link-faults.ts';
 import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import { Secrets } from './secrets.ts';

@@ -1,7 +1,7 @@
 /** Keeps the values of Secrets and tokens out of traces, wherever a pod sends or logs them. */
 import { utf8Text } from '../../base/bytes.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
-import { operation } from '../../runtime/host/envelope.ts';
+import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 
 export const redacted = '<redacted>';

@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { MessagePort } from 'node:worker_threads';
 import { ByteSlab } from '../../base/byte-slab.ts';
-import { smallBatchBytes } from '../../runtime/host/packing.ts';
+import { smallBatchBytes } from '../../runtime/host/delivery/packing.ts';
 
 export type PostedBatch = string | Uint8Array;
 

@@ -5,7 +5,7 @@
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
-import type { Directory, Placement } from '../../runtime/host/directory.ts';
+import type { Directory, Placement } from '../../runtime/host/delivery/directory.ts';
 import type { PlacementChannel } from './placement-channel.ts';
 import { ScriptReceiver, ScriptSender } from './sent-scripts.ts';
 

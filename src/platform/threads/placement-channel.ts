@@ -4,7 +4,7 @@
  * it returns, and each thread reads its queue before a turn. So no message can overtake the route that it refers to.
  */
 import { BroadcastChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import type { Directory, PlacementChange } from '../../runtime/host/directory.ts';
+import type { Directory, PlacementChange } from '../../runtime/host/delivery/directory.ts';
 
 export interface PlacementAddress {
   readonly name: string;

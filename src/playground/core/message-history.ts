@@ -1,8 +1,8 @@
 /** Keeps the latest Raft messages, and those of the last election, which is over too quickly to be watched. */
 import { raftMessageOf } from '../../lab/engine/core/flood.ts';
 import type { Body } from '../../runtime/actor/protocol.ts';
-import { operation } from '../../runtime/host/envelope.ts';
-import { type FaultRule, isCut } from '../../runtime/host/faults.ts';
+import { operation } from '../../runtime/host/delivery/envelope.ts';
+import { type FaultRule, isCut } from '../../runtime/host/faults/link-faults.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { isElectionMessage, type MessageView, messageView, type ObservedMessage } from './message-view.ts';
 

@@ -22,7 +22,7 @@ export interface PortFaults {
   readonly isPaused: boolean;
   /** Returns whether all messages to an actor, or all from it, are lost. */
   readonly isCutFrom: (path: string) => boolean;
-  /** Returns the faults of another actor. Its pause shows only if it is an `ActorHold`, which all hosts know. */
+  /** Returns the faults of another actor. Its pause shows only if it is an `ActorFaultRule`, which all hosts know. */
   readonly of: (path: string) => PortFaults;
 }
 

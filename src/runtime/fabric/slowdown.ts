@@ -1,7 +1,7 @@
 /** Slow members and actors. A thread is throttled as a whole if all its actors are meant. */
 import { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';
-import type { HostFaults } from '../host/host-faults.ts';
+import type { HostFaults } from '../host/faults/host-faults.ts';
 
 /** The duty cycle of a throttled member: it runs for `runMs` out of every `ofMs`. */
 export interface Slowness {

@@ -10,8 +10,8 @@ import { logEntriesKept } from '../actor/limits.ts';
 import type { Port } from '../actor/port.ts';
 import type { Role } from '../actor/role.ts';
 import type { FaultRecord, Supervision } from '../actor/supervision.ts';
-import type { Lineage } from './directory.ts';
-import type { Mailbox } from './mailbox.ts';
+import type { Lineage } from './delivery/directory.ts';
+import type { Mailbox } from './delivery/mailbox.ts';
 
 /** The data with which an actor is started and restarted. */
 export interface ActorSpec {

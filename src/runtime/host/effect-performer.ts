@@ -2,15 +2,15 @@
 
 import { assert, must, unreachable } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
-import type { AskTable } from './ask-table.ts';
 import type { ActorSpec, Cell, Child, LogEntry } from './cell.ts';
-import type { Children } from './children.ts';
-import { operation } from './envelope.ts';
+import type { AskTable } from './delivery/ask-table.ts';
+import { operation } from './delivery/envelope.ts';
+import type { StreamTable } from './delivery/stream-table.ts';
 import type { EndReason } from './host-world.ts';
 import type { Kernel } from './kernel.ts';
-import type { Stops } from './stops.ts';
-import type { StreamTable } from './stream-table.ts';
-import type { WatchTable } from './watch-table.ts';
+import type { Children } from './supervision/children.ts';
+import type { DeathWatches } from './supervision/death-watches.ts';
+import type { Stops } from './supervision/stops.ts';
 
 /** The methods of a host that only effects use. */
 interface EffectHost extends Kernel {
@@ -25,7 +25,7 @@ interface EffectHost extends Kernel {
 export interface EffectTables {
   readonly asks: AskTable;
   readonly streams: StreamTable;
-  readonly watches: WatchTable;
+  readonly watches: DeathWatches;
   readonly children: Children;
   readonly stops: Stops;
   readonly host: EffectHost;

@@ -1,7 +1,8 @@
 /** The state of a host, for inspection. */
-import type { Children } from './children.ts';
-import type { HeldMessages } from './held-messages.ts';
-import type { Lifecycle } from './lifecycle.ts';
+
+import type { RestartBuffer } from './delivery/restart-buffer.ts';
+import type { Children } from './supervision/children.ts';
+import type { Lifecycle } from './supervision/lifecycle.ts';
 
 interface ReportedActor {
   readonly path: string;
@@ -28,7 +29,7 @@ export interface HostReport {
 export function reportActors(
   lifecycle: Lifecycle,
   children: Children,
-  held: HeldMessages,
+  held: RestartBuffer,
 ): Pick<HostReport, 'actors' | 'absent' | 'remote'> {
   const actors = Array.from(lifecycle.cells(), ({ self, status, mailbox, inputs }) => {
     const waiting = mailbox.length + mailbox.stash.length;

@@ -5,9 +5,9 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { InputBody } from '../actor/input.ts';
-import type { OwnedEnvelope } from './codec.ts';
-import type { Envelope } from './envelope.ts';
-import type { Disturbance } from './faults.ts';
+import type { OwnedEnvelope } from './delivery/codec.ts';
+import type { Envelope } from './delivery/envelope.ts';
+import type { Disturbance } from './faults/link-faults.ts';
 
 /** What one host tells, and asks. The arguments must not be changed. */
 export interface HostInspector {

@@ -4,10 +4,10 @@ import type { Overflow } from '../actor/effect.ts';
 import type { ClockReading, InputBody } from '../actor/input.ts';
 import type { ThrownError } from '../actor/thrown.ts';
 import type { Cell } from './cell.ts';
-import type { DeadLetterReason } from './dead-letters.ts';
-import type { Envelope } from './envelope.ts';
-import type { InboundLink } from './mailbox.ts';
-import type { Offer } from './outbound-link.ts';
+import type { DeadLetterReason } from './delivery/dead-letters.ts';
+import type { Envelope } from './delivery/envelope.ts';
+import type { InboundLink } from './delivery/mailbox.ts';
+import type { Offer } from './delivery/outbound-link.ts';
 
 /** The link that brought a message, and the size of the message in the link's window. */
 export interface Arrival {

@@ -2,7 +2,7 @@
 import type { InputBody } from '../actor/input.ts';
 import { inputsPerShare, sliceMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
-import { noteConsumed } from './mailbox.ts';
+import { noteConsumed } from './delivery/mailbox.ts';
 
 export class RunQueue {
   readonly #step: (cell: Cell, input: InputBody) => void;

@@ -3,9 +3,9 @@ import { must } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';
 import type { Cell } from './cell.ts';
+import type { Transport } from './delivery/transport.ts';
 import { type EffectTables, perform } from './effect-performer.ts';
-import type { Lifecycle } from './lifecycle.ts';
-import type { Transport } from './transport.ts';
+import type { Lifecycle } from './supervision/lifecycle.ts';
 
 export class Steps {
   readonly #tables: EffectTables;

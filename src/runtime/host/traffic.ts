@@ -1,5 +1,5 @@
 /** How the envelopes of a simulation describe what its pods do. No actor gets them: they are only for inspectors. */
-import { type Envelope, operation } from './envelope.ts';
+import { type Envelope, operation } from './delivery/envelope.ts';
 
 export interface Traffic {
   /**

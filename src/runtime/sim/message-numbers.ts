@@ -1,8 +1,8 @@
 /** Numbers all messages of a simulation, and tells when one was sent. Equal runs have equal numbers. */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import { operation } from '../host/envelope.ts';
-import type { Disturbance } from '../host/faults.ts';
+import { operation } from '../host/delivery/envelope.ts';
+import type { Disturbance } from '../host/faults/link-faults.ts';
 import type { HostInspector, Inspector, SentMessage } from '../host/inspector.ts';
 
 export interface SimulatedTime {

@@ -1,9 +1,9 @@
 /** A message that is copied within a heap arrives as one that is encoded between threads. The codec is the model. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodedLength, throughCodec } from '../../../src/runtime/host/codec.ts';
-import { Copier } from '../../../src/runtime/host/copier.ts';
-import { type Envelope, operation } from '../../../src/runtime/host/envelope.ts';
+import { encodedLength, throughCodec } from '../../../src/runtime/host/delivery/codec.ts';
+import { Copier } from '../../../src/runtime/host/delivery/copier.ts';
+import { type Envelope, operation } from '../../../src/runtime/host/delivery/envelope.ts';
 
 class Point {
   x = 1;

@@ -4,7 +4,7 @@
  */
 
 import type { Random } from '../../../src/base/random.ts';
-import type { FaultRule } from '../../../src/runtime/host/faults.ts';
+import type { FaultRule } from '../../../src/runtime/host/faults/link-faults.ts';
 import { Tally } from '../tally.ts';
 import type { Evidence } from './evidence.ts';
 import type { FaultName, Swarm } from './swarm.ts';

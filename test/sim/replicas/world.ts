@@ -8,7 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import type { StoreArgs } from '../../../src/kubernetes/protocol/args/store.ts';
 import { actorAt } from '../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
-import type { FaultRule } from '../../../src/runtime/host/faults.ts';
+import type { FaultRule } from '../../../src/runtime/host/faults/link-faults.ts';
 import type { HostEvent } from '../../../src/runtime/host/host-world.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 import { stopMessage } from '../../../src/store/protocol/store.ts';

@@ -5,7 +5,7 @@ import type { ClusterEvent } from '../../../src/cluster/events.ts';
 import type { ApiRequest, ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import { raftMessageOf } from '../../../src/lab/engine/core/flood.ts';
 import { rareMessage } from '../../../src/lab/fuzz/core/rare-situations.ts';
-import { operation } from '../../../src/runtime/host/envelope.ts';
+import { operation } from '../../../src/runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../../src/runtime/host/inspector.ts';
 import type { Message } from '../../../src/store/raft/message.ts';
 import { Tally } from '../tally.ts';

@@ -8,7 +8,7 @@ import {
   linkWindowBytes,
   linkWindowMessages,
 } from '../../../src/runtime/actor/limits.ts';
-import { noHostFaults } from '../../../src/runtime/host/host-faults.ts';
+import { noHostFaults } from '../../../src/runtime/host/faults/host-faults.ts';
 import { askTwo, echo, nothing, onStart, startPair } from './scripted-actor.ts';
 
 const note = (message: unknown, overflow: Overflow = 'reject'): Effect => ({

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { linkWindowMessages, stopGraceMs } from '../../../src/runtime/actor/limits.ts';
-import type { ActorHold } from '../../../src/runtime/host/actor-holds.ts';
-import { noHostFaults } from '../../../src/runtime/host/host-faults.ts';
+import type { ActorFaultRule } from '../../../src/runtime/host/faults/actor-faults.ts';
+import { noHostFaults } from '../../../src/runtime/host/faults/host-faults.ts';
 import type { HostEvent } from '../../../src/runtime/host/host-world.ts';
 import { echo, nothing, onStart, startPair } from './scripted-actor.ts';
 
@@ -57,7 +57,7 @@ function startFamily(thread: string) {
     universe.thread(path.slice(0, 1))?.host.cellAt(path)?.context.wake?.();
     universe.runFor(100);
   };
-  const hold = (...actors: ActorHold[]): void => {
+  const hold = (...actors: ActorFaultRule[]): void => {
     universe.setHostFaults({ ...noHostFaults, actors });
     universe.runFor(100);
   };

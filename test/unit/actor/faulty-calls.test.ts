@@ -1,8 +1,8 @@
 /** Calls to an etcd under the faults of links: nothing gets through a cut, and streams have no gaps. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { FaultPlane, type FaultRule } from '../../../src/runtime/host/faults.ts';
-import { etcdMember, withFaultyCalls } from '../../../src/runtime/host/faulty-calls.ts';
+import { etcdMember, withFaultyCalls } from '../../../src/runtime/host/faults/faulty-calls.ts';
+import { FaultPlane, type FaultRule } from '../../../src/runtime/host/faults/link-faults.ts';
 
 const path = 'master-0/store';
 const isolated: FaultRule[] = [

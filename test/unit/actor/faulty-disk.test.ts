@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { type DiskFault, FaultyDisks } from '../../../src/runtime/host/faulty-disk.ts';
+import { type DiskFault, FaultyDisks } from '../../../src/runtime/host/faults/faulty-disk.ts';
 import type { DiskCommand, DiskEvent } from '../../../src/runtime/ports/disk-port.ts';
 
 const healthy: DiskFault = { of: 'master-0', slowerByMs: 0, isFull: false, failure: 0 };

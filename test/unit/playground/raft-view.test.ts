@@ -3,7 +3,7 @@ import { withoutCommands } from '../../../src/playground/core/advice.ts';
 import { MessageHistory } from '../../../src/playground/core/message-history.ts';
 import { messageView } from '../../../src/playground/core/message-view.ts';
 import { entryView, shownIndexes } from '../../../src/playground/core/raft-view.ts';
-import { operation } from '../../../src/runtime/host/envelope.ts';
+import { operation } from '../../../src/runtime/host/delivery/envelope.ts';
 
 function sentOf(message: object) {
   const [from, to] = ['master-0/store', 'master-1/store'];

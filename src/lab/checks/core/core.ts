@@ -1,5 +1,5 @@
 /** Finds the part of a cluster that must work during faults: a majority of the masters, and the nodes that reach it. */
-import { type FaultRule, isCut } from '../../../runtime/host/faults.ts';
+import { type FaultRule, isCut } from '../../../runtime/host/faults/link-faults.ts';
 
 export interface Troubles {
   readonly masters: readonly string[];

@@ -5,7 +5,7 @@ import { callback, recordOf } from '../../../base/argument-checks.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ObservedMessage } from '../../../cluster/events.ts';
 import { redacted, redactSecret } from '../../../kubernetes/api/redaction.ts';
-import { operation } from '../../../runtime/host/envelope.ts';
+import { operation } from '../../../runtime/host/delivery/envelope.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
 import { type Breach, type Invariant, predicateReasons } from '../core/invariants/operators.ts';
 import { schedulerOf } from './clock.ts';

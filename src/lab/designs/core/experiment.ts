@@ -3,7 +3,7 @@
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
-import type { FaultRule } from '../../../runtime/host/faults.ts';
+import type { FaultRule } from '../../../runtime/host/faults/link-faults.ts';
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText } from '../../reports/core/format.ts';
 import type { Recording } from '../../reports/core/picture/recording.ts';

@@ -1,5 +1,5 @@
 /** Where the masters, nodes and clients of a measurement are, and how long messages travel between them. */
-import type { FaultRule } from '../../../runtime/host/faults.ts';
+import type { FaultRule } from '../../../runtime/host/faults/link-faults.ts';
 
 /** The name of the implicit region of a comparison without regions. It appears in JSON and CSV. */
 export const onlyRegion = 'here';

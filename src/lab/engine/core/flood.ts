@@ -3,8 +3,8 @@
  * them for the requests of its clients and for the entries of its log.
  */
 
-import type { Envelope } from '../../../runtime/host/envelope.ts';
-import { operation } from '../../../runtime/host/envelope.ts';
+import type { Envelope } from '../../../runtime/host/delivery/envelope.ts';
+import { operation } from '../../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Message } from '../../../store/raft/message.ts';
 import type { PeerMessage } from '../../../store/replica/peer-message.ts';

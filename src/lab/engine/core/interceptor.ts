@@ -1,8 +1,8 @@
 /** Sees each message of a simulated trial, and carries out the steps that change single messages. */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
-import { operation } from '../../../runtime/host/envelope.ts';
-import type { Disturbance } from '../../../runtime/host/faults.ts';
+import { operation } from '../../../runtime/host/delivery/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
 import { type MessageChange, messageOf } from './message-change.ts';
 import { DelayPlayer, type RecordedDelays } from './recorded-delays.ts';

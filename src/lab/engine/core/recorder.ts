@@ -3,9 +3,9 @@
 import { must } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
-import type { OwnedEnvelope } from '../../../runtime/host/codec.ts';
-import { operation } from '../../../runtime/host/envelope.ts';
-import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { OwnedEnvelope } from '../../../runtime/host/delivery/codec.ts';
+import { operation } from '../../../runtime/host/delivery/envelope.ts';
+import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import type { Inspector, SentMessage } from '../../../runtime/host/inspector.ts';
 
 /** Returns the name of the client that has sent a request, if it has one. */

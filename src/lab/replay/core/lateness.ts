@@ -1,5 +1,5 @@
 /** Follows by how much faults delay messages. A message also waits for earlier ones between the same two actors. */
-import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 
 export class Lateness {

@@ -1,6 +1,6 @@
 /** Names the fault that has taken a message. */
 import { isWithin } from '../../../runtime/actor/address.ts';
-import type { Disturbance } from '../../../runtime/host/faults.ts';
+import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import { isProgram, isUser, placeOf } from './places.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 

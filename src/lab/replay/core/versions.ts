@@ -1,7 +1,7 @@
 /** The values that keys and objects have had, as far as the replies and watches of the stores show them. */
 
 import type { Body } from '../../../runtime/actor/protocol.ts';
-import { type Envelope, operation } from '../../../runtime/host/envelope.ts';
+import { type Envelope, operation } from '../../../runtime/host/delivery/envelope.ts';
 import { isSingleKey } from '../../../store/mvcc/key-range.ts';
 import type { RangeQuery, RangeResult, Transaction, TransactionResult } from '../../../store/mvcc/transaction.ts';
 import type { WatchItem } from '../../../store/protocol/store.ts';

@@ -4,7 +4,7 @@ import { utf8Text } from '../../../../src/base/bytes.ts';
 import { configMapResource, namespaceResource } from '../../../../src/control-plane/controllers/resources.ts';
 import type { AnyObject, KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { ApiStreamItem } from '../../../../src/kubernetes/protocol/apiserver.ts';
-import { operation } from '../../../../src/runtime/host/envelope.ts';
+import { operation } from '../../../../src/runtime/host/delivery/envelope.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
 const secretResource = { group: '', version: 'v1', resource: 'secrets' };

@@ -1,7 +1,7 @@
 /** A master that loses a part of its messages can still renew its leases, but cannot do the work of a leader. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import type { FaultRule } from '../../../../src/runtime/host/faults.ts';
+import type { FaultRule } from '../../../../src/runtime/host/faults/link-faults.ts';
 
 /** Returns who has stepped down for lossy links within a time, while master-0 leads all but the store. */
 async function stepDowns(rules: readonly FaultRule[], forMs: number, seed = 1): Promise<readonly string[]> {

@@ -15,7 +15,7 @@ import { relist } from '../../../../src/lab/fuzz/core/draw-api-faults.ts';
 import { traceOf } from '../../../../src/lab/replay/core/trace.ts';
 import { Kubelet } from '../../../../src/node/kubelet/kubelet.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
-import { FaultPlane } from '../../../../src/runtime/host/faults.ts';
+import { FaultPlane } from '../../../../src/runtime/host/faults/link-faults.ts';
 
 beforeAll(() => replaceSimulatedRoles(simulatedRoles));
 

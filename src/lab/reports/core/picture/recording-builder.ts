@@ -1,6 +1,6 @@
 /** Collects a recording from what happens in a cluster. It keeps a bounded number of messages and operations. */
 
-import { type FaultRule, isCut } from '../../../../runtime/host/faults.ts';
+import { type FaultRule, isCut } from '../../../../runtime/host/faults/link-faults.ts';
 import { addTo, countUpTo } from '../../../common/core/collections.ts';
 import { rounded } from '../statistics.ts';
 import { LaneBuilder } from './lane-builder.ts';

@@ -1,0 +1,85 @@
+/** Carries out the faults of single actors: pauses, slowdowns, and kills of children. */
+
+import type { Cell } from '../cell.ts';
+import type { Kernel } from '../kernel.ts';
+import type { RunQueue } from '../run-queue.ts';
+import type { HostedChildren } from '../supervision/hosted-children.ts';
+import type { Lifecycle } from '../supervision/lifecycle.ts';
+import type { ActorFaultRule, ActorFaultRules } from './actor-faults.ts';
+
+export interface ActorFaultInjectorOptions {
+  readonly kernel: Kernel;
+  readonly lifecycle: Lifecycle;
+  readonly holds: ActorFaultRules;
+  readonly children: HostedChildren;
+  readonly runnable: RunQueue;
+}
+
+export class ActorFaultInjector {
+  readonly #options: ActorFaultInjectorOptions;
+  /** The starting and slowed actors that wait for their turn, with the function that cancels their wait. */
+  readonly #resting = new Map<Cell, () => void>();
+
+  constructor(options: ActorFaultInjectorOptions) {
+    this.#options = options;
+  }
+
+  /** Pauses an actor and its children, also across their crashes. */
+  suspend(path: string): void {
+    this.#options.holds.suspended.add(path);
+    this.#update(path);
+  }
+
+  /** Ends the pause of `suspend`. Returns false if there was none. */
+  resume(path: string): boolean {
+    if (!this.#options.holds.suspended.delete(path)) return false;
+    this.#update(path);
+    return true;
+  }
+
+  /** Replaces the holds. */
+  set(all: readonly ActorFaultRule[]): void {
+    const { holds, lifecycle, children } = this.#options;
+    if (!holds.set(all)) return;
+    for (const cell of this.#resting.keys()) this.#endRest(cell);
+    // Parents come before their children.
+    for (const cell of lifecycle.cells()) this.#setStatus(cell);
+    children.apply(all);
+  }
+
+  /** Returns whether an actor is starting, or is slowed and has used up its share of time. It is then run later. */
+  mustRest(cell: Cell): boolean {
+    const { kernel, holds } = this.#options;
+    const nowMs = kernel.stamp.monotonicMs;
+    const restMs = nowMs < cell.readyAtMs ? cell.readyAtMs - nowMs : holds.restMs(cell.self.path, nowMs);
+    if (restMs > 0 && !this.#resting.has(cell))
+      this.#resting.set(
+        cell,
+        kernel.after(restMs, () => this.#endRest(cell)),
+      );
+    return restMs > 0;
+  }
+
+  #endRest(cell: Cell): void {
+    this.#resting.get(cell)?.();
+    this.#resting.delete(cell);
+    this.#offer(cell);
+  }
+
+  #update(path: string): void {
+    const cell = this.#options.lifecycle.cellAt(path);
+    if (cell === undefined) return;
+    this.#setStatus(cell);
+    for (const child of cell.children.keys()) this.#update(child);
+  }
+
+  #setStatus(cell: Cell): void {
+    cell.status = this.#options.lifecycle.isPaused(cell.spec) ? 'suspended' : 'running';
+    this.#options.lifecycle.tellPorts(cell);
+    this.#offer(cell);
+  }
+
+  #offer(cell: Cell): void {
+    if (cell.status === 'running' && cell.mailbox.length > 0) this.#options.runnable.add(cell);
+  }
+}

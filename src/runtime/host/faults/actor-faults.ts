@@ -1,0 +1,41 @@
+/**
+ * Faults of single actors. They belong to paths, so they also apply to actors that start later. A pause or a slowdown
+ * also applies to the descendants of its actor, on any thread.
+ */
+import { isWithin } from '../../actor/address.ts';
+import { type DutyCycle, restMs } from './slow-processor.ts';
+
+/** Only children can be held by `kill`: the cluster itself keeps the actors down that it has started. */
+export type ActorFaultRule =
+  | { readonly type: 'kill' | 'pause'; readonly path: string }
+  | ({ readonly type: 'slow'; readonly path: string } & DutyCycle);
+
+export class ActorFaultRules {
+  /** The actors that were paused by a call to this host. Such a pause ends with a kill of the actor. */
+  readonly suspended = new Set<string>();
+  #holds: readonly ActorFaultRule[] = [];
+  #slow: readonly Extract<ActorFaultRule, { type: 'slow' }>[] = [];
+
+  /** Replaces the holds. Returns false if there were none and are none. */
+  set(holds: readonly ActorFaultRule[]): boolean {
+    const isChange = holds.length + this.#holds.length > 0;
+    this.#holds = holds;
+    this.#slow = holds.filter((hold) => hold.type === 'slow');
+    return isChange;
+  }
+
+  isKilled(path: string): boolean {
+    return this.#holds.some((hold) => hold.type === 'kill' && hold.path === path);
+  }
+
+  isPaused(path: string): boolean {
+    return this.suspended.has(path) || this.#holds.some((hold) => hold.type === 'pause' && isWithin(path, hold.path));
+  }
+
+  /** Returns how long an actor has to rest from now on, or 0 if it can run. */
+  restMs(path: string, nowMs: number): number {
+    if (this.#slow.length === 0) return 0;
+    const own = this.#slow.filter((hold) => isWithin(path, hold.path));
+    return restMs(own, nowMs);
+  }
+}
