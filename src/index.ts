@@ -171,7 +171,7 @@ export type { Credential } from './node/images/challenge.ts';
 export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
-export { TextFileError } from './platform/io/text-file.ts';
+export { TextFileError } from './platform/io/files/text-file.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';
 export type { ContainerFiles } from './programs/container/container-files.ts';
 export type {

@@ -3,11 +3,11 @@
  * package, webhooks, extension API servers, and the audit log.
  */
 
-import { openAuditFile } from '../../src/platform/io/audit-file.ts';
+import { openTokenCrypto } from '../../src/platform/io/crypto/token-crypto.ts';
+import { openAuditFile } from '../../src/platform/io/files/audit-file.ts';
+import { openPackageDocuments } from '../../src/platform/io/files/package-documents.ts';
 import { openExtensionClient } from '../../src/platform/io/http/extension-client.ts';
 import { openWebhookClient } from '../../src/platform/io/http/webhook-client.ts';
-import { openPackageDocuments } from '../../src/platform/io/package-documents.ts';
-import { openTokenCrypto } from '../../src/platform/io/token-crypto.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
 import { apiServerMachine } from './step-machine.ts';
 

@@ -3,7 +3,7 @@
  * starts.
  */
 
-import { openCertificateAuthority } from '../../src/platform/io/certificate-authority.ts';
+import { openCertificateAuthority } from '../../src/platform/io/crypto/certificate-authority.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
 import { controllerActor } from './controller.ts';
 import { controllersActor } from './controllers.ts';

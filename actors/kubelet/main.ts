@@ -1,6 +1,6 @@
 /** The two roles of a node. The kubelet needs no ports. The runtime has a port that runs real programs. */
 
-import { openPrograms } from '../../src/platform/io/programs.ts';
+import { openPrograms } from '../../src/platform/io/runtimes/programs.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
 import { kubeletActor } from './kubelet.ts';
 import { nodeRuntimeMachine } from './node-runtime.ts';

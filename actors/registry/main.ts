@@ -1,6 +1,6 @@
 /** The registry role on a real thread. Its port is an HTTP server with a folder. */
 
-import { openBlobServer } from '../../src/platform/io/blob-server.ts';
+import { openBlobServer } from '../../src/platform/io/images/blob-server.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
 import { registryMachine } from './step-machine.ts';
 

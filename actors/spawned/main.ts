@@ -1,7 +1,7 @@
 /** The role of spawned actors on a worker thread, which loads their modules. */
 
 import { openClusterAccess } from '../../src/cluster/actor-api/cluster-access.ts';
-import { openModules } from '../../src/platform/io/modules.ts';
+import { openModules } from '../../src/platform/io/user-modules/modules.ts';
 import { threadScopes } from '../../src/platform/nodejs/scopes/thread-scopes.ts';
 import { spawnedRole } from '../../src/runtime/spawned/spawned-role.ts';
 

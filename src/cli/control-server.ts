@@ -16,7 +16,7 @@ import { MembershipError } from '../cluster/membership/membership-error.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { RecoveryError } from '../cluster/recovery/recovery-error.ts';
 import { listenHost } from '../cluster/topology/names.ts';
-import { isSameText } from '../platform/io/same-text.ts';
+import { isSameText } from '../platform/io/crypto/same-text.ts';
 import { actorsWithin } from './core/actors-report.ts';
 import { controlBodyMax, controlPath, type PlainCommand, type Pong, parseControlCommand } from './core/control.ts';
 import { holdLock } from './lock.ts';

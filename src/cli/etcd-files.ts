@@ -1,7 +1,7 @@
 /** Reads the files with the certificates for an etcd that the command line names. */
 
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
-import { readTextFile } from '../platform/io/text-file.ts';
+import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
 import type { EtcdRequest } from './core/invocation.ts';
 

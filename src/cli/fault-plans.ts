@@ -8,7 +8,7 @@ import { type FaultReport, faultProblem } from '../cluster/faults/core/report.ts
 import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { readFaultPlan } from '../cluster/faults/plan-text.ts';
 import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
-import { readTextFile } from '../platform/io/text-file.ts';
+import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext } from './control.ts';
 import type { ControlCommand } from './core/control.ts';

@@ -4,7 +4,7 @@ import { clusterOptions } from '../cluster/options/core/table.ts';
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
-import { readTextFile } from '../platform/io/text-file.ts';
+import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
 import type { EtcdRequest, StartRequest } from './core/invocation.ts';
 import { readEtcdOptions } from './etcd-files.ts';

@@ -1,8 +1,8 @@
 /** `threemaster playground`. */
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { prepareOutputFile } from '../platform/io/output-file.ts';
-import { builtForPages, pageFile } from '../platform/io/page-file.ts';
+import { prepareOutputFile } from '../platform/io/files/output-file.ts';
+import { builtForPages, pageFile } from '../platform/io/files/page-file.ts';
 import type { Terminal } from './terminal.ts';
 
 export async function writePlayground(terminal: Terminal, file: string): Promise<number> {

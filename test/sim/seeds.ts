@@ -2,7 +2,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runEach } from '../../src/lab/engine/search.ts';
-import { WorkerPool } from '../../src/platform/io/worker-pool.ts';
+import { WorkerPool } from '../../src/platform/io/pools/worker-pool.ts';
 import { describeViolation, replayCommand, type Scenario, type ScenarioResult } from './scenario.ts';
 import { Tally } from './tally.ts';
 import type { SeedTask } from './workers/run-seed.ts';

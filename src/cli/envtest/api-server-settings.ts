@@ -10,7 +10,7 @@ import { readAuditPolicy } from '../../control-plane/apiserver/objects/audit/pol
 import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
-import { readTextFile } from '../../platform/io/text-file.ts';
+import { readTextFile } from '../../platform/io/files/text-file.ts';
 import { CommandError } from '../command-error.ts';
 import { warningText } from './core/ineffective-flags.ts';
 import type { ServerRequest } from './core/server-request.ts';

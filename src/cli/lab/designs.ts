@@ -5,7 +5,7 @@ import { masterName } from '../../cluster/topology/member-list.ts';
 import { compare } from '../../lab/designs/compare.ts';
 import type { DesignRegions } from '../../lab/designs/core/regions.ts';
 import type { Design } from '../../lab/designs/options.ts';
-import { readTextFile } from '../../platform/io/text-file.ts';
+import { readTextFile } from '../../platform/io/files/text-file.ts';
 import { CommandError } from '../command-error.ts';
 import type { DesignsRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';

@@ -9,7 +9,7 @@ import type { ComparisonOptions, Setup } from '../../lab/designs/options.ts';
 import type { WorkloadName } from '../../lab/stress/catalog.ts';
 import type { StressProgress } from '../../lab/stress/options.ts';
 import { stress } from '../../lab/stress/stress.ts';
-import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import type { FailoverRequest, LabRequest, StressRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';
 import { isMilestone, progressLine } from '../core/progress-line.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 
 /** Returns the path of the file, which is in a temporary folder if `file` cannot be written. */
 export function writeOrKeep(file: string, textFor: (path: string) => string): string {

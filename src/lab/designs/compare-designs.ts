@@ -6,7 +6,7 @@ import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
 import { mastersOf } from '../../cluster/options/core/control-plane.ts';
 import { ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
-import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { functionIn } from '../engine/failure-file.ts';
 import { runWork } from '../engine/run-trial.ts';

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import { prepareOutputFile } from '../../platform/io/output-file.ts';
-import { readTextFile, type TextFileError } from '../../platform/io/text-file.ts';
+import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
+import { readTextFile, type TextFileError } from '../../platform/io/files/text-file.ts';
 import { packageFolder } from '../../platform/system/library-files.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
-import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import type { RecordedTrial, TrialTask } from './recorded-trial.ts';
 

@@ -18,7 +18,7 @@ import {
 import type { BugName } from '../../base/bugs.ts';
 import { Random } from '../../base/random.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { prepareOutputFolder } from '../../platform/io/output-file.ts';
+import { prepareOutputFolder } from '../../platform/io/files/output-file.ts';
 import { performance } from '../../waiting/real-timers.ts';
 import type { Fields } from '../common/argument-checks.ts';
 import { bugs, checkArguments, positive, seed, threads } from '../common/argument-checks.ts';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { pageFile } from '../../platform/io/page-file.ts';
+import { pageFile } from '../../platform/io/files/page-file.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
 import { errorText, shortened } from '../reports/core/format.ts';
 import type { SourceExcerpt, TracePage, TraceView } from './core/view/trace-view.ts';

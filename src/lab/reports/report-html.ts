@@ -1,5 +1,5 @@
 /** Makes the page of a report into HTML. */
-import { pageFile } from '../../platform/io/page-file.ts';
+import { pageFile } from '../../platform/io/files/page-file.ts';
 import type { ReportPage } from './core/report-page.ts';
 
 /** Returns a self-contained HTML page. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Check } from '../../base/argument-checks.ts';
 import { callback, options, text, wholeNumber } from '../../base/argument-checks.ts';
 import { type BugName, bugNames } from '../../base/bugs.ts';
-import { prepareOutputFolder } from '../../platform/io/output-file.ts';
+import { prepareOutputFolder } from '../../platform/io/files/output-file.ts';
 import type { Fields } from '../common/argument-checks.ts';
 import { bugs, checkArguments, threads } from '../common/argument-checks.ts';
 import { listed } from '../engine/core/generator.ts';

@@ -5,7 +5,7 @@
  */
 
 import { appendFileSync } from 'node:fs';
-import { WorkerPool } from '../../platform/io/worker-pool.ts';
+import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { textOf } from '../../store/client/store-client.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
 import { type Conflict, conflictOf } from '../checks/core/linearizability/conflict.ts';

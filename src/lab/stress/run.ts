@@ -7,7 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
-import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';

@@ -8,7 +8,7 @@ import { writeFile } from 'node:fs/promises';
 import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
-import { prepareOutputFile } from '../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { type Conflict, conflictRows } from '../checks/core/linearizability/conflict.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { replayAdvice } from '../engine/core/failure.ts';

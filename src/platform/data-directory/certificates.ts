@@ -31,7 +31,7 @@ import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.
 import { frontProxyName } from '../../control-plane/apiserver/requests/extensions/trust.ts';
 import { machinePrefix } from '../../control-plane/controllers/certificatesigning/signers.ts';
 import { wallClockMs } from '../../waiting/real-timers.ts';
-import { keyIdentifiers } from '../io/key-identifiers.ts';
+import { keyIdentifiers } from '../io/crypto/key-identifiers.ts';
 
 const mastersGroup = 'system:masters';
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;

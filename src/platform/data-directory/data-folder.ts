@@ -26,7 +26,7 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
 import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
 import { segmentBytesMax as segmentBytesDefault } from '../../store/replica/limits.ts';
-import { dataFileProblem } from '../io/output-file.ts';
+import { dataFileProblem } from '../io/files/output-file.ts';
 import { removeTree } from '../system/files.ts';
 import { typedWord } from '../system/user-shell.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';

@@ -14,8 +14,8 @@ import {
   mergeKubeconfig,
   removeFromKubeconfig,
 } from '../../kubernetes/http/kubeconfig.ts';
-import { dataFileProblem } from '../io/output-file.ts';
-import { readTextFile } from '../io/text-file.ts';
+import { dataFileProblem } from '../io/files/output-file.ts';
+import { readTextFile } from '../io/files/text-file.ts';
 import { replaceFile } from '../system/files.ts';
 import { withLock } from './kubeconfig-lock.ts';
 

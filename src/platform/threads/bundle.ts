@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
 import { codeCachePath, writeCodeCache } from './code-cache.ts';
 
-/** For `importModule` see src/platform/io/load-module.ts. */
+/** For `importModule` see src/platform/io/user-modules/load-module.ts. */
 type Start = (
   parts: Record<string, unknown>,
   require: NodeJS.Require,

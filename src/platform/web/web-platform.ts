@@ -5,8 +5,8 @@ import { needed } from '../../cluster/options/environment.ts';
 import { noActorScopes } from '../../runtime/ports/actor-scopes.ts';
 import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
-import { importEach } from '../io/import-modules.ts';
-import { loadModule } from '../io/load-module.ts';
+import { importEach } from '../io/user-modules/import-modules.ts';
+import { loadModule } from '../io/user-modules/load-module.ts';
 
 /** `roles` are those of actors/entries/simulation.ts. */
 export function webPlatform(roles: SimulatedRoles): Platform {

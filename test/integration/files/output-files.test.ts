@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { prepareOutputFile } from '../../../src/platform/io/output-file.ts';
+import { prepareOutputFile } from '../../../src/platform/io/files/output-file.ts';
 import { CommandLine } from '../../command.ts';
 import { has } from '../../needs.ts';
 import { readImage, without, writeImage } from './images.ts';

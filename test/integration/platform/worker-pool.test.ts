@@ -1,6 +1,6 @@
 /** Time limits of the work on other threads. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { WorkerPool } from '../../../src/platform/io/worker-pool.ts';
+import { WorkerPool } from '../../../src/platform/io/pools/worker-pool.ts';
 import { StarvationMeter } from '../../../src/platform/system/starvation-meter.ts';
 
 test('the time limit of a task begins when it has a thread', async () => {

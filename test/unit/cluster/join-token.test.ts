@@ -9,7 +9,7 @@ import {
   tokenOfFlags,
 } from '../../../src/platform/cluster/machines/join-token.ts';
 import { certificateKeyOf, makeIdentity, sharedOf } from '../../../src/platform/data-directory/identity.ts';
-import { seal, unseal } from '../../../src/platform/io/sealed-text.ts';
+import { seal, unseal } from '../../../src/platform/io/crypto/sealed-text.ts';
 
 test('a token identifies its cluster and decrypts data that other tokens cannot', async () => {
   const identity = await makeIdentity();

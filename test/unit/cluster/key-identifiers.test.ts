@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ClusterIdentity } from '../../../src/cluster/topology/identity.ts';
 import { makeClientCertificate, makeMachineRequest } from '../../../src/platform/data-directory/certificates.ts';
 import { loadIdentity, makeIdentity } from '../../../src/platform/data-directory/identity.ts';
-import { issue } from '../../../src/platform/io/certificate-work.ts';
+import { issue } from '../../../src/platform/io/crypto/certificate-work.ts';
 import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 
 function keyId(certificate: string): string | undefined {

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { keySet } from '../../../src/control-plane/apiserver/access/tokens/issuer.ts';
 import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
 import { readAcceptedKeys, readTokenKey } from '../../../src/platform/data-directory/token-keys.ts';
-import { openTokenCrypto } from '../../../src/platform/io/token-crypto.ts';
+import { openTokenCrypto } from '../../../src/platform/io/crypto/token-crypto.ts';
 import type { CryptoCommand, CryptoEvent } from '../../../src/runtime/ports/crypto-port.ts';
 
 const bytes = new TextEncoder().encode('header.claims');

@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { collectBody, headersOf } from '../../../src/platform/io/http/incoming-request.ts';
-import { listenAt, OpenSockets } from '../../../src/platform/io/listening.ts';
+import { listenAt, OpenSockets } from '../../../src/platform/io/sockets/listening.ts';
 
 /** A request whose body is collected, up to 3 bytes, and what is notified of it. */
 function collected(): { readonly request: PassThrough; readonly told: readonly string[] } {

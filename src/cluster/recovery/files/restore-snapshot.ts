@@ -12,7 +12,7 @@ import { checkRestorable, persistentFolder } from '../../../platform/data-direct
 import { loadIdentity } from '../../../platform/data-directory/identity.ts';
 import { markRestore, unmarkRestore } from '../../../platform/data-directory/restore-marker.ts';
 import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
-import { unreadableText } from '../../../platform/io/text-file.ts';
+import { unreadableText } from '../../../platform/io/files/text-file.ts';
 import { system } from '../../../platform/system/system.ts';
 import { typedWord } from '../../../platform/system/user-shell.ts';
 import { defaultEtcdPrefix } from '../../../store/etcd/client/key-space.ts';

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { kubernetesKeys } from '../../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
 import { writeDurably } from '../../../platform/io/disk/durable-file.ts';
 import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
-import { prepareOutputFile } from '../../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
 import type { StoreClient } from '../../../store/client/store-client.ts';
 import type { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';

@@ -14,10 +14,10 @@ import type { ClusterCertificates } from '../../../cluster/topology/identity.ts'
 import { requestEntityTooLarge, unauthorized } from '../../../kubernetes/api/status-errors.ts';
 import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
 import { formatKubeconfig, kubeconfig } from '../../../kubernetes/http/kubeconfig.ts';
+import { isSameText } from '../../../platform/io/crypto/same-text.ts';
 import { collectBody } from '../../../platform/io/http/incoming-request.ts';
 import { PassedUpgrade } from '../../../platform/io/http/passed-upgrade.ts';
-import { OpenSockets } from '../../../platform/io/listening.ts';
-import { isSameText } from '../../../platform/io/same-text.ts';
+import { OpenSockets } from '../../../platform/io/sockets/listening.ts';
 import { type Forward, ProxiedExchange, refuse } from './proxied-exchange.ts';
 
 export interface OperatorProxy {

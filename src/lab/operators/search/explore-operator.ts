@@ -5,7 +5,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { timerDelayMs } from '../../../base/timer-limit.ts';
-import { prepareOutputFile } from '../../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
 import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
 import { type Failure, replayAdvice } from '../../engine/core/failure.ts';
 import { requestFaults, type Trial } from '../../engine/core/trial.ts';

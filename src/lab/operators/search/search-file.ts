@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
-import { prepareOutputFile } from '../../../platform/io/output-file.ts';
+import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
 import { packageVersion } from '../../engine/failure-file.ts';
 import { countText, errorText } from '../../reports/core/format.ts';
 import { atMost } from '../core/crash-report.ts';

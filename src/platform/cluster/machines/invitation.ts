@@ -15,7 +15,7 @@ import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
 import { formatKubeconfig, kubeconfig } from '../../../kubernetes/http/kubeconfig.ts';
 import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
 import type { SharedIdentity } from '../../data-directory/identity.ts';
-import { seal } from '../../io/sealed-text.ts';
+import { seal } from '../../io/crypto/sealed-text.ts';
 import type { JoinToken } from './join-token.ts';
 
 export interface Invitation {

@@ -7,7 +7,7 @@ import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { KeyedCertificate } from '../../../cluster/topology/identity.ts';
 import { findFirst, parseJsonPath } from '../../../kubernetes/api/json/json-path.ts';
 import { readDocument } from '../../../kubernetes/api/yaml/read-document.ts';
-import { unseal } from '../../io/sealed-text.ts';
+import { unseal } from '../../io/crypto/sealed-text.ts';
 import { ask, type Reply } from './ask.ts';
 import { type Invitation, invitationName } from './invitation.ts';
 import { hashOfAuthority, type JoinToken } from './join-token.ts';

@@ -4,7 +4,7 @@ import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { ClusterCertificates, ClusterIdentity } from '../../../cluster/topology/identity.ts';
 import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
 import { certificateKeyOf } from '../../data-directory/identity.ts';
-import { unseal } from '../../io/sealed-text.ts';
+import { unseal } from '../../io/crypto/sealed-text.ts';
 
 /** Resolves with the authority and its key. A machine that has joined reads the key from the API. */
 export async function signingAuthority(identity: ClusterIdentity, api: ApiClient): Promise<ClusterCertificates> {

@@ -10,8 +10,8 @@ import { unreachable } from '../../../base/assert.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
 import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
-import { listenAt, OpenSockets } from '../listening.ts';
-import { organizationsOf } from '../organizations.ts';
+import { organizationsOf } from '../crypto/organizations.ts';
+import { listenAt, OpenSockets } from '../sockets/listening.ts';
 import { GrpcCall, statusCodes } from './grpc-call.ts';
 import { createSessionServer } from './session-server.ts';
 

@@ -6,7 +6,7 @@ import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { DialerCommand, DialerEvent } from '../../../runtime/ports/dialer-port.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
-import { listenAt, OpenSockets } from '../listening.ts';
+import { listenAt, OpenSockets } from '../sockets/listening.ts';
 import { connectionsMax, dialerHost } from './limits.ts';
 
 type Emit = (event: DialerEvent) => void;

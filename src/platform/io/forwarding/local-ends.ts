@@ -6,7 +6,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../runtime/ports/routes.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
-import { listenAt } from '../listening.ts';
+import { listenAt } from '../sockets/listening.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { dialerHost, idleLocalEndsMax } from './limits.ts';
 

@@ -3,7 +3,7 @@ import type { Server as HttpServer } from 'node:http';
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
 import { Server } from 'node:net';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
-import { closeAfterAccepting, OpenSockets } from '../listening.ts';
+import { closeAfterAccepting, OpenSockets } from '../sockets/listening.ts';
 import { SilentServer } from './silent-server.ts';
 
 /** In PEM. */

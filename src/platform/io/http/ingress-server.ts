@@ -9,7 +9,7 @@ import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.t
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { HostCertificate, IngressCommand, IngressEvent } from '../../../runtime/ports/ingress-port.ts';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
-import { OpenSockets } from '../listening.ts';
+import { OpenSockets } from '../sockets/listening.ts';
 import {
   hostOf,
   type IngressExchange,

@@ -8,7 +8,7 @@ import { Header } from 'tar';
 import type { ImageReference } from '../../../node/images/reference.ts';
 import { type SavedImage, type SaveResponse, type SaveStep, saveImage } from '../../../node/images/save-flow.ts';
 import type { RegistryPlace } from '../../../node/images/upload-flow.ts';
-import { prepareOutputFile } from '../output-file.ts';
+import { prepareOutputFile } from '../files/output-file.ts';
 import { ownArchitecture } from './architecture.ts';
 import { download, request } from './registry-client.ts';
 

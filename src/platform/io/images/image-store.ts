@@ -22,7 +22,7 @@ import {
   type PullStep,
 } from '../../../node/images/pull-flow.ts';
 import type { ImageReference } from '../../../node/images/reference.ts';
-import { WorkerPool } from '../worker-pool.ts';
+import { WorkerPool } from '../pools/worker-pool.ts';
 import { hashOf } from './content-hash.ts';
 import { storedCredentials } from './docker-config.ts';
 import type { LayOutTask, MergeTask, UnpackTask } from './image-work.ts';

@@ -1,2 +1,2 @@
 /** A Piscina thread that signs certificates. */
-export { issue } from '../certificate-work.ts';
+export { issue } from '../crypto/certificate-work.ts';

@@ -3,8 +3,8 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
 import type { ProbeAction } from '../../../runtime/ports/programs-port.ts';
-import { boundAddress } from '../addresses.ts';
 import { Deadline } from '../http/deadline.ts';
+import { boundAddress } from '../sockets/addresses.ts';
 import { type ProbeVerdict, probeHttp } from './http-probe.ts';
 
 /** Runs a probe within `timeoutMs`. Never rejects. `address` is the address of the pod. */

@@ -5,8 +5,8 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
 import { emptyScope, scopes } from '../../nodejs/scopes/scope.ts';
-import { loadModule } from '../load-module.ts';
 import { asNamespace, type Exports } from './interop.ts';
+import { loadModule } from './load-module.ts';
 
 const library = 'threemaster';
 const startContext = AsyncLocalStorage.snapshot();

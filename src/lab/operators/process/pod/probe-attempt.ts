@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Probe } from '../../../../kubernetes/kinds/pod/types.ts';
-import { OpenSockets } from '../../../../platform/io/listening.ts';
 import { probeNetwork } from '../../../../platform/io/programs/network-probe.ts';
+import { OpenSockets } from '../../../../platform/io/sockets/listening.ts';
 import { signalTree } from '../../../../platform/system/processes.ts';
 import { clearTimeout, setTimeout } from '../../../../waiting/real-timers.ts';
 import { shortened } from '../../../reports/core/format.ts';

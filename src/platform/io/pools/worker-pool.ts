@@ -5,9 +5,9 @@
 import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Piscina } from 'piscina';
-import { clearInterval, performance, setInterval } from '../../waiting/real-timers.ts';
-import { StarvationMeter } from '../system/starvation-meter.ts';
-import { loadModule } from './load-module.ts';
+import { clearInterval, performance, setInterval } from '../../../waiting/real-timers.ts';
+import { StarvationMeter } from '../../system/starvation-meter.ts';
+import { loadModule } from '../user-modules/load-module.ts';
 
 /** Idle threads end after this time. */
 const idleMs = 2_000;

@@ -7,13 +7,13 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { unreachable } from '../../base/assert.ts';
-import type { Address } from '../../runtime/actor/address.ts';
-import type { Port } from '../../runtime/actor/port.ts';
-import type { BlobServerArgs, BlobServerCommand, BlobServerEvent } from '../../runtime/ports/blob-server-port.ts';
-import { replaceFile } from '../system/files.ts';
-import { collectBody, headersOf } from './http/incoming-request.ts';
-import { listenAt, OpenSockets } from './listening.ts';
+import { unreachable } from '../../../base/assert.ts';
+import type { Address } from '../../../runtime/actor/address.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
+import type { BlobServerArgs, BlobServerCommand, BlobServerEvent } from '../../../runtime/ports/blob-server-port.ts';
+import { replaceFile } from '../../system/files.ts';
+import { collectBody, headersOf } from '../http/incoming-request.ts';
+import { listenAt, OpenSockets } from '../sockets/listening.ts';
 
 type Emit = (event: BlobServerEvent) => void;
 type CommandOf<Type extends BlobServerCommand['type']> = Extract<BlobServerCommand, { type: Type }>;

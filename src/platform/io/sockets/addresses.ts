@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { isMapped } from '../nodejs/sockets/port-mapping.ts';
-import { system } from '../system/system.ts';
+import { isMapped } from '../../nodejs/sockets/port-mapping.ts';
+import { system } from '../../system/system.ts';
 
 const own = '127.0.0.1';
 /** The addresses of pods in version 0.1.0. The machine does not have them, unless a CNI plugin uses them. */

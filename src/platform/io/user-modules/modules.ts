@@ -1,12 +1,12 @@
 /** The Modules port of Node.js. */
-import type { Address } from '../../runtime/actor/address.ts';
-import type { Port } from '../../runtime/actor/port.ts';
-import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { Address } from '../../../runtime/actor/address.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
+import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../../runtime/ports/modules-port.ts';
 import { importEach } from './import-modules.ts';
-import { instantiateModule } from './user-modules/instantiate.ts';
-import { sendCountsSoon } from './user-modules/vitest/thread-counts.ts';
+import { instantiateModule } from './instantiate.ts';
+import { sendCountsSoon } from './vitest/thread-counts.ts';
 
-export { compileModule } from './user-modules/compile.ts';
+export { compileModule } from './compile.ts';
 
 /** Opens the port and imports the modules at once. */
 export function openModules(emit: (event: ModulesEvent) => void, _self: Address, { modules = [] }: ModulesArgs): Port {

@@ -1,6 +1,6 @@
 /** The port of a TCP server that can wait until another server of this process has closed it. */
 import type { Server } from 'node:net';
-import { backoffMs } from '../../base/backoff.ts';
+import { backoffMs } from '../../../base/backoff.ts';
 import type { Listening } from './listening.ts';
 
 const pauseMsMin = 1;

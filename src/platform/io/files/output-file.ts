@@ -1,7 +1,7 @@
 /** Prepares the files that users name for output. */
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { clusterFileName, ownFile, ownFolders, replicaFolder, restoreMarkerName } from '../../base/data-layout.ts';
+import { clusterFileName, ownFile, ownFolders, replicaFolder, restoreMarkerName } from '../../../base/data-layout.ts';
 import { TextFileError } from './text-file.ts';
 
 /** As many symbolic links as Linux follows. */

@@ -1,6 +1,6 @@
 /** Functions for all types of TCP servers. */
 import type { Server, Socket } from 'node:net';
-import { setImmediate } from '../system/real-immediates.ts';
+import { setImmediate } from '../../system/real-immediates.ts';
 
 export interface Listening {
   readonly type: 'listening';

@@ -1,5 +1,5 @@
 /** Turns the import of modules into the event of the Modules port, on any platform. */
-import type { CompiledModule, ImportedModule, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { CompiledModule, ImportedModule, ModulesEvent } from '../../../runtime/ports/modules-port.ts';
 
 /** Imports modules in order. Never rejects. */
 export async function importEach(

@@ -1,7 +1,7 @@
 /** The Programs port, with worker threads, processes, Linux containers, folders and sockets of this machine. */
 
-import { type Address, memberOf } from '../../runtime/actor/address.ts';
-import type { Port } from '../../runtime/actor/port.ts';
+import { type Address, memberOf } from '../../../runtime/actor/address.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import {
   messageBytesMax,
   type ProgramReading,
@@ -11,22 +11,22 @@ import {
   type ProgramsEvent,
   type ProgramsSettings,
   type ProgramType,
-} from '../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../runtime/ports/routes.ts';
-import { currentPodFaults } from '../pod-fault-board.ts';
-import { boundAddress } from './addresses.ts';
-import { ImageStore } from './images/image-store.ts';
+} from '../../../runtime/ports/programs-port.ts';
+import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+import { currentPodFaults } from '../../pod-fault-board.ts';
+import { ImageStore } from '../images/image-store.ts';
+import { ConnectionProgram } from '../programs/connection-program.ts';
+import { ProgramFolders } from '../programs/folders.ts';
+import { Guard } from '../programs/guard.ts';
+import { probeNetwork } from '../programs/network-probe.ts';
+import { PodPorts } from '../programs/pod-ports.ts';
+import type { Program, ProgramListener } from '../programs/program.ts';
+import { ProgramFaults } from '../programs/program-faults.ts';
+import type { NodeParts, ProgramRuntime } from '../programs/program-runtime.ts';
+import { WorkerConnections } from '../programs/worker-connections.ts';
+import { WorkerRoutes } from '../programs/worker-routes.ts';
+import { boundAddress } from '../sockets/addresses.ts';
 import { programRuntimes } from './program-runtimes.ts';
-import { ConnectionProgram } from './programs/connection-program.ts';
-import { ProgramFolders } from './programs/folders.ts';
-import { Guard } from './programs/guard.ts';
-import { probeNetwork } from './programs/network-probe.ts';
-import { PodPorts } from './programs/pod-ports.ts';
-import type { Program, ProgramListener } from './programs/program.ts';
-import { ProgramFaults } from './programs/program-faults.ts';
-import type { NodeParts, ProgramRuntime } from './programs/program-runtime.ts';
-import { WorkerConnections } from './programs/worker-connections.ts';
-import { WorkerRoutes } from './programs/worker-routes.ts';
 
 type Emit = (event: ProgramsEvent) => void;
 type Command<Type extends ProgramsCommand['type']> = Extract<ProgramsCommand, { type: Type }>;

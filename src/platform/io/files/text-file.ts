@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { decodeText } from '../../base/text-file.ts';
+import { decodeText } from '../../../base/text-file.ts';
 
 /** The file cannot be read as text. `code` is the error code of the system, if there is one. */
 export class TextFileError extends Error {
