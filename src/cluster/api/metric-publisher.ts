@@ -13,7 +13,7 @@ import {
 } from '../../control-plane/apiserver/requests/metrics/metric-keys.ts';
 import { formatGroupResource } from '../../kubernetes/api/group-version.ts';
 import { canonicalQuantity } from '../../kubernetes/api/quantity.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import type { StoreClient } from '../../store/client/store-client.ts';
 import { metricCalls } from '../cluster-calls.ts';
@@ -42,9 +42,9 @@ const nameForm = /^[A-Za-z0-9_.-]{1,128}$/;
 export class MetricPublisher {
   readonly #store: StoreClient;
   readonly #api: ApiClient;
-  readonly #fabric: Fabric;
+  readonly #fabric: FabricClock;
 
-  constructor(store: StoreClient, api: ApiClient, fabric: Fabric) {
+  constructor(store: StoreClient, api: ApiClient, fabric: FabricClock) {
     this.#store = store;
     this.#api = api;
     this.#fabric = fabric;

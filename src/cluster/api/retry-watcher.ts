@@ -17,7 +17,7 @@ import { type Read, WatchReader } from '../../kubernetes/informers/watch-reader.
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ApiRequest, ApiServerRef, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
 import { Memo } from '../../runtime/actor/memo.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import { administrator } from './build-request.ts';
 
@@ -45,7 +45,7 @@ export type WatchedEvent = Pick<ApiEvent, 'isAfterGap'> &
 
 export interface RetryWatcher {
   readonly bridge: ActorCalls;
-  readonly fabric: Fabric;
+  readonly fabric: FabricClock;
   /** Returns the API servers that run at the moment. */
   readonly running: () => readonly ApiServerRef[];
   /** Returns the API server to begin with. */

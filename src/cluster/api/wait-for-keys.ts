@@ -3,7 +3,7 @@
  * not notice the second case.
  */
 import { Observable } from 'rxjs';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { StoreClient } from '../../store/client/store-client.ts';
 import { isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
@@ -21,7 +21,7 @@ const lookAgainMs = 1_000;
  */
 export function valueOf$<Value>(
   store: StoreClient,
-  fabric: Fabric,
+  fabric: FabricClock,
   key: string,
   read: (value: Uint8Array | null) => Value,
 ): Observable<Value> {
@@ -60,7 +60,7 @@ function isTemporary(error: unknown): boolean {
 /** Calls `then` once, when a key may have changed after `revision`. The returned function cancels the call. */
 function whenChanged(
   store: StoreClient,
-  fabric: Fabric,
+  fabric: FabricClock,
   key: string,
   revision: Revision,
   then: () => void,

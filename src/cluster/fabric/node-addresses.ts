@@ -3,7 +3,7 @@
  * can make unavailable, so they are kept, and missing ones are requested again in the background.
  */
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { Bridge } from './bridge.ts';
 
@@ -11,7 +11,7 @@ import type { Bridge } from './bridge.ts';
 export type FindAddresses = (timeoutMs: number) => Promise<ReadonlyMap<string, readonly string[]>>;
 
 interface AddressSources {
-  readonly fabric: Fabric;
+  readonly fabric: FabricClock;
   readonly launcher: Launcher;
   readonly bridge: Pick<Bridge, 'isClosed'>;
   readonly findAddresses: FindAddresses;

@@ -1,12 +1,16 @@
 /** Pauses and resumes the targets of faults. */
 import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricFaults } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
 import { balancerPath } from '../topology/names.ts';
 import { type MemberTarget, pathsOfTarget } from '../topology/targets.ts';
 
-export async function pauseTargets(fabric: Fabric, launcher: Launcher, all: readonly MemberTarget[]): Promise<void> {
+export async function pauseTargets(
+  fabric: FabricFaults,
+  launcher: Launcher,
+  all: readonly MemberTarget[],
+): Promise<void> {
   for (const target of all) {
     if (target.type === 'actors') await launcher.suspendActors(target.thread.name, target.paths);
     else for (const thread of target.threads) fabric.pauseThread(thread.name);
@@ -27,7 +31,11 @@ export function sharedPauses(
   return [...children, ...(lendsPort ? [balancerPath] : [])].map((path) => ({ type: 'pause', path }));
 }
 
-export async function resumeTargets(fabric: Fabric, launcher: Launcher, all: readonly MemberTarget[]): Promise<void> {
+export async function resumeTargets(
+  fabric: FabricFaults,
+  launcher: Launcher,
+  all: readonly MemberTarget[],
+): Promise<void> {
   for (const target of all) {
     if (target.type === 'actors') await launcher.resumeActors(target.thread.name, target.paths);
     else for (const thread of target.threads) fabric.resumeThread(thread.name);

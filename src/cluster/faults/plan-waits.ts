@@ -2,7 +2,7 @@
  * The waits of a fault plan, by name. A fork of the cluster takes them over: their timers are part of the simulation,
  * so they end at the same moments as in the original.
  */
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 
 interface Wait {
   readonly end: () => void;
@@ -10,14 +10,14 @@ interface Wait {
 }
 
 export class PlanWaits {
-  readonly #fabric: Fabric;
+  readonly #fabric: FabricClock;
   readonly #plan: number;
   readonly #open = new Map<string, Wait>();
   /** The open waits of the original, which have timers already. */
   readonly #planned: Set<string>;
 
   /** `plan` is the number of the plan in its cluster, and `planned` has the open waits of the original. */
-  constructor(fabric: Fabric, plan: number, planned: readonly string[]) {
+  constructor(fabric: FabricClock, plan: number, planned: readonly string[]) {
     this.#fabric = fabric;
     this.#plan = plan;
     this.#planned = new Set(planned);

@@ -4,14 +4,14 @@
  * under the same name is left alone.
  */
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { ApiClient } from '../api/api-client.ts';
 
 const retryMs = 500;
 
 export class StatusWriter {
   readonly #api: Pick<ApiClient, 'get' | 'patch'>;
-  readonly #fabric: Pick<Fabric, 'sleep'>;
+  readonly #fabric: Pick<FabricClock, 'sleep'>;
   readonly #reference: string;
   readonly #uid: string;
   readonly #isOver: () => boolean;
@@ -20,7 +20,7 @@ export class StatusWriter {
   #isWriting = false;
 
   constructor(
-    { api, fabric }: { readonly api: Pick<ApiClient, 'get' | 'patch'>; readonly fabric: Pick<Fabric, 'sleep'> },
+    { api, fabric }: { readonly api: Pick<ApiClient, 'get' | 'patch'>; readonly fabric: Pick<FabricClock, 'sleep'> },
     reference: string,
     uid: string,
     isOver: () => boolean,

@@ -3,7 +3,7 @@
  */
 
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
 import { isStoreReport, replayingMessage } from '../../store/protocol/store.ts';
 
@@ -11,13 +11,13 @@ import { isStoreReport, replayingMessage } from '../../store/protocol/store.ts';
 const tellEveryMs = 2_000;
 
 export class ReplayProgress {
-  readonly #fabric: Fabric;
+  readonly #fabric: FabricClock;
   readonly #progress: (text: string) => void;
   readonly #readBytes = new Map<string, number>();
   #reportedAtMs: number;
   #progressAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(fabric: Fabric, progress: (text: string) => void) {
+  constructor(fabric: FabricClock, progress: (text: string) => void) {
     this.#fabric = fabric;
     this.#progress = progress;
     this.#reportedAtMs = fabric.monotonicMs();

@@ -3,7 +3,7 @@
  * later ones together once a second.
  */
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import { type CountedLetter, type DeadLetterReason, LetterCounts } from '../../runtime/host/delivery/dead-letters.ts';
 import type { Reports } from './reports.ts';
 
@@ -25,7 +25,7 @@ const explanations: Partial<Record<DeadLetterReason, string>> = {
 };
 
 export class DeadLetterLog {
-  readonly #fabric: Fabric;
+  readonly #fabric: FabricClock;
   readonly #reports: Reports;
   readonly #isSpawned: (name: string) => boolean;
   readonly #byReceiver = new Map<string, number>();
@@ -34,7 +34,7 @@ export class DeadLetterLog {
   /** Null outside of an interval. */
   #cancelInterval: (() => void) | null = null;
 
-  constructor(fabric: Fabric, reports: Reports, isSpawned: (name: string) => boolean) {
+  constructor(fabric: FabricClock, reports: Reports, isSpawned: (name: string) => boolean) {
     this.#isSpawned = isSpawned;
     this.#fabric = fabric;
     this.#reports = reports;

@@ -11,7 +11,7 @@ import {
   scan,
   switchMap,
 } from 'rxjs';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { StoreLeadership } from '../../store/protocol/store.ts';
 import type { Leadership } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
@@ -21,7 +21,7 @@ import { storePath } from '../topology/names.ts';
 export interface LeadershipSources {
   readonly bridge: Bridge;
   readonly roster: MemberList;
-  readonly fabric: Fabric;
+  readonly fabric: FabricClock;
 }
 
 /** The leader of the store, as the replica of `master` knows it. */

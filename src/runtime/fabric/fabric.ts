@@ -55,12 +55,11 @@ export interface FabricEvents {
   readonly onCrash: (thread: string, reason: string) => void;
 }
 
-/** The time of a cluster: real or simulated. */
-export type Clock = Pick<Fabric, 'wallMs' | 'monotonicMs' | 'trueMs' | 'after' | 'afterMessage' | 'drive'>;
+/** The part of the clock for deadlines and inspections. */
+export type Clock = Pick<FabricClock, 'wallMs' | 'monotonicMs' | 'trueMs' | 'after' | 'afterMessage' | 'drive'>;
 
-export interface Fabric {
-  /** That of the thread on which the program and the library run. */
-  readonly environment: FabricEnvironment;
+/** Starts, links and ends threads and their actors. */
+export interface FabricThreads {
   /** Resolves when the thread can start actors. Its name must not be in use. */
   startThread(plan: ThreadPlan): Promise<void>;
   /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */
@@ -69,8 +68,6 @@ export interface Fabric {
   killActor(thread: string, path: string): Promise<void>;
   /** Sends new args to a running actor. Resolves when it is certain that the actor receives them. */
   reconfigureActor(thread: string, path: string, args: unknown): Promise<void>;
-  suspendActor(thread: string, path: string): Promise<void>;
-  resumeActor(thread: string, path: string): Promise<void>;
   /** Links two threads. A paused thread gets the link before it resumes. */
   link(left: LinkEnd, right: LinkEnd): Promise<void>;
   /**
@@ -86,15 +83,17 @@ export interface Fabric {
    * successor. Returns false, and does nothing, if a child runs there or is on its way.
    */
   unlinkThread(name: string): boolean;
-  /**
-   * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
-   * threads.
-   */
-  traceHash(): string | null;
   /** Returns the time until all messages that a thread has sent have arrived. Those of real threads arrive at once. */
   transitMs(thread: string): number;
   /** Ends a thread at once, like `kill -9`. If it has crashed, messages stop waiting for its restart. */
   killThread(name: string): Promise<void>;
+  threads(): readonly string[];
+}
+
+/** Pauses threads and actors, and disturbs their links, clocks, disks and pods. */
+export interface FabricFaults {
+  suspendActor(thread: string, path: string): Promise<void>;
+  resumeActor(thread: string, path: string): Promise<void>;
   pauseThread(name: string): void;
   resumeThread(name: string): void;
   isPaused(name: string): boolean;
@@ -103,7 +102,6 @@ export interface Fabric {
    */
   pauseAll(): void;
   resumeAll(): void;
-  threads(): readonly string[];
   /** Replaces the fault rules on all threads, including those that start later. */
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
@@ -113,14 +111,10 @@ export interface Fabric {
    * force, with the pods of these threads. For one that is paused or does not answer, these are the last known ones.
    */
   setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]>;
-  observeMessages(enabled: boolean): Promise<void>;
-  /**
-   * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
-   * blocked.
-   */
-  inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
-  /** Resolves with true if a thread runs and is not paused, but does not answer. */
-  isBlocked(thread: string): Promise<boolean>;
+}
+
+/** The time of a cluster: real or simulated. */
+export interface FabricClock {
   wallMs(): WallMs;
   /** Returns the time for deadlines. It stops while the whole cluster is paused. */
   monotonicMs(): number;
@@ -151,6 +145,24 @@ export interface Fabric {
    * see idle-program.ts.
    */
   observable<T>(source$: Observable<T>): Observable<T>;
+}
+
+export interface Fabric extends FabricThreads, FabricFaults, FabricClock {
+  /** That of the thread on which the program and the library run. */
+  readonly environment: FabricEnvironment;
+  /**
+   * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real
+   * threads.
+   */
+  traceHash(): string | null;
+  observeMessages(enabled: boolean): Promise<void>;
+  /**
+   * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
+   * blocked.
+   */
+  inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
+  /** Resolves with true if a thread runs and is not paused, but does not answer. */
+  isBlocked(thread: string): Promise<boolean>;
   /** Ends all threads and releases the resources of the fabric. */
   close(): Promise<void>;
 }

@@ -6,7 +6,7 @@
 import { assert, must } from '../../base/assert.ts';
 import { memberOf } from '../actor/address.ts';
 import type { ActorSpec } from '../host/cell.ts';
-import type { Fabric, ThreadPlan } from './fabric.ts';
+import type { FabricFaults, FabricThreads, ThreadPlan } from './fabric.ts';
 import { RunningChildren } from './running-children.ts';
 import { ThreadTable } from './thread-table.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from './topology.ts';
 
 export interface LauncherOptions {
-  readonly fabric: Fabric;
+  readonly fabric: FabricThreads & FabricFaults;
   readonly topology: Topology;
   readonly areLinked: AreLinked;
   readonly ownThread: string;

@@ -6,12 +6,12 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import { Random } from '../../base/random.ts';
 import { FaultRecord, restartByDefault, type Supervision } from '../actor/supervision.ts';
-import type { Fabric } from './fabric.ts';
+import type { FabricClock, FabricThreads } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import { spawnedEntry } from './topology.ts';
 
 export class ThreadSupervisor {
-  readonly #fabric: Fabric;
+  readonly #fabric: FabricThreads & FabricClock;
   readonly #launcher: Launcher;
   #random: Random;
   readonly #records = new Map<string, FaultRecord>();
@@ -19,7 +19,12 @@ export class ThreadSupervisor {
   readonly #givenUp = new Set<string>();
   #isClosed = false;
 
-  constructor(fabric: Fabric, launcher: Launcher, seed: number, onGivenUp: (thread: string) => void) {
+  constructor(
+    fabric: FabricThreads & FabricClock,
+    launcher: Launcher,
+    seed: number,
+    onGivenUp: (thread: string) => void,
+  ) {
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#random = new Random(seed, 'thread-keeper');
