@@ -61,7 +61,7 @@ export interface InjectorSources {
   readonly compact: () => Promise<unknown>;
   readonly findPods: (choice: PodChoice) => Promise<readonly PodTarget[]>;
   /** Deletes some pods, and resolves with their names. */
-  readonly deletePods: (choice: PodChoice, random: Random) => Promise<readonly string[]>;
+  readonly deletePods: (choice: PodChoice, random: Random, isGraceful: boolean) => Promise<readonly string[]>;
 }
 
 type LinksAction = Extract<PlannedAction, { type: 'links' }>;
@@ -255,7 +255,8 @@ export class FaultInjector {
         return { targets: [], heal: async () => {} };
       case 'deletePods': {
         const targets: string[] = [];
-        for (const choice of action.pods) targets.push(...(await this.#sources.deletePods(choice, random)));
+        for (const choice of action.pods)
+          targets.push(...(await this.#sources.deletePods(choice, random, action.isGraceful === true)));
         return { targets, heal: async () => {} };
       }
       case 'upgrade': {

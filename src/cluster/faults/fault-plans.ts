@@ -117,7 +117,7 @@ export class FaultPlans {
       membership: (needs) => this.#membership(needs),
       compact: () => this.#compact(),
       findPods: (choice) => findPods(sources.api, choice),
-      deletePods: (choice, random) => deletePods(sources.api, choice, random),
+      deletePods: (choice, random, isGraceful) => deletePods(sources.api, choice, random, isGraceful),
     });
   }
 

@@ -63,11 +63,12 @@ async function listPods(api: Pick<ApiClient, 'list'>, { namespace, labels, name 
   return pods.filter((pod) => name === undefined || nameOf(pod) === name);
 }
 
-/** Deletes pods without a grace period. Resolves with `namespace/name` of each. Rejects if there is none to choose. */
+/** Deletes pods. Resolves with `namespace/name` of each. Rejects if there is none to choose. */
 export async function deletePods(
   api: Pick<ApiClient, 'list' | 'delete'>,
   choice: PodChoice,
   random: Random,
+  isGraceful: boolean,
 ): Promise<readonly string[]> {
   const { namespace } = choice;
   const found = await listPods(api, choice);
@@ -75,7 +76,7 @@ export async function deletePods(
   if (alive.length === 0) throw new Error(`there are no ${describePods(choice)}`);
   const chosen = takeShare(alive, choice.share, alive.length, random);
   const deleted = chosen.map(async (pod) => {
-    const body = { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid ?? '' } };
+    const body = { ...(!isGraceful && { gracePeriodSeconds: 0 }), preconditions: { uid: pod.metadata.uid ?? '' } };
     await api.delete(`pod/${nameOf(pod)}`, { namespace, body }).catch((error: unknown) => {
       // The pod is gone already.
       if (!isNotFound(error)) throw error;

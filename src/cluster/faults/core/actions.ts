@@ -51,7 +51,7 @@ export type PlannedAction =
   | { readonly type: 'delayWatches'; readonly targets: Targets; readonly minMs: number; readonly maxMs: number }
   | { readonly type: 'upgrade'; readonly targets: Targets; readonly version: string; readonly graceful?: true }
   | { readonly type: 'compact' }
-  | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[] }
+  | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[]; readonly isGraceful?: boolean }
   | { readonly type: 'addMasters'; readonly count: number };
 
 export function choicesOf(action: PlannedAction): Targets {

@@ -294,9 +294,10 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     excuses: {},
   }),
   deletePods: kind({
-    help: 'deletes pods without a grace period',
+    help: 'deletes pods, by default without a grace period',
     subject: forms.pods,
-    action: (pods) => ({ type: 'deletePods', pods }),
+    may: { graceful: forms.flag },
+    action: (pods, { graceful }) => ({ type: 'deletePods', pods, ...(graceful === true && { isGraceful: true }) }),
     weights: { node: 3 },
     draw: () => ({ deletePods: 'random pod' }),
     excuses: { deletedPods: ['pod'] },

@@ -145,8 +145,8 @@ export type FaultAction =
   | ({ readonly delayWatches: FaultTarget; readonly by: FaultDuration | readonly FaultDuration[] } & Lasting)
   /** Compacts the store up to its newest revision. Lagging watchers must relist. */
   | { readonly compact: 'history' }
-  /** Deletes pods at once, like `kubectl delete --force`. Their controllers replace them. */
-  | { readonly deletePods: FaultPods }
+  /** Deletes pods at once, like `kubectl delete --force`, unless it is `graceful`. Their controllers replace them. */
+  | { readonly deletePods: FaultPods; readonly graceful?: boolean }
   /** Stops masters, and starts them with this emulated version, such as `1.35`, at the end. */
   | ({ readonly upgrade: FaultTarget; readonly version: string; readonly graceful?: boolean } & Lasting)
   /** Adds this number of masters. With `for`, they are removed at the end. */

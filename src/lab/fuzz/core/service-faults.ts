@@ -26,7 +26,8 @@ const incidents: readonly ((victims: Victims) => readonly Partial<FaultAction>[]
   ({ services }) => (services.usesApi ? [{ kill: 'every master/apiserver' }] : []),
   ({ services }) => (services.usesApi ? [{ refuseWrites: 'every master', chance: 0.5 }] : []),
   ({ pods, random }) => [{ delay: pods, by: ['1ms', `${random.pick([20, 200, 1_000])}ms`] }],
-  ({ pods }) => [{ deletePods: pods }],
+  // Force would break the guarantee of a StatefulSet that a name has at most one process.
+  ({ pods }) => [{ deletePods: pods, graceful: true }],
   ({ nodes, random }) => [{ skewClock: nodes, by: `${random.pick([-30, -2, 2, 30])}s` }],
   ({ services: { clients }, random }) => (clients.length === 0 ? [] : [{ isolate: random.pick(clients) }]),
 ];

@@ -105,6 +105,19 @@ test('a pause stops timers, a clock fault reaches them, and a deletion sends SIG
   expect([Math.round((second - first) / 1_000), signal]).toEqual([3_601, 'SIGTERM 15']);
 });
 
+test.each([
+  [true, 1],
+  [false, 0],
+])('after deletePods with graceful: %s, %i pods remain while the process shuts down', async (graceful, count) => {
+  const slow = `${server} process.on('SIGTERM', () => setTimeout(() => process.exit(), 1_500));`;
+  const { cluster } = await start({ slow });
+  await cluster.faults.run({ steps: [{ deletePods: 'pod/slow', graceful }] });
+  await cluster.sleep(1_000);
+  expect(await cluster.api.list('pods')).toHaveLength(count);
+  await cluster.sleep(1_000);
+  expect(await cluster.api.list('pods')).toEqual([]);
+});
+
 test('a kill of the pod keeps all writes, and one of its node only what was synced', async () => {
   const disk = `import fs from 'node:fs';
     process.chdir('/data');

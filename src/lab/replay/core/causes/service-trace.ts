@@ -114,12 +114,13 @@ function isDisturbed(exchange: Exchange): boolean {
   return exchange.some((each) => each?.fault !== undefined || each?.heldUntilMs !== undefined);
 }
 
-/** A reader must see whether a receiver has synced before its reply. */
+/** A reader must see whether a receiver has synced before its reply, or has done the work without one. */
 function withSyncs([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
-  if (reply === undefined) return [request];
-  const isSync = ({ type, from, number }: RunMessage): boolean =>
-    type === 'syncs' && from === request.to && number > request.number && number < reply.number;
-  return [request, ...traffic.filter(isSync).slice(-1), reply];
+  if (request.traffic !== 'request') return [request];
+  const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);
+  const end = (reply ?? later.find((message) => message.traffic === 'request'))?.number ?? Infinity;
+  const syncs = later.filter(({ type, number }) => type === 'syncs' && number < end);
+  return reply === undefined ? [request, ...syncs.slice(0, 1)] : [request, ...syncs.slice(-1), reply];
 }
 
 function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): readonly (readonly [number, string])[] {
@@ -131,9 +132,9 @@ function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): r
       const unanswered = message.traffic === 'request' && reply === undefined ? ' (no reply)' : '';
       const position =
         message === first
-          ? ` (first of ${same.length} until ${seconds(last.atMs)})`
+          ? ` (first of ${same.length} similar until ${seconds(last.atMs)})`
           : message === last
-            ? ` (last of ${same.length})`
+            ? ` (last of ${same.length} similar)`
             : '';
       return [message.number, unanswered + (same.length > 2 ? position : '')];
     });
