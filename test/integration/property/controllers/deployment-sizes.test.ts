@@ -51,13 +51,14 @@ function resized({ current, old }: ReplicaSets, sizes: Sizes): ReplicaSets {
   return { current: current === null ? null : next(current), old: old.map(next) };
 }
 
-test('scaling never leaves more pods than before and than the surge allows', () => {
+test('scaling reaches the replicas, and shrinks what exceeds the surge', () => {
   fc.assert(
     fc.property(situation, ({ owner, sets }) => {
       const allowed = replicasOf(owner) + maxSurge(owner);
       const before = totalReplicas(allOf(sets));
       const after = totalReplicas(allOf(resized(sets, scaledSizes(owner, sets))));
-      expect(after).toBeLessThanOrEqual(Math.max(before, allowed));
+      expect(after).toBeLessThanOrEqual(Math.max(before - 1, allowed));
+      if (allOf(sets).length > 0) expect(after).toBeGreaterThanOrEqual(replicasOf(owner));
     }),
     { numRuns: 2_000 },
   );

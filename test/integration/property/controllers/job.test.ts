@@ -151,7 +151,10 @@ test.each(seeds)('seed %i: a job that fails for good stops its pods first and co
   expect(cluster.settle(2_000, true)).toBe(true);
   const { status } = jobOf(cluster);
   const truth = truthOf(cluster);
-  expect(isOver(jobOf(cluster))).toBe(true);
+  const failure = cluster.versions('jobs').find((job) => isOver(job));
+  expect(failure.status.conditions.at(-1)).toMatchObject({ type: 'Failed', reason: 'BackoffLimitExceeded' });
+  const running = cluster.versions('pods').filter((pod) => !['Succeeded', 'Failed'].includes(pod.status?.phase));
+  expect(Number(running.at(-1).metadata.resourceVersion)).toBeLessThan(Number(failure.metadata.resourceVersion));
   const { succeeded = 0, failed = 0 } = status ?? {};
   expect(succeeded + failed).toBe(truth.tracked);
   expect(failed).toBeGreaterThanOrEqual(truth.failed.size);
