@@ -78,10 +78,10 @@ export class MasterAddresses {
 
   #note(listening: Listening): readonly Effect[] {
     const { failure: error } = listening;
-    const isNews = error !== null && error !== this.#listening$.value.failure;
+    const isNew = error !== null && error !== this.#listening$.value.failure;
     this.#listening$.next(listening);
     const message = "a master cannot have its own address, so the Endpoints kubernetes list only the cluster's";
-    return isNews ? [{ type: 'log', level: 'warn', message, fields: { error } }] : [];
+    return isNew ? [{ type: 'log', level: 'warn', message, fields: { error } }] : [];
   }
 }
 

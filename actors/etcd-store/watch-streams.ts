@@ -118,20 +118,20 @@ export class WatchStreams {
   }
 
   #received(stream: Stream, bytes: Uint8Array): readonly Effect[] {
-    const news = stream.watch.take(bytes);
-    switch (news.type) {
+    const update = stream.watch.take(bytes);
+    switch (update.type) {
       case 'watching':
-        return [this.#item(stream, news), ...this.#pull(stream)];
+        return [this.#item(stream, update), ...this.#pull(stream)];
       case 'events':
         return this.#pull(stream);
       case 'compacted':
         return [
-          this.#item(stream, news),
+          this.#item(stream, update),
           { type: 'end', stream: stream.id, reason: 'completed' },
           ...this.close(stream.id),
         ];
       case 'cancelled': {
-        const fields = { reason: news.reason };
+        const fields = { reason: update.reason };
         const log: Effect = { type: 'log', level: 'warn', message: 'the etcd has ended a watch', fields };
         return [log, ...this.#interrupt(stream), { type: 'timer', key: reopenTimer, afterMs: cancelledMs }];
       }

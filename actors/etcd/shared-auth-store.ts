@@ -93,8 +93,8 @@ export class SharedAuthStore {
         return then(reply.type === 'failure' ? reply : failures.stopped);
       }
       const [found] = reply.keyValues;
-      const isNews = this.#book === null || (found?.modRevision ?? 0) > this.#writtenAt;
-      if (isNews) {
+      const isNew = this.#book === null || (found?.modRevision ?? 0) > this.#writtenAt;
+      if (isNew) {
         this.#book = found === undefined ? emptyAuthStore : decodeAuthStore(found.value);
         this.#writtenAt = found?.modRevision ?? (0 as Revision);
       }

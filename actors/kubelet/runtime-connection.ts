@@ -100,7 +100,7 @@ export class RuntimeConnection {
         this.#health$.next({ ...named, isReachable: true });
       }),
       // Tools can be installed and removed while the node runs, and its network can fail.
-      repeat({ delay: () => (this.health.obstacle === undefined ? EMPTY : timer(toolsCheckMs, scheduler)) }),
+      repeat({ delay: () => (this.health.blocker === undefined ? EMPTY : timer(toolsCheckMs, scheduler)) }),
     );
     const listed$ = this.#listIsDue.next$.pipe(
       switchMap(() => ask$(askRequest(this.path, 'list', null, runtimeCallTimeoutMs))),

@@ -92,9 +92,14 @@ export class Random {
    * current state is included because an old seed must not repeat earlier results, such as the names of existing
    * objects.
    */
-  divert(seed: number): void {
+  reseed(seed: number): void {
     this.#continue(new Random(seed, this.uint32()));
-    for (const fork of this.#forks ?? []) fork.divert(seed);
+    for (const fork of this.#forks ?? []) fork.reseed(seed);
+  }
+
+  /** @deprecated Use `reseed`. */
+  divert(seed: number): void {
+    this.reseed(seed);
   }
 
   /** Returns a generator that will return the same numbers as this one. */

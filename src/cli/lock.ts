@@ -15,7 +15,7 @@ import type { JsonResponse } from '../platform/system/json-request.ts';
 import { startProgram, stopProgram } from '../platform/system/processes.ts';
 import { CommandError } from './command-error.ts';
 import { type CommandContext, connect } from './control.ts';
-import type { ControlCommand, LockNews } from './core/control.ts';
+import type { ControlCommand, LockEvent } from './core/control.ts';
 import type { LockRequest } from './core/lock-command.ts';
 
 /** How often a line is sent, because clients time out when they receive nothing. */
@@ -31,7 +31,7 @@ export async function holdLock(
   response.on('close', () => left.abort(new Error('the client disconnected')));
   const sign = setInterval(() => response.write('\n'), signMs);
   response.write('\n');
-  const tell = (news: LockNews): void => void response.write(`${JSON.stringify(news)}\n`);
+  const tell = (event: LockEvent): void => void response.write(`${JSON.stringify(event)}\n`);
   try {
     const held = await cluster[waits ? 'acquireLock' : 'tryLock'](lock, { ttlSeconds, signal: left.signal });
     if (held === null) return tell({ type: 'taken' });
@@ -62,8 +62,8 @@ export async function runWithLock(
   const client = await connect(surroundings, name);
   try {
     const response = await client.open({ type: 'holdLock', renewals: true, ...request }, leaving.signal);
-    const news = newsOf(name, response);
-    const { value: first } = await client.explain(news.next());
+    const events = eventsOf(name, response);
+    const { value: first } = await client.explain(events.next());
     if (first?.type === 'taken') {
       terminal.warn(`threemaster: the lock ${request.lock} is taken`);
       return 1;
@@ -71,7 +71,7 @@ export async function runWithLock(
     if (first?.type !== 'held') throw new CommandError(first?.type === 'failed' ? first.message : goneText(name));
     const child = start(command);
     const ended = exitCodeOf(child);
-    const outcome = await Promise.race([ended, untilLost(first.validMs, news)]);
+    const outcome = await Promise.race([ended, untilLost(first.validMs, events)]);
     if (outcome !== 'lost') return outcome;
     terminal.warn(`threemaster: the lock ${request.lock} was lost; ending ${command[0]}`);
     stopProgram(child);
@@ -83,13 +83,13 @@ export async function runWithLock(
 }
 
 /** Resolves when the cluster reports the loss of the lock, has ended, or has reported no renewal in time. */
-function untilLost(firstValidMs: number | undefined, news: AsyncGenerator<LockNews>): Promise<'lost'> {
+function untilLost(firstValidMs: number | undefined, events: AsyncGenerator<LockEvent>): Promise<'lost'> {
   return new Promise((resolve) => {
     const lose = (): void => resolve('lost');
     const expiry = (validMs = timerMsMax): NodeJS.Timeout => setTimeout(lose, validMs).unref();
     const follow = async (): Promise<void> => {
       let timer = expiry(firstValidMs);
-      for await (const each of news) {
+      for await (const each of events) {
         if (each.type !== 'held') return;
         clearTimeout(timer);
         timer = expiry(each.validMs);
@@ -124,14 +124,14 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 }
 
 /** Yields the lines of the response as they arrive. */
-async function* newsOf(name: string, response: JsonResponse): AsyncGenerator<LockNews, undefined> {
+async function* eventsOf(name: string, response: JsonResponse): AsyncGenerator<LockEvent, undefined> {
   if (response.status !== 200) throw new CommandError(`cluster ${name} responded with HTTP ${response.status}`);
   let text = '';
   for await (const chunk of response.body) {
     text += chunk.toString('latin1');
     const lines = text.split('\n');
     text = lines.pop() ?? '';
-    for (const line of lines) if (line !== '') yield JSON.parse(line) as LockNews;
+    for (const line of lines) if (line !== '') yield JSON.parse(line) as LockEvent;
   }
   return undefined;
 }

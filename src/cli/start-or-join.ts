@@ -5,7 +5,7 @@ import { joiningStart, rejoiningStart } from '../platform/cluster/machines/join.
 import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
 import { Cluster, nodePlatform } from '../platform/cluster/node-platform.ts';
 import { openThreadBackend } from '../platform/cluster/thread-backend.ts';
-import { obstacleToContainers } from '../platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers } from '../platform/io/linux/node-namespaces.ts';
 import { CommandError } from './command-error.ts';
 import type { StartRequest } from './core/invocation.ts';
 import type { Home } from './home.ts';
@@ -25,8 +25,8 @@ const rootWarning =
 export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
   const { nodes } = named.request;
   const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });
-  const obstacle = options.runtime === 'containers' ? obstacleToContainers() : null;
-  if (obstacle !== null) options.progress?.(`warning: the pods will not start: ${obstacle}`);
+  const blocker = options.runtime === 'containers' ? blockerOfContainers() : null;
+  if (blocker !== null) options.progress?.(`warning: the pods will not start: ${blocker}`);
   const runtimes = [options.runtime, ...(options.machines ?? []).map(({ runtime }) => runtime)];
   if (runtimes.includes('process') && process.getuid?.() === 0) options.progress?.(rootWarning);
   return Cluster.startOn(nodePlatform, options, { ...variant, defaultNodes: named.kept.nodes });

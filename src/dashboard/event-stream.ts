@@ -7,7 +7,7 @@ import { type Observable, Subscription } from 'rxjs';
 
 export interface EventSource {
   /** Emits when there may be new data. */
-  readonly news$: Observable<unknown>;
+  readonly changes$: Observable<unknown>;
   /** Returns the data that this page has not received yet, and marks it as sent. Returns null if there is none. */
   readonly next: () => string | null;
 }
@@ -32,8 +32,8 @@ export function streamEvents(response: Http2ServerResponse, sources: Readonly<Re
   });
   response.on('close', () => subscription.unsubscribe());
   const end = (): void => void response.end();
-  for (const { news$ } of Object.values(sources)) {
-    subscription.add(news$.subscribe({ next: pull, error: end, complete: end }));
+  for (const { changes$ } of Object.values(sources)) {
+    subscription.add(changes$.subscribe({ next: pull, error: end, complete: end }));
   }
   pull();
 }

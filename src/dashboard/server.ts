@@ -165,7 +165,7 @@ class Pages {
   #board(): EventSource {
     let sent: BoardTexts = new Map();
     let latest = sent;
-    const news$ = this.#feed.board$.pipe(
+    const changes$ = this.#feed.board$.pipe(
       tap((texts) => {
         latest = texts;
       }),
@@ -175,7 +175,7 @@ class Pages {
       sent = latest;
       return change;
     };
-    return { news$, next };
+    return { changes$, next };
   }
 
   #happenings(): EventSource {
@@ -185,12 +185,12 @@ class Pages {
       lastId = rows.at(-1)?.id ?? lastId;
       return rows.length === 0 ? null : JSON.stringify(rows);
     };
-    return { news$: this.#feed.happened$, next };
+    return { changes$: this.#feed.happened$, next };
   }
 
   #rates(): EventSource {
     let latest: string | null = null;
-    const news$ = this.#feed.rates$.pipe(
+    const changes$ = this.#feed.rates$.pipe(
       tap((rates) => {
         latest = JSON.stringify(rates);
       }),
@@ -200,7 +200,7 @@ class Pages {
       latest = null;
       return rates;
     };
-    return { news$, next };
+    return { changes$, next };
   }
 }
 

@@ -87,14 +87,14 @@ export class Session {
    * ClusterOptionsError if the call cannot be a part of the run.
    */
   async perform(call: Call, done: (problem: string | null) => void = () => {}): Promise<void> {
-    const problem = callProblem('the call', call) ?? this.#obstacleTo(call);
+    const problem = callProblem('the call', call) ?? this.#blockerOf(call);
     if (problem !== null) throw new ClusterOptionsError(problem);
     this.#planned = [];
     this.#begin({ atMs: await this.reachFreeMoment(), ...call }, done);
     await this.#reacted();
   }
 
-  #obstacleTo(call: Call): string | null {
+  #blockerOf(call: Call): string | null {
     if (this.#performed.length >= playgroundActionsMax || this.#cluster.nowMs() >= playgroundRunMsMax)
       return `a run has at most ${playgroundActionsMax} actions and lasts at most a day; start a new one`;
     if (this.#cluster.inspection.isClientPaused()) return 'the program is paused, and can act again after its pause';
@@ -122,7 +122,7 @@ export class Session {
     });
     if (action !== undefined && this.#cluster.nowMs() >= action.atMs) {
       this.#planned = this.#planned.slice(1);
-      if (this.#obstacleTo(action) === null) this.#begin(action, () => {});
+      if (this.#blockerOf(action) === null) this.#begin(action, () => {});
     }
     await this.#reacted();
   }

@@ -25,8 +25,8 @@ export class Comparison implements AsyncDisposable {
   readonly ours: Server;
   /** The number of requests whose responses were compared. */
   compared = 0;
-  /** How often each listed difference has excused one. */
-  readonly excused = new Map<string, number>();
+  /** How often each listed difference has exempted one. */
+  readonly exempted = new Map<string, number>();
 
   /** Starts both servers with the same `flags`. `variables` are for Threemaster. */
   static async start(assets: string, flags: readonly string[], variables = {}): Promise<Comparison> {
@@ -57,7 +57,7 @@ export class Comparison implements AsyncDisposable {
       const found = differences(request, real, ours);
       this.compared += 1;
       for (const difference of found) {
-        if (this.#isExcused(difference, earlier)) continue;
+        if (this.#isExempt(difference, earlier)) continue;
         const effective = [...earlier.filter(hasEffect).map((exchange) => exchange.request), request];
         const before = lastState(request, earlier);
         findings.push({ requests: requests.slice(0, index + 1), effective, before, difference });
@@ -84,9 +84,9 @@ export class Comparison implements AsyncDisposable {
     await Promise.all([this.real[Symbol.asyncDispose](), this.ours[Symbol.asyncDispose]()]);
   }
 
-  #isExcused(difference: Difference, earlier: readonly Exchange[]): boolean {
+  #isExempt(difference: Difference, earlier: readonly Exchange[]): boolean {
     const listed = listedDifferences.find(({ matches }) => matches?.(difference, earlier) === true);
-    if (listed !== undefined) this.excused.set(listed.title, (this.excused.get(listed.title) ?? 0) + 1);
+    if (listed !== undefined) this.exempted.set(listed.title, (this.exempted.get(listed.title) ?? 0) + 1);
     return listed !== undefined;
   }
 }

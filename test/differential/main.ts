@@ -54,7 +54,7 @@ while (comparison.compared < options.requests && performance.now() < endMs) {
   if (before % progressInterval > comparison.compared % progressInterval) console.log(progress());
 }
 
-for (const [title, count] of comparison.excused) console.log(`listed, ${count} times: ${title}`);
+for (const [title, count] of comparison.exempted) console.log(`listed, ${count} times: ${title}`);
 console.log(progress());
 console.log(`${counts.size} unlisted differences, and ${unrepeated} that did not repeat`);
 process.exitCode = counts.size === 0 ? 0 : 1;

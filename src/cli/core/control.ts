@@ -62,7 +62,7 @@ export type ControlCommand =
   | { readonly type: 'runFaults'; readonly plan: object }
   /** The same for one fault, as people type it: `fields` are strings such as `for=3s`. */
   | { readonly type: 'injectFault'; readonly kind: string; readonly target: string; readonly fields: readonly string[] }
-  /** The response is a line of `LockNews` at each change. The lock is held while the client is connected. */
+  /** The response is a line of `LockEvent` at each change. The lock is held while the client is connected. */
   | {
       readonly type: 'holdLock';
       readonly lock: string;
@@ -91,8 +91,8 @@ export type PlainCommand = Exclude<
   { readonly type: 'runFaults' | 'injectFault' | 'holdLock' | 'ping' }
 >;
 
-/** News of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
-export type LockNews =
+/** An event of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
+export type LockEvent =
   /** Nobody else can get the lock within `validMs`. With `renewals`, this comes again after each renewal. */
   | { readonly type: 'held'; readonly validMs?: number }
   | { readonly type: 'taken' | 'lost' }

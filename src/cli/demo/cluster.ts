@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { exportLine } from '../../base/shell-word.ts';
-import { obstacleToContainers } from '../../platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers } from '../../platform/io/linux/node-namespaces.ts';
 import { userShell } from '../../platform/system/user-shell.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
@@ -26,8 +26,8 @@ export async function showDemo(
   manifest: URL,
 ): Promise<number> {
   const { masters, nodes, runtime, registryMirrors, etcd } = request;
-  const obstacle = runtime === 'containers' ? obstacleToContainers() : null;
-  if (obstacle !== null) throw new CommandError(obstacle);
+  const blocker = runtime === 'containers' ? blockerOfContainers() : null;
+  if (blocker !== null) throw new CommandError(blocker);
   // The demo has many threads and little work. With small heaps, it needs a fifth less memory.
   setFlagsFromString('--optimize-for-size');
   beginRespawn();

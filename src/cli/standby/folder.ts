@@ -11,7 +11,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { system } from '../../platform/system/system.ts';
 import { homePath } from '../home-path.ts';
-import { obstacleToStandby } from './core/rules.ts';
+import { blockerOfStandby } from './core/rules.ts';
 
 export function standbyFolder(): string {
   return join(homePath(), '.standby');
@@ -22,14 +22,14 @@ export function switchIn(folder: string): string {
 }
 
 /** Returns why this process cannot use waiting processes, or null. */
-export function ownObstacle(): string | null {
-  return obstacleToStandby({ hasProc: system.hasProc, options: process.execArgv, variables: process.env });
+export function ownBlocker(): string | null {
+  return blockerOfStandby({ hasProc: system.hasProc, options: process.execArgv, variables: process.env });
 }
 
 /** Returns the folder if this process is to use and start waiting processes, or null. */
 export function folderInUse(): string | null {
   const folder = standbyFolder();
-  if (!existsSync(switchIn(folder)) || ownObstacle() !== null) return null;
+  if (!existsSync(switchIn(folder)) || ownBlocker() !== null) return null;
   // A command sends its environment variables to the socket, so no other user may be able to put one there.
   const { uid, mode } = statSync(folder);
   return uid === process.geteuid?.() && (mode & 0o077) === 0 ? folder : null;

@@ -15,7 +15,7 @@ import { ownFingerprint } from '../waiting/own-fingerprint.ts';
 import type { PidFile } from '../waiting/pid-files.ts';
 import { livingPidFilesIn, pidFilesIn, socketOf, stopWaiting } from '../waiting/pid-files.ts';
 import { type StandbyRequest, standbyReport, type WaitingSummary } from './core/standby-command.ts';
-import { folderInUse, ownObstacle, standbyFolder, switchIn } from './folder.ts';
+import { folderInUse, ownBlocker, standbyFolder, switchIn } from './folder.ts';
 import { launchWaiting } from './respawn.ts';
 
 const warmTimeoutMs = 60_000;
@@ -50,8 +50,8 @@ function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readon
 
 /** Resolves when a process is ready for the next start. */
 async function switchOn(folder: string): Promise<void> {
-  const obstacle = ownObstacle();
-  if (obstacle !== null) throw new CommandError(`standby cannot be switched on: ${obstacle}`);
+  const blocker = ownBlocker();
+  if (blocker !== null) throw new CommandError(`standby cannot be switched on: ${blocker}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   writeFileSync(switchIn(folder), '');

@@ -92,32 +92,32 @@ export function waitUntilSettled(client: ProgramClient, options: Pick<WaitOption
 }
 
 /** What a wait is still waiting for. */
-interface Obstacle {
+interface Blocker {
   readonly why: string;
   readonly last?: KubernetesObject;
 }
 
-/** Resolves when `find` finds no obstacle. An unavailable API is one, too. */
+/** Resolves when `find` finds no blocker. An unavailable API is one, too. */
 async function waitWhileObstructed(
   { parts: { fabric, bridge } }: ProgramClient,
   what: string,
   { timeoutMs = waitTimeoutMs }: WaitOptions,
-  find: (deadline: Deadline) => Promise<Obstacle | null>,
+  find: (deadline: Deadline) => Promise<Blocker | null>,
 ): Promise<void> {
-  let obstacle: Obstacle = { why: noReply };
+  let blocker: Blocker = { why: noReply };
   const isClear = await waitUntil(new Deadline(fabric, timeoutMs), async (remainingMs) => {
     try {
       const found = await find(new Deadline(fabric, remainingMs));
-      obstacle = found ?? obstacle;
+      blocker = found ?? blocker;
       return found === null;
     } catch (error: unknown) {
       if (bridge.isClosed) throw serviceUnavailable(stoppedText(what));
       if (!isOutage(error)) throw error;
-      if (!obstacle.why.endsWith(noReply)) obstacle = { ...obstacle, why: `${obstacle.why}; since then, ${noReply}` };
+      if (!blocker.why.endsWith(noReply)) blocker = { ...blocker, why: `${blocker.why}; since then, ${noReply}` };
       return false;
     }
   });
-  if (!isClear) throw new WaitTimeoutError(what, timeoutMs, obstacle.last, obstacle.why);
+  if (!isClear) throw new WaitTimeoutError(what, timeoutMs, blocker.last, blocker.why);
 }
 
 /**

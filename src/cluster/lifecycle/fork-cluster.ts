@@ -109,9 +109,9 @@ async function copy(
   });
   cluster.inherit(original);
   if (seed !== from.universe.seed) {
-    fabric.divert(seed);
-    cluster.parts.supervisor.divert(seed);
-    cluster.parts.random.divert(seed);
+    fabric.reseed(seed);
+    cluster.parts.supervisor.reseed(seed);
+    cluster.parts.random.reseed(seed);
   }
   return cluster;
 }

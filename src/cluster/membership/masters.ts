@@ -431,17 +431,17 @@ export class Masters {
     });
   }
 
-  /** Waits until `obstacle` resolves with null. At the deadline, rejects with `code` and the last obstacle. */
+  /** Waits until `blocker` resolves with null. At the deadline, rejects with `code` and the last blocker. */
   async #until(
     code: MembershipErrorCode,
     what: string,
     deadline: Deadline,
-    obstacle: (remainingMs: number) => Promise<string | null>,
+    blocker: (remainingMs: number) => Promise<string | null>,
   ): Promise<void> {
     let last: string | null = null;
     const check = async (remainingMs: number): Promise<boolean> => {
       this.#assertNotStopping();
-      last = await obstacle(remainingMs);
+      last = await blocker(remainingMs);
       return last === null;
     };
     if (await waitUntil(deadline, check)) return;

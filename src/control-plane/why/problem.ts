@@ -120,8 +120,8 @@ function findingOf(evidence: Inquiry, known: KnownObject): Finding | null {
   const started = unfinished ? (idleFinding(evidence, known) ?? child ?? refusalFinding(evidence, known)) : null;
   if (started !== null) return started;
   const last = evidence.eventsAbout(known).at(-1);
-  const isNews = unfinished && !isWorkload(known);
-  if (last !== undefined && (last.type === 'Warning' || isNews)) return end(join(last.reason, last.message));
+  const isNew = unfinished && !isWorkload(known);
+  if (last !== undefined && (last.type === 'Warning' || isNew)) return end(join(last.reason, last.message));
   const missing = unmetCondition(known.kind, conditions);
   return missing === undefined ? null : end(textOf(missing));
 }

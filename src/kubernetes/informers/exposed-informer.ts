@@ -29,8 +29,8 @@ export function exposeInformer<T extends KubeObject>(
         const key = objectKey(object);
         const revision = revisionOf(object);
         const known = emitted.get(key);
-        const isNews = type === 'deleted' || known === undefined || revision === 0 || revision > revisionOf(known);
-        assert(isNews, 'an informer tells of each version once, and in order', { key, revision });
+        const isNew = type === 'deleted' || known === undefined || revision === 0 || revision > revisionOf(known);
+        assert(isNew, 'an informer tells of each version once, and in order', { key, revision });
         if (type === 'deleted') emitted.delete(key);
         else emitted.set(key, object);
       }

@@ -269,7 +269,7 @@ export interface RuntimeProtocol extends Protocol {
         readonly name: string;
         readonly version: string;
         /** Why the node cannot run Linux containers. Empty if it can. Absent if they are not its default. */
-        readonly obstacle?: string;
+        readonly blocker?: string;
       };
     };
     /** Creates and starts the sandbox of a pod. If a ready one with the same uid and attempt exists, returns it. */

@@ -19,7 +19,7 @@ import { groupBy } from '../common/core/collections.ts';
 import { lastSegment, namesInText } from '../stress/core/names.ts';
 import { type CheckResult, findingOf, notApplied, type Stuck, unknownFinding } from '../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
-import { admissionObstacle } from './core/admission-reach.ts';
+import { admissionBlocker } from './core/admission-reach.ts';
 import type { Skipped } from './core/claim.ts';
 import { ClusterState } from './core/cluster-state.ts';
 import {
@@ -169,9 +169,9 @@ export class ConvergenceCheck {
     const stored = keyValues.filter(({ key }) => key.startsWith('/registry/'));
     const state = this.#stateOf(stored, core);
     const isFull = await this.#isFull();
-    const obstacleTo = isFull ? () => fullStore : admissionObstacle(state);
+    const blockerOf = isFull ? () => fullStore : admissionBlocker(state);
     const keys = new Map(stored.map((each) => [this.#objects.of(each), each.key]));
-    const ofObjects = objectWork(state, obstacleTo);
+    const ofObjects = objectWork(state, blockerOf);
     const pending = ofObjects.pending.map((each) => ({ key: each.object && keys.get(each.object), ...each }));
     this.#skipped = [...ofObjects.skipped];
     if (core.nodes.size > 0) this.#tested.add('pods');
@@ -183,7 +183,7 @@ export class ConvergenceCheck {
     const found = await Promise.all([
       ...this.#withPart(core, 'apiserver').map((master) => this.#pendingMasterWork(master, stored)),
       ...(state.facts.components.has('kubelet') ? live : []).map((node) =>
-        this.#pendingNodeWork(node, state, obstacleTo),
+        this.#pendingNodeWork(node, state, blockerOf),
       ),
       this.#pendingStoreWork(core, keyValues, revision),
     ]);
@@ -243,7 +243,7 @@ export class ConvergenceCheck {
   async #pendingNodeWork(
     node: string,
     state: ClusterState,
-    obstacleTo: (pod: KubeObject) => Skipped | null,
+    blockerOf: (pod: KubeObject) => Skipped | null,
   ): Promise<readonly PendingWork[]> {
     const { actors, clock } = this.#cluster.inspection;
     const outcome = await clock.drive(actors.ask(runtimeOf(node), { type: 'list', request: null }, replyWithinMs));
@@ -255,10 +255,10 @@ export class ConvergenceCheck {
     );
     return [...containerProblems(node, outcome.reply.containers, state, deleted)].flatMap(([id, text]) => {
       const object = state.withUid(id) ?? deleted.find((pod) => uidOf(pod) === id);
-      const obstacle = object && obstacleTo(object);
-      if (obstacle) this.#skipped.push({ claim: 'pods', ...obstacle });
+      const blocker = object && blockerOf(object);
+      if (blocker) this.#skipped.push({ claim: 'pods', ...blocker });
       const key = object && keyOf('/registry/pods/', object);
-      return obstacle ? [] : [{ claim: 'pods', id, text, object, key, component: 'kubelet' } as const];
+      return blocker ? [] : [{ claim: 'pods', id, text, object, key, component: 'kubelet' } as const];
     });
   }
 

@@ -14,7 +14,7 @@ import { scriptedCrash } from './workloads/actors/spawning.ts';
 export class ActorCrashes {
   readonly #view: ClusterView;
   readonly #invariant: WorkloadInvariant;
-  readonly #excused = new Set<string>();
+  readonly #exempted = new Set<string>();
 
   constructor(view: ClusterView, onViolation: (finding: Finding) => void) {
     this.#view = view;
@@ -43,7 +43,7 @@ export class ActorCrashes {
     const { path, error } = event.fault;
     if (error.name === scriptedCrash) return;
     const text = `${path} crashed with ${error.name}: ${error.message}`;
-    if (isCausedByFault(error)) this.#excused.add(text);
+    if (isCausedByFault(error)) this.#exempted.add(text);
     else this.#invariant.note(text, { names: [path, ...namesInText(error.message)], source: sourceOf(error) });
   }
 
@@ -51,6 +51,8 @@ export class ActorCrashes {
   findings(): readonly Finding[] {
     const finding = this.#invariant.finding();
     if (finding.outcome !== 'holds') return [finding];
-    return this.#excused.size + this.#view.spawned().length === 0 ? [] : [{ ...finding, details: [...this.#excused] }];
+    return this.#exempted.size + this.#view.spawned().length === 0
+      ? []
+      : [{ ...finding, details: [...this.#exempted] }];
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { overlapping, unknownFaults } from '../checks/core/excuses.ts';
+import { overlapping, unknownFaults } from '../checks/core/exemptions.ts';
 import { type ExcusableViolation, History } from '../checks/core/history.ts';
 import { type HistoryClaim, historyChecks } from '../checks/core/history-checks.ts';
 import type { WorkloadInvariant } from './core/workload-invariant.ts';
@@ -16,7 +16,7 @@ export class HistoryInvariants {
   readonly #workload: Workload;
   /** The checks that no change has concerned so far. */
   readonly #idle: Set<WorkloadInvariant>;
-  /** The violations that a fault might excuse, each once. */
+  /** The violations that a fault might exempt, each once. */
   readonly #suspected = new Map<string, readonly [WorkloadInvariant, ExcusableViolation, atMs: number]>();
 
   /** By default, the checks see the objects whose names begin with the prefix of the workload. */
@@ -50,11 +50,11 @@ export class HistoryInvariants {
   }
 
   #judgeSuspected(invariant: WorkloadInvariant, violation: ExcusableViolation, atMs: number): void {
-    const { excuses, isSimulated } = this.#workload;
+    const { exemptions, isSimulated } = this.#workload;
     const { text, node, effects, sinceMs } = violation;
-    const excuse = excuses.of(effects, { nodes: [node] }).find(overlapping({ fromMs: sinceMs, untilMs: atMs }));
-    if (excuse !== undefined) invariant.skip(excuse.reason);
-    else if (!excuses.areKnown) invariant.doubt ??= `${text}; ${unknownFaults}`;
+    const exemption = exemptions.of(effects, { nodes: [node] }).find(overlapping({ fromMs: sinceMs, untilMs: atMs }));
+    if (exemption !== undefined) invariant.skip(exemption.reason);
+    else if (!exemptions.areKnown) invariant.doubt ??= `${text}; ${unknownFaults}`;
     else if (!isSimulated && effects.includes('wrongClockRate'))
       invariant.doubt ??= `${text}; on real threads, the time of a change is not known exactly, so try a simulation`;
     else invariant.note(text, { atMs });

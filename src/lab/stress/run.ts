@@ -11,7 +11,7 @@ import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
-import { Excuses, recoveryOf } from '../checks/core/excuses.ts';
+import { Exemptions, recoveryOf } from '../checks/core/exemptions.ts';
 import { oneLeaderATerm } from '../checks/core/invariants/built-in.ts';
 import { each, type Invariant, never } from '../checks/core/invariants/operators.ts';
 import { schedulerOf } from '../checks/invariants/clock.ts';
@@ -165,9 +165,9 @@ export class StressRun {
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const excuses = new Excuses(injected, recoveryOf(cluster.inspection.options.timing));
+    const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     for (const workload of this.#workloads) {
-      workload.excuses = excuses;
+      workload.exemptions = exemptions;
       workload.firstFaultMs = this.#firstFault.atMs(this.#conduct.changesMessages ? null : injected);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
@@ -322,7 +322,7 @@ export class StressRun {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
-      if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.excuse(progressMs);
+      if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
       // A search only asks whether a run fails.
       if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
       unscoped(() => onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads }));

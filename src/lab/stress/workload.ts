@@ -8,7 +8,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { KubernetesObject, NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ObjectMeta } from '../../kubernetes/api/object-meta.ts';
 import { prefixRange } from '../../store/mvcc/key-range.ts';
-import { Excuses } from '../checks/core/excuses.ts';
+import { Exemptions } from '../checks/core/exemptions.ts';
 import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../checks/invariants/feed.ts';
 import type { ModelCheck } from '../checks/model-check.ts';
 import { type Attempt, attempt, poll, unlessAbsent } from '../common/attempt.ts';
@@ -63,8 +63,8 @@ export abstract class Workload {
   readonly subscriptions = new Subscription();
   /** The downtime. Set when the clients start. */
   gap: LongestGap | null = null;
-  /** What the faults of the run excuse. Set when they have ended. */
-  excuses = new Excuses(null, () => 0);
+  /** What the faults of the run exempt. Set when they have ended. */
+  exemptions = new Exemptions(null, () => 0);
   /** When the first fault began. Set when all have ended. */
   firstFaultMs = Infinity;
   readonly #context: WorkloadContext;

@@ -58,7 +58,7 @@ export class NodePrograms {
 
   running(): readonly RealPod[] {
     const pods = [...this.#running.values()].map(({ spec: { podUid: uid, pod, address } }): [string, RealPod] => {
-      const reach = { runtime: 'worker', networkObstacle: null, pauseObstacle: null, hasClockOfNode: true } as const;
+      const reach = { runtime: 'worker', networkBlocker: null, pauseBlocker: null, hasClockOfNode: true } as const;
       return [uid, { uid, namespace: '', name: '', ...pod, node: this.#node.name, address, ...reach }];
     });
     return [...new Map(pods).values()];

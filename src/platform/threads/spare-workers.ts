@@ -8,7 +8,7 @@ import { type ResourceLimits, SHARE_ENV, Worker } from 'node:worker_threads';
 import { type Remote, releaseProxy, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
-import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
+import type { ThreadAssignment, ThreadStartup, WorkerControl } from './thread-control.ts';
 
 export interface WorkerShape {
   /** The bundle in `#workers/` that the thread runs. */
@@ -103,7 +103,7 @@ function newWorker(
   assignment: ThreadAssignment,
   fingerprint: string,
 ): ControlledWorker {
-  const workerData: ThreadBirth = { bundle: entry, assignment };
+  const workerData: ThreadStartup = { bundle: entry, assignment };
   const worker = new Worker(pathToFileURL(require.resolve('#workers/worker-entry')), {
     name: assignment.thread,
     workerData,

@@ -72,7 +72,7 @@ export interface ThreadAssignment {
 }
 
 /** The initial data of a worker thread. */
-export interface ThreadBirth {
+export interface ThreadStartup {
   /** The name of the bundle that the thread runs. It is in the same folder as the entry point. */
   readonly bundle: string;
   readonly assignment: ThreadAssignment;

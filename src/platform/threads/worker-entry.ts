@@ -6,6 +6,6 @@
 import { workerData } from 'node:worker_threads';
 import { runBundle } from './bundle.ts';
 import { offerCodeCache } from './code-cache.ts';
-import type { ThreadBirth } from './thread-control.ts';
+import type { ThreadStartup } from './thread-control.ts';
 
-runBundle((workerData as ThreadBirth).bundle, offerCodeCache);
+runBundle((workerData as ThreadStartup).bundle, offerCodeCache);

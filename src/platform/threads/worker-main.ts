@@ -15,12 +15,12 @@ import { setPodFaults } from '../pod-fault-board.ts';
 import { PortTable } from '../system/port-table.ts';
 import { isIdle } from './is-idle.ts';
 import { ReportSender } from './report-channel.ts';
-import type { ThreadAssignment, ThreadBirth, WorkerControl } from './thread-control.ts';
+import type { ThreadAssignment, ThreadStartup, WorkerControl } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
 /** Runs a host that can start actors of these `roles`, until the thread is terminated. */
 export function runWorker(roles: readonly Role[]): void {
-  const { assignment } = workerData as ThreadBirth;
+  const { assignment } = workerData as ThreadStartup;
   let world: ThreadWorld | null = worldOf(assignment, roles);
   const incarnations: Pick<WorkerControl, 'begin' | 'finish'> = {
     begin: (next) => {

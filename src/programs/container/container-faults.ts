@@ -4,7 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { Random } from '../../base/random.ts';
 import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 import {
-  type ContainerBirth,
+  type ContainerStartup,
   type FromContainer,
   runStates,
   type ToContainer,
@@ -34,7 +34,7 @@ export class ContainerFaults {
   readonly #waiting = new Set<() => void>();
   #links: PodLinks;
 
-  constructor({ place, faults, runState }: Pick<ContainerBirth, 'place' | 'faults' | 'runState'>, port: MessagePort) {
+  constructor({ place, faults, runState }: Pick<ContainerStartup, 'place' | 'faults' | 'runState'>, port: MessagePort) {
     this.#place = place;
     this.#state = new Int32Array(runState);
     this.#links = new PodLinks(faults, place);

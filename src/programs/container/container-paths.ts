@@ -7,7 +7,7 @@ import { lstatSync, readlinkSync } from 'node:fs';
 import type { MountPoint } from '../../platform/system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt } from '../../platform/system/container-path.ts';
 import { system } from '../../platform/system/system.ts';
-import type { ContainerBirth } from '../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../runtime/ports/container-thread.ts';
 
 export interface ResolvedPath {
   /** The path on the machine. */
@@ -18,7 +18,7 @@ export interface ResolvedPath {
   readonly isInMemory: boolean;
 }
 
-type Mount = Omit<ContainerBirth['mounts'][number], 'containerPath'> & MountPoint;
+type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & MountPoint;
 
 const linksMax = 40;
 
@@ -27,7 +27,7 @@ export class ContainerPaths {
   readonly #mounts: readonly Mount[];
   readonly #onlyWritableFile: string | null;
 
-  constructor({ root, mounts, onlyWritableFile }: Pick<ContainerBirth, 'root' | 'mounts' | 'onlyWritableFile'>) {
+  constructor({ root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>) {
     this.#root = root;
     this.#onlyWritableFile = onlyWritableFile;
     this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));

@@ -17,7 +17,7 @@ import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { interruptedExitCode } from '../../base/line-discipline.ts';
 import { system } from '../../platform/system/system.ts';
-import type { ContainerBirth, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
 import type { ProgramUser } from '../../runtime/ports/programs-port.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
@@ -56,26 +56,26 @@ export class Container {
   #onSignal: ((signal: 'SIGTERM') => void) | null = null;
   #onResize: ((columns: number, rows: number) => void) | null = null;
 
-  constructor(birth: ContainerBirth, env: Readonly<Record<string, string>>, port: MessagePort) {
+  constructor(startup: ContainerStartup, env: Readonly<Record<string, string>>, port: MessagePort) {
     this.#port = port;
-    this.args = birth.argv;
+    this.args = startup.argv;
     this.env = env;
-    this.hostname = birth.hostname;
-    this.user = birth.user;
-    this.address = birth.address;
-    this.hasOwnNetwork = birth.hasOwnNetwork;
-    this.workingDirectory = birth.workingDirectory;
-    this.tty = birth.tty;
-    const paths = new ContainerPaths(birth);
-    this.fs = new ContainerFiles(paths, birth.workingDirectory);
-    this.shellFiles = new ShellFiles(paths, birth.workingDirectory);
-    const underWay = new Int32Array(birth.outputBytes);
+    this.hostname = startup.hostname;
+    this.user = startup.user;
+    this.address = startup.address;
+    this.hasOwnNetwork = startup.hasOwnNetwork;
+    this.workingDirectory = startup.workingDirectory;
+    this.tty = startup.tty;
+    const paths = new ContainerPaths(startup);
+    this.fs = new ContainerFiles(paths, startup.workingDirectory);
+    this.shellFiles = new ShellFiles(paths, startup.workingDirectory);
+    const underWay = new Int32Array(startup.outputBytes);
     const output = (stream: 'stdout' | 'stderr') =>
-      new Output((bytes) => this.#tell({ type: 'output', stream, bytes }), underWay, birth.tty);
+      new Output((bytes) => this.#tell({ type: 'output', stream, bytes }), underWay, startup.tty);
     this.stdout = output('stdout');
     // A terminal has a single output stream.
-    this.stderr = birth.tty ? this.stdout : output('stderr');
-    this.stdin = new Input(birth.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()), birth.tty);
+    this.stderr = startup.tty ? this.stdout : output('stderr');
+    this.stdin = new Input(startup.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()), startup.tty);
     port.on('message', (message: ToContainer) => this.#heard(message));
     port.unref();
   }

@@ -9,7 +9,7 @@ import { isClusterAddress } from '../../base/pod-network.ts';
 import { Random } from '../../base/random.ts';
 import { admits, RouteTable } from '../../node/network/route-table.ts';
 import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
-import type { ContainerBirth, Dial, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, Dial, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
 import {
   noTunnels,
   type Route,
@@ -46,8 +46,11 @@ export class ServiceRoutes {
   #areLimitsKnown = true;
   #lastRequest = 0;
 
-  constructor(birth: Pick<ContainerBirth, 'address' | 'hasOwnNetwork' | 'routes' | 'apiService'>, port: MessagePort) {
-    const { address, hasOwnNetwork, routes, apiService = '' } = birth;
+  constructor(
+    startup: Pick<ContainerStartup, 'address' | 'hasOwnNetwork' | 'routes' | 'apiService'>,
+    port: MessagePort,
+  ) {
+    const { address, hasOwnNetwork, routes, apiService = '' } = startup;
     this.#apiRoute = routeKey({ protocol: 'tcp', host: apiService, port: 443 });
     this.address = address;
     this.#hasOwnNetwork = hasOwnNetwork;

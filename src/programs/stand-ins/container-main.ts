@@ -7,7 +7,7 @@ import { must } from '../../base/assert.ts';
 import { mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
-import type { ContainerBirth, FromContainer } from '../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer } from '../../runtime/ports/container-thread.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
 import { ContainerFaults } from '../container/container-faults.ts';
 import { builtIns } from './built-ins.ts';
@@ -22,13 +22,13 @@ type ImportProgram = (url: string) => Promise<{ readonly default?: unknown }>;
 /** Runs the program of this thread. */
 export function runContainer(load: ImportProgram): void {
   yieldToMasters();
-  const birth = workerData as ContainerBirth;
+  const startup = workerData as ContainerStartup;
   const env = process.env as Readonly<Record<string, string>>;
   const port = must(parentPort, 'a container runs in a worker thread');
-  const container = new Container(birth, { ...env }, port);
-  const faults = new ContainerFaults(birth, port);
-  becomePod(birth, container, port, faults);
-  void start(birth, container, port, faults, load);
+  const container = new Container(startup, { ...env }, port);
+  const faults = new ContainerFaults(startup, port);
+  becomePod(startup, container, port, faults);
+  void start(startup, container, port, faults, load);
 }
 
 /** Lowers the priority of this thread. Only Linux has priorities for single threads. */
@@ -42,7 +42,7 @@ function yieldToMasters(): void {
 }
 
 async function start(
-  { start: how }: ContainerBirth,
+  { start: how }: ContainerStartup,
   container: Container,
   port: MessagePort,
   faults: ContainerFaults,

@@ -87,9 +87,9 @@ export class ThreadSupervisor {
     for (const thread of former.#givenUp) this.#givenUp.add(thread);
   }
 
-  /** See Random.divert. */
-  divert(seed: number): void {
-    this.#random.divert(seed);
+  /** See Random.reseed. */
+  reseed(seed: number): void {
+    this.#random.reseed(seed);
   }
 
   #giveUp(thread: string): void {

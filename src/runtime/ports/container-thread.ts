@@ -6,7 +6,7 @@ import type { PodFaults, PodPlace } from './pod-faults.ts';
 import type { NameServerPlace, ProgramUser } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
-export interface ContainerBirth {
+export interface ContainerStartup {
   readonly container: string;
   /** The root folder of the container on the machine. */
   readonly root: string;

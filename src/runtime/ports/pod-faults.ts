@@ -51,9 +51,9 @@ export interface RealPod {
   /** Null if it uses the network of its node. */
   readonly address: string | null;
   /** Why no network fault reaches it, and what to use instead. Null if they do. */
-  readonly networkObstacle: string | null;
+  readonly networkBlocker: string | null;
   /** Why it runs although it is paused. Null if it does not. */
-  readonly pauseObstacle: string | null;
+  readonly pauseBlocker: string | null;
   readonly partialMisses?: PartialMisses;
   /** Set in simulation, where the clock faults of its node reach it. */
   readonly hasClockOfNode?: true;

@@ -75,9 +75,9 @@ export class SimulatedDisk {
     this.#files.set(name, { durable: [concatBytes(chunks)], volatile: [] });
   }
 
-  /** See Random.divert. */
-  divert(seed: number): void {
-    this.#random.divert(seed);
+  /** See Random.reseed. */
+  reseed(seed: number): void {
+    this.#random.reseed(seed);
   }
 
   /** Opens the disk for an actor. Commands run one after another, each with its latency. */

@@ -13,7 +13,7 @@ import { campaignFromQueue, campaignOrEnqueue, readCandidatePlace } from '../rep
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
 /** A key that existed at `revision`, and must be deleted before the contender can go on. */
-export interface Obstacle {
+export interface Blocker {
   readonly ahead: KeyValue;
   readonly revision: Revision;
 }
@@ -22,14 +22,14 @@ type ContestStep =
   /** Resumes with the reply. */
   | { readonly type: 'request'; readonly request: StoreRequest }
   /** Resumes with a revision at which the key is gone. */
-  | ({ readonly type: 'wait' } & Obstacle);
+  | ({ readonly type: 'wait' } & Blocker);
 
 export type ContestOutcome =
   | { readonly type: 'held'; readonly fence: Fence }
   /** Somebody else has it, and this contender does not wait. */
   | { readonly type: 'taken' }
   /** Somebody else has it. The contender has no place in a queue, so it waits without a lease, and begins again. */
-  | ({ readonly type: 'occupied' } & Obstacle)
+  | ({ readonly type: 'occupied' } & Blocker)
   /** The contender's key is gone. */
   | { readonly type: 'expired' };
 

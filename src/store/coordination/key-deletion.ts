@@ -21,7 +21,7 @@ import { StreamEndedError } from '../../runtime/actor/failure.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import { singleKey } from '../mvcc/key-range.ts';
 import type { Revision } from '../mvcc/key-value.ts';
-import { keyQuery, type Obstacle } from './contest.ts';
+import { type Blocker, keyQuery } from './contest.ts';
 import type { HedgedRequests } from './hedged-requests.ts';
 import { electionRetryMs, waiterPollMsMax, waiterPollMsMin } from './limits.ts';
 
@@ -30,7 +30,7 @@ import { electionRetryMs, waiterPollMsMax, waiterPollMsMin } from './limits.ts';
  * If another replica than the watched one has answered that, the watch follows.
  */
 export function deletion$(
-  { ahead, revision }: Obstacle,
+  { ahead, revision }: Blocker,
   requests: HedgedRequests,
   renewed$: Observable<unknown>,
 ): Observable<Revision> {

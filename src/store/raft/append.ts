@@ -62,8 +62,8 @@ export function onAppendReply(state: RaftState, message: Extract<Message, { type
 function onAccepted(state: RaftState, from: ReplicaId, progress: Progress, index: LogIndex): void {
   const { log } = state;
   assert(index <= log.lastIndex, 'acknowledged beyond the log', { from, index, lastIndex: log.lastIndex });
-  const news = progress.maybeUpdate(index);
-  if (!news && !(progress.match === index && progress.state === 'probe')) return;
+  const hasAdvanced = progress.maybeUpdate(index);
+  if (!hasAdvanced && !(progress.match === index && progress.state === 'probe')) return;
   advanceState(state, progress, index);
   maybeCommit(state);
   sendAll(state, from, progress);

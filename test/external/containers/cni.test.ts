@@ -10,19 +10,19 @@ import { Cluster } from '../../../src/index.ts';
 import { findPackaged } from '../../installed.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
 
 const binary = kubectlBinaries().at(-1);
 
 /** Returns why the tests cannot run here, or null. */
-function obstacle(): string | null {
+function blocker(): string | null {
   if (findPackaged('/usr/lib/cni/bridge', 'containernetworking-plugins') === null) return 'they need CNI plugins';
   if (binary === undefined) return 'they need kubectl';
-  return missingPackages() ?? containerObstacle();
+  return missingPackages() ?? containerBlocker();
 }
 
-const skipped = obstacle();
+const skipped = blocker();
 
 function network(folder: string, subnet: string, plugin: object): string {
   const ipam = { type: 'host-local', dataDir: join(folder, 'addresses'), ranges: [[{ subnet }]] };

@@ -13,7 +13,7 @@ import { buildFolder } from '../../../src/platform/cluster/image-archives.ts';
 import { findPackaged } from '../../installed.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot, redis } from './debian-images.ts';
 
 const binary = kubectlBinaries().at(-1);
@@ -38,13 +38,13 @@ const tools = [
 ];
 
 /** Returns why the tests cannot run here, or null. */
-function obstacle(): string | null {
+function blocker(): string | null {
   if (busybox === undefined) return 'they need busybox: run "apt-get install busybox-static"';
   if (binary === undefined) return 'they need kubectl';
-  return containerObstacle();
+  return containerBlocker();
 }
 
-const skipped = obstacle();
+const skipped = blocker();
 
 function manifest(image: string): string {
   return `

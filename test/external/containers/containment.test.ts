@@ -25,20 +25,20 @@ import { packLayer } from '../../../src/platform/io/images/image-archive.ts';
 import { pushLayers } from '../../../src/platform/io/images/image-push.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { busybox } from './debian-images.ts';
 
 const binary = kubectlBinaries().at(-1);
 const tools = ['cat', 'echo', 'id', 'ln', 'ls', 'sh', 'sleep', 'touch', 'truncate'];
 
 /** Returns why the tests cannot run here, or null. */
-function obstacle(): string | null {
+function blocker(): string | null {
   if (busybox === undefined) return 'they need busybox: run "apt-get install busybox-static"';
   if (binary === undefined) return 'they need kubectl';
-  return containerObstacle();
+  return containerBlocker();
 }
 
-const skipped = obstacle();
+const skipped = blocker();
 const text = 'file of the machine\n';
 
 describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipped: ${skipped})`}`, () => {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CommandLine, type Started } from '../../command.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 
 const binary = kubectlBinaries().at(-1);
@@ -25,7 +25,7 @@ function states(): string[] {
 
 const ruleset = (): string => execFileSync('nft', ['list', 'ruleset'], { encoding: 'utf8' });
 
-test.runIf(binary !== undefined && busybox !== undefined && containerObstacle() === null)(
+test.runIf(binary !== undefined && busybox !== undefined && containerBlocker() === null)(
   'kill -9 of the cluster during a pause and a partition leaves nothing behind',
   async () => {
     await using cli = new CommandLine();

@@ -8,7 +8,7 @@ import { afterEach, expect, test } from 'vitest';
 import { NodeNamespaces } from '../../../src/platform/io/linux/node-namespaces.ts';
 import { PacketRules } from '../../../src/platform/io/linux/packet-rules.ts';
 import type { ConnectionRules } from '../../../src/runtime/ports/connection-rules.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 
 const run = promisify(execFile);
 let node: NodeNamespaces | undefined;
@@ -19,7 +19,7 @@ afterEach(() => {
   node?.close();
 });
 
-test.skipIf(containerObstacle() !== null)(
+test.skipIf(containerBlocker() !== null)(
   'a policy that nft rejects isolates only its own pod, and other policies still apply',
   async () => {
     const namespaces = await NodeNamespaces.create();

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { describe } from 'vitest';
 import { tcpPeer, testPodConnections } from '../../pod-connections.ts';
 import { prober, testPodFaults } from '../../pod-fault-table.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 
-describe.runIf(busybox !== undefined && containerObstacle() === null)('with the runtime containers', () => {
+describe.runIf(busybox !== undefined && containerBlocker() === null)('with the runtime containers', () => {
   async function containerOf(cluster, program = prober) {
     // Node.js is mounted, because packing it into the image would take longer than all tests.
     using root = new ImageRoot().program(process.execPath, '/node').write('node', '');

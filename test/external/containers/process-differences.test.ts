@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
-import { containerObstacle } from './container-obstacle.ts';
+import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 
 const binary = kubectlBinaries().at(-1);
@@ -46,7 +46,7 @@ const listed: Readonly<Record<string, readonly [string, string, string]>> = {
   'signal-without-handler': ['kill $$; sleep 1', '0', '143'],
 };
 
-describe.runIf(binary !== undefined && busybox !== undefined && containerObstacle() === null)(
+describe.runIf(binary !== undefined && busybox !== undefined && containerBlocker() === null)(
   'process and containers',
   () => {
     let cluster: Cluster;

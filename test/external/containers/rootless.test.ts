@@ -11,7 +11,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { has } from '../../needs.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
 import { asUser } from '../kubectl/user-shell.ts';
-import { hasContainerPrograms } from './container-obstacle.ts';
+import { hasContainerPrograms } from './container-blocker.ts';
 import { ImageRoot, missingPackages } from './debian-images.ts';
 
 const command = resolve('dist/command.js');
@@ -19,7 +19,7 @@ const binary = kubectlBinaries().at(-1);
 const inside = [...asUser, 'unshare', '--user', '--map-root-user', '--net', '--mount'];
 
 /** Returns why the test cannot run here, or null. */
-function obstacle(): string | null {
+function blocker(): string | null {
   if (!has('linux') || !hasContainerPrograms()) return 'it needs Linux and runc';
   if (binary === undefined) return 'it needs kubectl';
   const probe = spawnSync('env', [...inside, 'test', '-r', command], { encoding: 'utf8' });
@@ -38,7 +38,7 @@ threemaster push test/box:1 "$IMAGE" --entrypoint sh
 "$KUBECTL" exec web -- sh -c 'rm /bin/true; id; timeout 5 wget -qO- http://web/group'
 `;
 
-const skipped = obstacle();
+const skipped = blocker();
 
 describe.skipIf(skipped !== null)(`without root ${skipped === null ? '' : `(skipped: ${skipped})`}`, () => {
   test('a cluster in a user namespace runs Linux containers', () => {

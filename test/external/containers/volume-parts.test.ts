@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { NodeNamespaces, obstacleToContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers, NodeNamespaces } from '../../../src/platform/io/linux/node-namespaces.ts';
 import { giveToGroup } from '../../../src/platform/io/linux/volume-group.ts';
 import { bindParts } from '../../../src/platform/io/linux/volume-parts.ts';
 import { ContainerPath } from '../../../src/platform/system/container-path.ts';
@@ -36,7 +36,7 @@ for (;;) {
   }
 }`;
 
-describe.skipIf(obstacleToContainers() !== null)('while a folder is replaced by a link', () => {
+describe.skipIf(blockerOfContainers() !== null)('while a folder is replaced by a link', () => {
   let folder: string;
   let secret: string;
   let volume: string;

@@ -6,14 +6,14 @@ import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { obstacleToContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
 import { CommandLine } from '../../command.ts';
 import { missingPackages, pushShopImages } from '../containers/debian-images.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 
 const binary = kubectlBinaries().at(-1);
-const skipped = obstacleToContainers() ?? missingPackages() ?? (binary === undefined ? 'kubectl is missing' : null);
+const skipped = blockerOfContainers() ?? missingPackages() ?? (binary === undefined ? 'kubectl is missing' : null);
 const startMs = 300_000;
 
 let registry: Cluster;

@@ -1,12 +1,12 @@
 /** `lab operator` as a kubelet for the operator's pods: probes, and programs for further workloads. */
 import { expect, test, vi } from 'vitest';
 import { exploreCrashes } from '../../../src/lab/index.ts';
-import { sandboxObstacle } from '../../../src/lab/operators/process/pod/sandbox.ts';
+import { sandboxBlocker } from '../../../src/lab/operators/process/pod/sandbox.ts';
 import { careful, crash, Project } from './small-operator.ts';
 
 vi.setConfig({ testTimeout: 400_000 });
 
-const canIsolate = sandboxObstacle() === null;
+const canIsolate = sandboxBlocker() === null;
 const refusal = 'refusal of create secrets default/first in step 1';
 const binding = {
   apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { exploreCrashes, type ProgramCrashOptions } from '../../../src/lab/index.ts';
-import { sandboxObstacle } from '../../../src/lab/operators/process/pod/sandbox.ts';
+import { sandboxBlocker } from '../../../src/lab/operators/process/pod/sandbox.ts';
 import { nodeSystem } from '../../../src/platform/cluster/node-system.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-shipped-'));
@@ -28,7 +28,7 @@ const timeout = 300_000;
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test
-  .runIf(sandboxObstacle() === null)
+  .runIf(sandboxBlocker() === null)
   .concurrent('a program gets the files and ports of its pod', { timeout }, async () => {
     const report = await exploreCrashes({
       ...options,

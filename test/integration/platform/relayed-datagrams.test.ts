@@ -37,10 +37,10 @@ beforeAll(async () => {
   const tunnels = { pods: { '127.70.1.0/24': { host: '10.0.0.2', port: 9 } }, nodes: {} };
   const address = { host: '127.0.0.1', port: relay.address().port };
   const routes = { isWhole: true, set: [], removed: [], tunnels, relay: address };
-  const birth = { address: '127.70.0.2', hasOwnNetwork: true, routes };
+  const startup = { address: '127.70.0.2', hasOwnNetwork: true, routes };
   const { port1: port } = new MessageChannel();
-  const faults = new ContainerFaults({ place: birth, faults: noPodFaults, runState: new SharedArrayBuffer(4) }, port);
-  leadToServices(new ServiceRoutes(birth, port), faults);
+  const faults = new ContainerFaults({ place: startup, faults: noPodFaults, runState: new SharedArrayBuffer(4) }, port);
+  leadToServices(new ServiceRoutes(startup, port), faults);
 });
 
 afterAll(() => {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
 import { fingerprintOf, type ProcessFacts, waitingVariablesOf } from '../../../src/cli/standby/core/fingerprint.ts';
-import { endingOf, isQuiet, mayHandOver, obstacleToStandby } from '../../../src/cli/standby/core/rules.ts';
+import { blockerOfStandby, endingOf, isQuiet, mayHandOver } from '../../../src/cli/standby/core/rules.ts';
 import { standbyReport } from '../../../src/cli/standby/core/standby-command.ts';
 
 describe('process compatibility', () => {
@@ -47,8 +47,8 @@ test.each([
   [{ options: ['--trace-gc'] }, 'Node.js has the option --trace-gc'],
   [{ variables: { NODE_OPTIONS: '--inspect-brk=0' } }, 'NODE_OPTIONS has the option --inspect'],
   [{ variables: { NODE_OPTIONS: '--cpu-prof' } }, 'NODE_OPTIONS has the option --cpu-prof'],
-])('the obstacle to standby with %j is %s', (change, obstacle) => {
-  expect(obstacleToStandby({ hasProc: true, options: [], variables: {}, ...change })).toBe(obstacle);
+])('the blocker of standby with %j is %s', (change, blocker) => {
+  expect(blockerOfStandby({ hasProc: true, options: [], variables: {}, ...change })).toBe(blocker);
 });
 
 test.each([

@@ -29,20 +29,20 @@ class SlowPage extends Writable {
 
 test('a slow client skips superseded updates, and a disconnected one is dropped', async () => {
   const page = new SlowPage();
-  const news$ = new Subject<void>();
+  const changes$ = new Subject<void>();
   let state = 0;
   let asked = 0;
   const next = (): string => {
     asked += 1;
     return `state ${state}`;
   };
-  streamEvents(page as unknown as Http2ServerResponse, { board: { news$, next } });
-  for (state = 1; state < 1_000; state += 1) news$.next();
+  streamEvents(page as unknown as Http2ServerResponse, { board: { changes$, next } });
+  for (state = 1; state < 1_000; state += 1) changes$.next();
   expect(asked).toBeLessThan(3);
   expect(page.writableLength).toBeLessThan(100);
   while (page.writableLength > 0 && !page.taken.at(-1)?.includes('1000')) await page.read();
   expect(page.taken.at(-1)).toBe('event: board\ndata: state 1000\n\n');
   page.destroy();
   await new Promise((resolve) => page.on('close', resolve));
-  expect(news$.observed).toBe(false);
+  expect(changes$.observed).toBe(false);
 });

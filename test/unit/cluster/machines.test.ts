@@ -37,12 +37,12 @@ test("a Node reports its machine's capacity, kernel and zone, and whether it is 
 test.each([
   ['', 'True', 'the node can run Linux containers'],
   ['run "apt-get install runc"', 'False', 'run "apt-get install runc"'],
-])('a Node whose runtime is "containers" tells whether it can run them: %j', (obstacle, status, message) => {
+])('a Node whose runtime is "containers" tells whether it can run them: %j', (blocker, status, message) => {
   const description = { name: 'node-0', address: '10.0.0.1', capacity: {} };
   const runtime = { name: 'test', version: '1.0.0', isReachable: true };
-  const conditionOf = (health: typeof runtime & { readonly obstacle?: string }): unknown =>
+  const conditionOf = (health: typeof runtime & { readonly blocker?: string }): unknown =>
     nodeObjectOf(description, health, 0 as WallMs).status?.conditions?.find(({ type }) => type === 'LinuxContainers');
-  expect(conditionOf({ ...runtime, obstacle })).toMatchObject({ status, message });
+  expect(conditionOf({ ...runtime, blocker })).toMatchObject({ status, message });
   expect(conditionOf(runtime)).toBeUndefined();
 });
 

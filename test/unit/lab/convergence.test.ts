@@ -1,6 +1,6 @@
 /** Tests rules of convergence with small states: each finds what is left undone, and spares what cannot be done. */
 import { expect, test } from 'vitest';
-import { admissionObstacle } from '../../../src/lab/checks/core/admission-reach.ts';
+import { admissionBlocker } from '../../../src/lab/checks/core/admission-reach.ts';
 import { autoscalerRule } from '../../../src/lab/checks/core/autoscaler-rule.ts';
 import { ClusterState } from '../../../src/lab/checks/core/cluster-state.ts';
 import { objectWork, PendingWorkTracker } from '../../../src/lab/checks/core/convergence.ts';
@@ -40,7 +40,7 @@ function stateOf(component: string, objects: readonly object[]): ClusterState {
 
 function pendingWorkOf(component: string, ...objects: readonly object[]): string {
   const state = stateOf(component, objects);
-  const { pending, skipped } = objectWork(state, admissionObstacle(state));
+  const { pending, skipped } = objectWork(state, admissionBlocker(state));
   return [...pending.map(({ text }) => text), ...skipped.map((each) => `skipped: ${each.skipped}`)].join();
 }
 

@@ -13,7 +13,7 @@ function historyOf(...changes: History): History {
 
 const failed = new Set<string>();
 
-/** A violation that a fault could excuse counts only on the nodes that were `spared`. */
+/** A violation that a fault could exempt counts only on the nodes that were `spared`. */
 function checkOf(claim: keyof typeof historyChecks) {
   return (changes: History, spared = new Set<string>(), forced = new Set<string>()): readonly string[] => {
     const history = new Objects('default/');

@@ -178,7 +178,7 @@ test('a replica that differs in more than its keys is detected', () => {
   expect(compare({}, detached)).toContain('a to lease 7');
 });
 
-test('a fast clock excuses only the leases that were renewed before it was right again', () => {
+test('a fast clock exempts only the leases that were renewed before it was right again', () => {
   const expiry = (renewedMs: number) => {
     const ledger = new StoreLedger();
     ledger.fastClockMs = 500;

@@ -85,7 +85,7 @@ test('a history with more actions than are recorded cannot be replayed', () => {
   expect(world.outside.history()).toBeNull();
 });
 
-test('diverting a generator changes it and its forks deterministically, and a copy draws the same values', () => {
+test('the alias divert reseeds a generator and its forks deterministically, and a copy draws the same values', () => {
   const make = (...seeds: readonly number[]): readonly number[] => {
     const random = new Random(1, 'chance');
     const child = random.fork('child');

@@ -10,7 +10,7 @@ export interface NodeStart {
 }
 
 /** Returns why a process neither uses a waiting process nor starts one, or null. */
-export function obstacleToStandby({ hasProc, options, variables }: NodeStart): string | null {
+export function blockerOfStandby({ hasProc, options, variables }: NodeStart): string | null {
   // Other systems do not show the limits and the sandbox of a process, so two processes cannot be compared.
   if (!hasProc) return 'it works on Linux only';
   if (variables['THREEMASTER_STANDBY'] === 'off') return 'THREEMASTER_STANDBY is off';

@@ -46,7 +46,7 @@ export function missesOf(effect: PodEffect, scene: PodScene, extent: 'any' | 'wh
 
 /** Returns whether rules change a connection that a real program can open. */
 export function reachesProgram(rules: readonly Rule[], scene: PodScene): boolean {
-  const enforcedBy = (pod: RealPod): readonly Rule[] => rules.filter((rule) => obstacleTo(rule, pod) === null);
+  const enforcedBy = (pod: RealPod): readonly Rule[] => rules.filter((rule) => blockerOf(rule, pod) === null);
   return scene.pods.some((pod) => concerns(enforcedBy(pod), pod, scene));
 }
 
@@ -62,12 +62,12 @@ export function missesText(misses: Misses): string {
 
 function missOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null {
   if (effect.type === 'links') {
-    const missed = effect.rules.filter((rule) => obstacleTo(rule, pod) !== null && !isLeftToBalancer(rule, scene));
+    const missed = effect.rules.filter((rule) => blockerOf(rule, pod) !== null && !isLeftToBalancer(rule, scene));
     const rule = missed.find((each) => concerns([each], pod, scene));
-    return rule === undefined ? null : obstacleTo(rule, pod);
+    return rule === undefined ? null : blockerOf(rule, pod);
   }
   if (!effect.of.includes(pod.node) && !effect.of.includes(pod.uid)) return null;
-  if (effect.type === 'pause') return pod.pauseObstacle;
+  if (effect.type === 'pause') return pod.pauseBlocker;
   if (effect.type === 'clock' && pod.hasClockOfNode) return null;
   return effect.type === 'slow'
     ? 'programs in pods keep their speed: use short pauses'
@@ -76,12 +76,12 @@ function missOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null
 
 function partialMissOf(effect: PodEffect, pod: RealPod, scene: PodScene): string | null {
   const { links = null, pause = null } = pod.partialMisses ?? {};
-  return missOf(effect, { ...pod, networkObstacle: links, pauseObstacle: pause }, scene);
+  return missOf(effect, { ...pod, networkBlocker: links, pauseBlocker: pause }, scene);
 }
 
-function obstacleTo({ drop = 0, delayMinMs = 0, delayMaxMs = delayMinMs }: Rule, pod: RealPod): string | null {
+function blockerOf({ drop = 0, delayMinMs = 0, delayMaxMs = delayMinMs }: Rule, pod: RealPod): string | null {
   if (drop === 0 && delayMaxMs === 0) return 'only tells of actors are duplicated and reordered: use drop or delay';
-  if (pod.networkObstacle !== null || delayMaxMs === 0) return pod.networkObstacle;
+  if (pod.networkBlocker !== null || delayMaxMs === 0) return pod.networkBlocker;
   return pod.runtime === 'worker' ? null : `the runtime ${pod.runtime} cannot delay packets: use the runtime worker`;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The table of all kinds of faults: the fields of a step, what is injected for it, how a search draws it, and what it
- * excuses in a check. The parser, the JSON schema, the CLI, the dashboard, `fuzz` and the verdicts follow from it.
+ * exempts in a check. The parser, the JSON schema, the CLI, the dashboard, `fuzz` and the verdicts follow from it.
  */
 
 import { Random } from '../../../base/random.ts';
@@ -44,7 +44,7 @@ export interface FaultKind {
   readonly weights: Readonly<Partial<Record<TargetType, number>>>;
   readonly draw: (target: string, duration: string, random: Random) => FaultAction;
   /** What the fault can cause in a correct cluster. Checks make an allowance for nothing else. */
-  readonly excuses: FaultEffects;
+  readonly exemptions: FaultEffects;
 }
 
 type Values<Of extends Fields> = {
@@ -53,7 +53,7 @@ type Values<Of extends Fields> = {
 
 /** Gives `action` the types of the fields. Each fault that lasts can end early. */
 function kind<Subject, Needs extends Fields, May extends Fields>(
-  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'excuses' | 'instantFor' | 'ofRequest'> & {
+  row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'exemptions' | 'instantFor' | 'ofRequest'> & {
     readonly subject: forms.Form<Subject>;
     readonly needs?: Needs;
     readonly may?: May;
@@ -97,7 +97,7 @@ function linkInside(target: string, random: Random): { readonly to?: string; rea
 
 function messageKind(
   name: 'drop' | 'duplicate' | 'reorder',
-  row: Pick<FaultKind, 'help' | 'weights' | 'excuses' | 'ofRequest'>,
+  row: Pick<FaultKind, 'help' | 'weights' | 'exemptions' | 'ofRequest'>,
 ): FaultKind {
   return kind({
     ...row,
@@ -124,7 +124,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'kill', targets }),
     weights: { master: 16, part: 6, node: 6, actor: 20, controller: 6, child: 20 },
     draw: (kill, duration) => ({ kill, for: duration }),
-    excuses: { ...interruption, endedContainers: ['runtime'], lateWrites: storage },
+    exemptions: { ...interruption, endedContainers: ['runtime'], lateWrites: storage },
   }),
   pause: kind({
     help: 'pauses the targets',
@@ -133,7 +133,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'pause', targets }),
     weights: { master: 8, part: 4, node: 2, client: 16, actor: 14, controller: 6, child: 14 },
     draw: (pause, duration) => ({ pause, for: duration }),
-    excuses: interruption,
+    exemptions: interruption,
   }),
   slow: kind({
     help: 'throttles the targets, so that they run for only part of each period',
@@ -142,7 +142,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { run, of }) => ({ type: 'slow', targets, runMs: run, ofMs: of }),
     weights: { master: 1, controller: 2, child: 4 },
     draw: (slow, duration, random) => ({ slow, run: '10ms', of: random.pick(['50ms', '200ms']), for: duration }),
-    excuses: { ...interruption, lostHeartbeats: controlPlane },
+    exemptions: { ...interruption, lostHeartbeats: controlPlane },
   }),
   isolate: kind({
     help: 'disconnects the targets, as one group, from all others',
@@ -152,7 +152,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, values) => ({ type: 'isolate', targets, oneWay: values.oneWay === true }),
     weights: { master: 12, part: 2, node: 6, client: 6, actor: 10, controller: 4, child: 10 },
     draw: (isolate, duration, random) => ({ isolate, ...(random.chance(0.3) ? { oneWay: true } : {}), for: duration }),
-    excuses: interruption,
+    exemptions: interruption,
   }),
   partition: kind({
     help: 'disconnects groups from each other',
@@ -169,7 +169,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
         : ['random master', 'majority of masters'];
       return { partition: [target, to ?? random.pick(others)], ...direction, for: duration };
     },
-    excuses: interruption,
+    exemptions: interruption,
   }),
   delay: kind({
     help: 'delays messages',
@@ -188,25 +188,25 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       by: random.pick(['20ms', '100ms', '400ms']),
       for: duration,
     }),
-    excuses: interruption,
+    exemptions: interruption,
   }),
   drop: messageKind('drop', {
     help: 'drops messages',
     ofRequest: { needs: { when: forms.request }, action: () => ({ type: 'request', copies: 0, delayMs: 0 }) },
     weights: { master: 3, part: 2, node: 1, actor: 8 },
-    excuses: { ...interruption, lostHeartbeats: controlPlane },
+    exemptions: { ...interruption, lostHeartbeats: controlPlane },
   }),
   // For spawned actors, rules.ts and actor-faults.ts in src/lab/fuzz/core draw these two and `skewClock`.
   duplicate: messageKind('duplicate', {
     help: 'duplicates one-way messages (tells)',
     ofRequest: { needs: { when: forms.tell }, action: () => ({ type: 'request', copies: 2, delayMs: 0 }) },
     weights: { master: 2 },
-    excuses: { lateWrites: storage },
+    exemptions: { lateWrites: storage },
   }),
   reorder: messageKind('reorder', {
     help: 'reorders one-way messages (tells)',
     weights: { master: 2 },
-    excuses: { lateWrites: storage },
+    exemptions: { lateWrites: storage },
   }),
   slowDisk: kind({
     help: 'adds latency to each disk operation',
@@ -215,7 +215,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { by }) => ({ ...healthyDisk, targets, slowerByMs: by }),
     weights: { master: 5 },
     draw: (slowDisk, duration, random) => ({ slowDisk, by: random.pick(['20ms', '100ms']), for: duration }),
-    excuses: unreliableStore,
+    exemptions: unreliableStore,
   }),
   fullDisk: kind({
     help: 'fills the disks',
@@ -224,7 +224,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ ...healthyDisk, targets, isFull: true }),
     weights: { master: 1 },
     draw: (fullDisk, duration) => ({ fullDisk, for: duration }),
-    excuses: unreliableStore,
+    exemptions: unreliableStore,
   }),
   failingDisk: kind({
     help: 'makes disk writes fail, which stops the store replica until the fault ends',
@@ -233,7 +233,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets, { chance }) => ({ ...healthyDisk, targets, failure: chance }),
     weights: { master: 1 },
     draw: (failingDisk, duration) => ({ failingDisk, chance: 0.2, for: duration }),
-    excuses: unreliableStore,
+    exemptions: unreliableStore,
   }),
   skewClock: kind({
     help: 'shifts the wall clocks',
@@ -246,7 +246,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       by: random.pick(['-30s', '-1s', '1s', '30s']),
       for: duration,
     }),
-    excuses: { wrongTime: ['apiserver', 'controllers', ...nodeParts] },
+    exemptions: { wrongTime: ['apiserver', 'controllers', ...nodeParts] },
   }),
   driftClock: kind({
     help: 'makes the clocks run faster or slower',
@@ -256,7 +256,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     weights: { master: 1 },
     // Leases assume that clocks run at about the same speed.
     draw: (driftClock, duration, random) => ({ driftClock, rate: random.pick([0.95, 1.05]), for: duration }),
-    excuses: { wrongTime: ['apiserver', 'controllers', ...nodeParts], wrongClockRate: controlPlane },
+    exemptions: { wrongTime: ['apiserver', 'controllers', ...nodeParts], wrongClockRate: controlPlane },
   }),
   refuseWrites: kind({
     help: 'makes the API servers of the targets refuse writes with status 500',
@@ -270,7 +270,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       chance: random.pick([0.2, 0.5, 1]),
       for: duration,
     }),
-    excuses: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
+    exemptions: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
   }),
   delayWatches: kind({
     help: 'delays watch events from the API servers of the targets, but not other responses',
@@ -283,7 +283,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
       by: ['1ms', random.pick(['50ms', '400ms'])],
       for: duration,
     }),
-    excuses: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
+    exemptions: { lag: ['apiserver'], lostHeartbeats: ['apiserver'] },
   }),
   compact: kind({
     help: 'compacts the store, so that lagging watchers must relist',
@@ -291,7 +291,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: () => ({ type: 'compact' }),
     weights: { master: 6 },
     draw: () => ({ compact: 'history' }),
-    excuses: {},
+    exemptions: {},
   }),
   deletePods: kind({
     help: 'deletes pods, by default without a grace period',
@@ -300,7 +300,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (pods, { graceful }) => ({ type: 'deletePods', pods, ...(graceful === true && { isGraceful: true }) }),
     weights: { node: 3 },
     draw: () => ({ deletePods: 'random pod' }),
-    excuses: { deletedPods: ['pod'] },
+    exemptions: { deletedPods: ['pod'] },
   }),
   upgrade: kind({
     help: 'stops masters, and starts them with another emulated version at the end',
@@ -311,7 +311,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     // A test relies on the APIs of its version. So a search upgrades only the clusters whose versions it has drawn.
     weights: {},
     draw: (upgrade, duration, random) => ({ upgrade, version: random.pick(emulatedVersions), for: duration }),
-    excuses: { lag: controlPlane, lateWrites: storage, otherVersion: controlPlane },
+    exemptions: { lag: controlPlane, lateWrites: storage, otherVersion: controlPlane },
   }),
   addMasters: kind({
     help: 'adds masters, and with a duration removes them at the end',
@@ -320,7 +320,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (count) => ({ type: 'addMasters', count }),
     weights: { master: 2 },
     draw: (_target, duration) => ({ addMasters: 1, for: duration }),
-    excuses: { lag: storage, lateWrites: storage },
+    exemptions: { lag: storage, lateWrites: storage },
   }),
   removeMasters: kind({
     help: 'removes masters, and with a duration adds new ones at the end',
@@ -329,7 +329,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     action: (targets) => ({ type: 'removeMasters', targets }),
     weights: { master: 2 },
     draw: (removeMasters, duration) => ({ removeMasters, for: duration }),
-    excuses: { lag: controlPlane, lateWrites: storage },
+    exemptions: { lag: controlPlane, lateWrites: storage },
   }),
 };
 

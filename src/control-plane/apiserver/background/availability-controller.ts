@@ -61,7 +61,7 @@ export class AvailabilityController {
     const changed = (entry ?? previous) as CacheEntry;
     const { registered } = this.#environment.extensions;
     if (changed.stored === registered.stored) {
-      return hasMoved(entry, previous) || this.#isNews(entry) ? [changed.name] : [];
+      return hasMoved(entry, previous) || this.#isNew(entry) ? [changed.name] : [];
     }
     if (changed.stored !== this.#services && changed.stored !== this.#slices) return [];
     const registrations = registered.registrations();
@@ -73,7 +73,7 @@ export class AvailabilityController {
   }
 
   /** Returns whether another API server has found the server available, while this one does not know its resources. */
-  #isNews(entry: CacheEntry | null): boolean {
+  #isNew(entry: CacheEntry | null): boolean {
     const extension = entry === null ? undefined : extensionOf(entry.object as ApiService);
     return extension?.isAvailable === true && this.#environment.extensions.discovered.of(extension).isStale;
   }

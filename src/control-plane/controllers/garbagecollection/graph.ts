@@ -114,9 +114,9 @@ export class Graph {
 
   /** Takes the result of a discovery; see ExtendedKinds. */
   learn(name: string, discovery: Discovery | null): boolean {
-    const isNews = this.#extended.learn(name, discovery);
-    if (isNews) this.#extendedByCache = new Map(this.#extended.collected().map((info) => [cacheName(info), info]));
-    return isNews;
+    const isNew = this.#extended.learn(name, discovery);
+    if (isNew) this.#extendedByCache = new Map(this.#extended.collected().map((info) => [cacheName(info), info]));
+    return isNew;
   }
 
   #resourceOf(cache: string): ServedResource | undefined {

@@ -21,7 +21,7 @@ type Policy = KubeObject & {
 };
 
 const group = 'admissionregistration.k8s.io';
-const obstacle: Skipped = { skipped: 'an admission webhook or policy can refuse the next step' };
+const blocker: Skipped = { skipped: 'an admission webhook or policy can refuse the next step' };
 /** Components write these on behalf of other objects. */
 const shared: Readonly<Record<string, readonly string[]>> = {
   '': ['pods', 'nodes', 'endpoints', 'persistentvolumes', 'persistentvolumeclaims'],
@@ -32,7 +32,7 @@ const shared: Readonly<Record<string, readonly string[]>> = {
   'storage.k8s.io': ['volumeattachments'],
 };
 
-export function admissionObstacle(state: ClusterState): (object: KubeObject) => Skipped | null {
+export function admissionBlocker(state: ClusterState): (object: KubeObject) => Skipped | null {
   const rules = ['Validating', 'Mutating'].flatMap((type) => rulesOf(type, state));
   if (rules.length === 0) return () => null;
   // The name of a custom resource is not known here, so its group decides.
@@ -43,13 +43,13 @@ export function admissionObstacle(state: ClusterState): (object: KubeObject) => 
         resources.some((each) => resource === undefined || ['*', resource].includes(each.split('/')[0] ?? '')),
     );
   if (Object.entries(shared).some(([apiGroup, resources]) => resources.some((each) => intercepts(apiGroup, each))))
-    return () => obstacle;
+    return () => blocker;
   return (object) => {
     const { version = '', group: apiGroup = '' } = parseApiVersion(object.apiVersion ?? '') ?? {};
     const resource = builtInRegistry().kind({ group: apiGroup, version, kind: object.kind ?? '' })?.resource;
     // A deletion can wait for dependents or contents of any kind.
     const waits = isBeingDeleted(object) && (object.kind === 'Namespace' || state.dependents(object).length > 0);
-    return waits || intercepts(apiGroup, resource) ? obstacle : null;
+    return waits || intercepts(apiGroup, resource) ? blocker : null;
   };
 }
 

@@ -43,14 +43,14 @@ export interface ObjectWork {
   readonly skipped: readonly (Skipped & Pick<PendingWork, 'claim'>)[];
 }
 
-/** `obstacleTo` returns what can keep any component from working on an object, or null. */
-export function objectWork(state: ClusterState, obstacleTo: (object: KubeObject) => Skipped | null): ObjectWork {
+/** `blockerOf` returns what can keep any component from working on an object, or null. */
+export function objectWork(state: ClusterState, blockerOf: (object: KubeObject) => Skipped | null): ObjectWork {
   const pending: PendingWork[] = [];
   const skipped: ObjectWork['skipped'][number][] = [];
   for (const [claim, { kind, component, check }] of rules) {
     for (const object of state.facts.components.has(component) ? state.all(kind) : []) {
       const problem = check(object as never, state);
-      const result = typeof problem === 'string' ? (obstacleTo(object) ?? problem) : problem;
+      const result = typeof problem === 'string' ? (blockerOf(object) ?? problem) : problem;
       const id = `${component} ${uidOf(object)} ${generationOf(object)}`;
       if (typeof result === 'string')
         pending.push({ claim, id, object, component, text: `${object.kind} ${objectKey(object)} ${result}` });

@@ -16,7 +16,7 @@ import { Activity } from '../core/process/activity.ts';
 import { subjectOf } from '../core/process/difference.ts';
 import { Election, type FailoverTimes } from '../core/process/election.ts';
 import { type Changes, ObjectHistory, type ObjectState, type StepRecord } from '../core/process/object-history.ts';
-import { counted, type Excuse } from '../core/process/omissions.ts';
+import { counted, type Exemption } from '../core/process/omissions.ts';
 import { type FailoverFault, faultNote, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
 import type { OperatorResult } from '../core/process/operator-report.ts';
 import { operatorTrace } from '../core/process/operator-view.ts';
@@ -70,7 +70,7 @@ export class OperatorRun {
   readonly #routes: ServiceRoutes;
   /** The replicas and the companions. */
   readonly #members: Replica[] = [];
-  readonly #excuses = new Set<Excuse>();
+  readonly #exemptions = new Set<Exemption>();
   readonly #times: FailoverTimes[] = [];
   #failover: Promise<FinishFailover> | null = null;
   /** The line of the user's check or scenario that has thrown. */
@@ -180,7 +180,7 @@ export class OperatorRun {
           output.slice(-companionLinesMax).map((line) => `${member.title}: ${line}`),
         ),
       ],
-      excuses: [...this.#excuses],
+      excuses: [...this.#exemptions],
       times: this.#times,
       writes: [...election.writes],
       exits: this.#members.flatMap(({ exits }) => exits),
@@ -254,7 +254,7 @@ export class OperatorRun {
 
   #differences(): readonly Problem[] {
     if (this.#context.setup.check !== undefined) return [];
-    for (const excuse of this.#pace.excuses) this.#excuses.add(excuse);
+    for (const exemption of this.#pace.exemptions) this.#exemptions.add(exemption);
     return this.#pace.differences.map((difference) => [subjectOf(difference), difference.text]);
   }
 
@@ -405,7 +405,7 @@ export class OperatorRun {
     replica?.crash();
     replica?.restart();
     await this.#pace.rest();
-    if (gate.staleListCount === staleListCount) this.#excuses.add('noStaleList');
+    if (gate.staleListCount === staleListCount) this.#exemptions.add('noStaleList');
     trace.note('the API server has caught up');
     gate.stale = null;
     gate.update();

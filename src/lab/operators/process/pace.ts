@@ -7,7 +7,7 @@ import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unset
 import { feedsCaughtUp } from '../../checks/invariants/feed.ts';
 import { secondsText } from '../../reports/core/format.ts';
 import { type Difference, isLasting, subjectOf } from '../core/process/difference.ts';
-import type { Excuse } from '../core/process/omissions.ts';
+import type { Exemption } from '../core/process/omissions.ts';
 import type { OperatorFault } from '../core/process/operator-fault.ts';
 import type { OperatorGate } from './gate.ts';
 import type { Replica } from './replica.ts';
@@ -43,9 +43,9 @@ export class Pace {
   }
 
   /** Why differences in the current state are not held against the operator. */
-  get excuses(): readonly Excuse[] {
+  get exemptions(): readonly Exemption[] {
     const { setup, history } = this.#context;
-    const found: Excuse[] = [];
+    const found: Exemption[] = [];
     const all = setup.reference?.compare(history.changes, history.step, this.#faults, (each) => found.push(each)) ?? [];
     return all.length > this.differences.length ? [...found, 'noise'] : found;
   }

@@ -15,7 +15,7 @@ import {
 } from '../core/process/installation.ts';
 import { reactionMs } from '../core/process/probe-plan.ts';
 import type { ProgramCrashOptions } from '../options.ts';
-import { sandboxObstacle } from './pod/sandbox.ts';
+import { sandboxBlocker } from './pod/sandbox.ts';
 import type { OperatorSetup } from './run-context.ts';
 import { readScenario } from './scenario.ts';
 
@@ -83,9 +83,9 @@ function checkedInstallation(
 
 function isIsolated(wish: boolean | undefined, installation: Installation): boolean {
   if (!(wish ?? workloadsWithProgram(installation).length > 0)) return false;
-  const obstacle = sandboxObstacle();
-  if (wish && obstacle !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${obstacle}`);
-  return obstacle === null;
+  const blocker = sandboxBlocker();
+  if (wish && blocker !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${blocker}`);
+  return blocker === null;
 }
 
 /**

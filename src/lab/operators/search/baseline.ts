@@ -12,7 +12,7 @@ import { omissionsOf } from '../core/process/omissions.ts';
 import { logLines, type OperatorResult } from '../core/process/operator-report.ts';
 import { learnNameMask } from '../core/process/random-names.ts';
 import type { RunResult } from '../process/operator-run.ts';
-import { sandboxObstacle } from '../process/pod/sandbox.ts';
+import { sandboxBlocker } from '../process/pod/sandbox.ts';
 import type { OperatorSetup, Reference } from '../process/run-context.ts';
 import type { Runner } from './runner.ts';
 
@@ -135,12 +135,12 @@ function checked(setup: OperatorSetup, run: RunResult): RunResult {
 }
 
 function podAdvice(): readonly string[] {
-  const obstacle = sandboxObstacle();
+  const blocker = sandboxBlocker();
   return [
     'In its arguments, {kubeconfig} becomes its kubeconfig, {port} a free port, {port:9443} a free port in place of that',
     'port of its container, and {root} the folder with the files of its pod.',
-    obstacle === null
+    blocker === null
       ? 'With --isolate, it finds these files and ports at the same paths and numbers as in a pod.'
-      : `If it has no flags for these, run the test where --isolate works, such as in a virtual machine: ${obstacle}.`,
+      : `If it has no flags for these, run the test where --isolate works, such as in a virtual machine: ${blocker}.`,
   ];
 }

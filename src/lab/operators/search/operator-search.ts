@@ -9,7 +9,7 @@ import { system } from '../../../platform/system/system.ts';
 import { explore } from '../../engine/explore.ts';
 import { errorText } from '../../reports/core/format.ts';
 import { chooseFaults, choosePairs } from '../core/process/choose-faults.ts';
-import { type OperatorFault, obstacleTo, operatorGrammar } from '../core/process/operator-fault.ts';
+import { blockerOf, type OperatorFault, operatorGrammar } from '../core/process/operator-fault.ts';
 import { isUnsteady, type OperatorResult, type Searched } from '../core/process/operator-report.ts';
 import { isInShard, parseShard } from '../core/process/shard.ts';
 import type { ProgramCrashOptions } from '../options.ts';
@@ -44,9 +44,9 @@ export class OperatorSearch {
     setMaxListeners(0, this.#setup.signal);
     this.#isReplay = isReplay;
     this.#chosen = options.only === undefined ? null : operatorGrammar.parse(options.only);
-    const impossible = this.#chosen?.find((fault) => this.#obstacle(fault));
+    const impossible = this.#chosen?.find((fault) => this.#blocker(fault));
     if (impossible !== undefined)
-      throw new ClusterOptionsError(`'${operatorGrammar.text([impossible])}' ${this.#obstacle(impossible)}`);
+      throw new ClusterOptionsError(`'${operatorGrammar.text([impossible])}' ${this.#blocker(impossible)}`);
     const { searchFile, resume } = options;
     if (resume && searchFile === undefined) throw new ClusterOptionsError('resume needs a searchFile');
     const isKept = searchFile !== undefined && this.#chosen === null;
@@ -110,7 +110,7 @@ export class OperatorSearch {
 
   /** Returns the faults that a run like this one allows, as far as they belong to the shard. */
   #singlesOf({ record }: OperatorResult): readonly Faults[] {
-    const all = chooseFaults(record).filter((fault) => !this.#obstacle(fault));
+    const all = chooseFaults(record).filter((fault) => !this.#blocker(fault));
     const shard = parseShard(this.#options.shard ?? '');
     const own = all.filter((fault) => shard === null || isInShard(fault, shard));
     if (shard !== null)
@@ -139,7 +139,7 @@ export class OperatorSearch {
     const { runsMax = Infinity, faultsPerRun = 1, onProgress } = this.#options;
     const done = new Set(known.map(({ faults }) => faults));
     const open = (all: readonly Faults[]): readonly Faults[] =>
-      all.filter((faults) => !done.has(operatorGrammar.text(faults)) && !faults.some((fault) => this.#obstacle(fault)));
+      all.filter((faults) => !done.has(operatorGrammar.text(faults)) && !faults.some((fault) => this.#blocker(fault)));
     const pairs = (results: readonly OperatorResult[]): readonly Faults[] => {
       const survived = results.flatMap(({ isHit, faults, record }) => {
         const [fault, second] = operatorGrammar.parse(faults);
@@ -197,7 +197,7 @@ export class OperatorSearch {
     return results.map((result) => noise.strikeFrom(result, last.subjects));
   }
 
-  #obstacle(fault: OperatorFault): string | null {
-    return obstacleTo(fault, this.#setup.replicas, this.#setup.cluster.masters ?? 1, system.hasSignals);
+  #blocker(fault: OperatorFault): string | null {
+    return blockerOf(fault, this.#setup.replicas, this.#setup.cluster.masters ?? 1, system.hasSignals);
   }
 }

@@ -4,7 +4,7 @@ export class LongestGap {
   #servedMs: number;
   #longestMs = 0;
   /** The part of the current gap in which no operation could have succeeded. */
-  #excusedMs = 0;
+  #exemptedMs = 0;
   #avoidableMs = 0;
 
   constructor(startMs: number) {
@@ -23,17 +23,17 @@ export class LongestGap {
   noteService(nowMs: number): void {
     this.#avoidableMs = this.avoidableUpTo(nowMs);
     this.#servedMs = nowMs;
-    this.#excusedMs = 0;
+    this.#exemptedMs = 0;
   }
 
   /** For this time, the faults left no way to serve. */
-  excuse(durationMs: number): void {
-    this.#excusedMs += durationMs;
+  exemption(durationMs: number): void {
+    this.#exemptedMs += durationMs;
   }
 
-  /** Like `upTo`, but without the excused time of each gap. */
+  /** Like `upTo`, but without the exempted time of each gap. */
   avoidableUpTo(nowMs: number): number {
-    return Math.max(this.#avoidableMs, nowMs - this.#servedMs - this.#excusedMs);
+    return Math.max(this.#avoidableMs, nowMs - this.#servedMs - this.#exemptedMs);
   }
 
   /** Returns the longest gap, including the one that lasts until now. */

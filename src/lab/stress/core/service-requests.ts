@@ -1,6 +1,6 @@
 /** Decides which requests to a Service had to be answered, given the faults and what happened to its pods. */
 
-import { type Excuse, type Excuses, type Interval, overlapping } from '../../checks/core/excuses.ts';
+import { type Exemption, type Exemptions, type Interval, overlapping } from '../../checks/core/exemptions.ts';
 
 export interface ServiceRequest extends Interval {
   /** Null if it was answered. */
@@ -26,17 +26,17 @@ export interface ServiceHistory {
 export const stopMs = 100;
 
 /** Returns, for each request, the reason why it need not have been answered, or null. */
-export function excusedRequests(history: ServiceHistory, excuses: Excuses): readonly (string | null)[] {
+export function exemptedRequests(history: ServiceHistory, exemptions: Exemptions): readonly (string | null)[] {
   const { node, pods, requests, deletedMs, nodeLostMs } = history;
   const on = { nodes: [node], pods };
   // The node controller takes the pods of a node out of service when it misses the node's heartbeats.
-  const silences = excuses.of(['lag', 'lostHeartbeats', 'wrongTime'], on).flatMap((excuse) => {
-    const fromMs = nodeLostMs.find((atMs) => excuse.fromMs <= atMs && atMs <= excuse.untilMs);
-    return fromMs === undefined ? [] : [{ ...excuse, fromMs }];
+  const silences = exemptions.of(['lag', 'lostHeartbeats', 'wrongTime'], on).flatMap((exemption) => {
+    const fromMs = nodeLostMs.find((atMs) => exemption.fromMs <= atMs && atMs <= exemption.untilMs);
+    return fromMs === undefined ? [] : [{ ...exemption, fromMs }];
   });
-  const outages = [...excuses.of(['nodeOutage', 'deletedPods'], on), ...silences];
-  const lags = excuses.of(['lag'], { ...on, controller: 'endpointslice-controller' });
-  let outage: Excuse | undefined;
+  const outages = [...exemptions.of(['nodeOutage', 'deletedPods'], on), ...silences];
+  const lags = exemptions.of(['lag'], { ...on, controller: 'endpointslice-controller' });
+  let outage: Exemption | undefined;
   return requests.map((request) => {
     const isDuring = overlapping(request);
     // Pods that an outage has cost can take any time to return. The first answer shows that they have.
@@ -44,7 +44,7 @@ export function excusedRequests(history: ServiceHistory, excuses: Excuses): read
     if (outage !== undefined || request.loss === null) return outage?.reason ?? null;
     // As in Kubernetes, a proxy that learns too late of a deletion still sends requests to the pod.
     const deletions = request.pod === undefined ? [...deletedMs.values()] : [deletedMs.get(request.pod) ?? Infinity];
-    const hides = ({ fromMs }: Excuse): boolean =>
+    const hides = ({ fromMs }: Exemption): boolean =>
       deletions.some((atMs) => fromMs - stopMs <= atMs && atMs <= request.untilMs);
     const lag = lags.find((each) => isDuring(each) && hides(each));
     return lag === undefined ? null : `a pod was deleted while ${lag.reason}`;

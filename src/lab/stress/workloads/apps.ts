@@ -206,7 +206,7 @@ export class Apps extends Workload {
   }
 
   /**
-   * Removes all obstacles for modest pods, and suspends the CronJobs. Is repeated, because a request with an unknown
+   * Removes all blockers for modest pods, and suspends the CronJobs. Is repeated, because a request with an unknown
    * result can still arrive.
    */
   async #restore(labels: object): Promise<void> {

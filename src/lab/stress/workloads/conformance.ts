@@ -12,7 +12,7 @@ import { type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/ob
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
-import { type Excuse, overlapping, unknownFaults } from '../../checks/core/excuses.ts';
+import { type Exemption, overlapping, unknownFaults } from '../../checks/core/exemptions.ts';
 import type { KeyChange } from '../../checks/invariants/feed.ts';
 import { addTo, groupBy } from '../../common/core/collections.ts';
 import { SpecRun } from '../conformance/spec-run.ts';
@@ -29,7 +29,7 @@ export class Conformance extends Workload {
   readonly #last = new Map<string, SpecRun>();
   readonly #runs: SpecRun[] = [];
   /** The times in which each node was not Ready. */
-  readonly #outages = new Map<string, (Excuse & { untilMs: number })[]>();
+  readonly #outages = new Map<string, (Exemption & { untilMs: number })[]>();
   readonly #mistakes: unknown[] = [];
   #waiting: string[] = [];
   /** The nodes that all specs use, and those that are left for specs that need one for themselves. */
@@ -95,7 +95,7 @@ export class Conformance extends Workload {
       const isWaiting = run.state === 'running' && run.expectations.violation === null;
       const reason = this.#reasonToSkip(run) ?? (isWaiting && isStuck ? 'the cluster did not converge' : null);
       if (reason !== null) invariant.skip(reason);
-      else if (this.excuses.areKnown) invariant.note(problem);
+      else if (this.exemptions.areKnown) invariant.note(problem);
       else if (problem !== null) invariant.doubt = `${problem}; ${unknownFaults}`;
       invariant.isApplied ||= reason === null;
     }
@@ -118,18 +118,18 @@ export class Conformance extends Workload {
       ...(isOlder ? (['otherVersion'] as const) : []),
       ...(run.dependsOnTime ? (['wrongTime'] as const) : []),
     ];
-    const excuses = [
-      ...this.excuses.of(effects, { nodes, pods: `${run.namespace}/` }),
+    const exemptions = [
+      ...this.exemptions.of(effects, { nodes, pods: `${run.namespace}/` }),
       ...nodes.flatMap((node) => this.#explainedOutages(node)),
     ];
-    return excuses.find(overlapping(run))?.reason ?? null;
+    return exemptions.find(overlapping(run))?.reason ?? null;
   }
 
-  /** A node that is lost during the run without a fault is no excuse. */
-  #explainedOutages(node: string): readonly Excuse[] {
-    const causes = this.excuses.of(['nodeOutage', 'lag', 'lostHeartbeats', 'wrongTime'], { nodes: [node] });
-    const isExplained = ({ fromMs }: Excuse): boolean =>
-      !this.excuses.areKnown ||
+  /** A node that is lost during the run without a fault is no exemption. */
+  #explainedOutages(node: string): readonly Exemption[] {
+    const causes = this.exemptions.of(['nodeOutage', 'lag', 'lostHeartbeats', 'wrongTime'], { nodes: [node] });
+    const isExplained = ({ fromMs }: Exemption): boolean =>
+      !this.exemptions.areKnown ||
       fromMs <= (this.#runs[0]?.fromMs ?? 0) ||
       causes.some(overlapping({ fromMs, untilMs: fromMs }));
     return this.#outages.get(node)?.filter(isExplained) ?? [];

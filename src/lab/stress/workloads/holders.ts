@@ -16,7 +16,7 @@ import { WaitTimeoutError } from '../../../cluster/api/wait-timeout-error.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
 import { type Fence, fenced } from '../../../store/replica/recipes/election.ts';
-import { overlapping, unknownFaults } from '../../checks/core/excuses.ts';
+import { overlapping, unknownFaults } from '../../checks/core/exemptions.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt, hadNoEffect } from '../../common/attempt.ts';
 import { type AppliedWrite, checkFenceOrder, checkOutcomes, type WriteOutcome } from '../core/fenced-writes.ts';
@@ -134,11 +134,11 @@ export class Locks extends Workload {
     for (const { last, next } of this.#surprises) {
       const text = `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} still believed it held it`;
       // A lease that runs on a fast clock ends early.
-      const drift = this.excuses
+      const drift = this.exemptions
         .of(['wrongClockRate'])
         .find(overlapping({ fromMs: last.fromMs, untilMs: next.fromMs }));
       if (drift !== undefined) this.#reported.doubt = `${text}, but ${drift.reason}`;
-      else if (this.excuses.areKnown) this.#reported.conclude(text);
+      else if (this.exemptions.areKnown) this.#reported.conclude(text);
       else this.#reported.doubt = `${text}; ${unknownFaults}`;
     }
   }

@@ -8,14 +8,14 @@ import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
-import { unknownFaults } from '../../checks/core/excuses.ts';
+import { unknownFaults } from '../../checks/core/exemptions.ts';
 import { hostname } from '../../checks/core/pod-rules.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { ServiceClient } from '../../common/service-client.ts';
 import { imagePatch, podSpec, quickProbe, replicatedSpec, serviceSpec } from '../core/manifests.ts';
 import { lastSegment } from '../core/names.ts';
-import { excusedRequests, type ServiceRequest, stopMs } from '../core/service-requests.ts';
+import { exemptedRequests, type ServiceRequest, stopMs } from '../core/service-requests.ts';
 import { Workload } from '../workload.ts';
 import { rolloutProblem } from './rollouts.ts';
 
@@ -72,12 +72,12 @@ export class Service extends Workload {
       deletedMs: this.#deletedMs,
       nodeLostMs: this.#nodeLostMs,
     };
-    const reasons = excusedRequests(history, this.excuses);
+    const reasons = exemptedRequests(history, this.exemptions);
     invariant.isApplied = reasons.length === 0 || reasons.includes(null);
     for (const [index, { loss, untilMs }] of requests.entries()) {
       const reason = reasons[index] ?? null;
       if (reason !== null) invariant.skip(reason);
-      else if (this.excuses.areKnown) invariant.note(loss, { atMs: untilMs });
+      else if (this.exemptions.areKnown) invariant.note(loss, { atMs: untilMs });
       else if (loss !== null) invariant.doubt ??= `${loss}; ${unknownFaults}`;
     }
     if (await this.hasConverged())

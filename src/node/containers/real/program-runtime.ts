@@ -237,7 +237,7 @@ export class ProgramRuntime implements ContainerRuntime {
     const names = { name: programRuntimeName, version: programRuntimeVersion };
     if (this.#defaultType !== 'containers') return this.#reply(request, names);
     const onCompletion = (completion: Completion): void =>
-      this.#reply(request, { ...names, obstacle: completion.type === 'failed' ? completion.message : '' });
+      this.#reply(request, { ...names, blocker: completion.type === 'failed' ? completion.message : '' });
     return this.#push([this.#calls.call({ type: 'checkContainers' }, onCompletion)]);
   }
 

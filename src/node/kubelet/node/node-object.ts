@@ -55,7 +55,7 @@ export interface RuntimeHealth {
   readonly version: string;
   readonly isReachable: boolean;
   /** Why the node cannot run Linux containers. Empty if it can. Absent if they are not its default. */
-  readonly obstacle?: string;
+  readonly blocker?: string;
 }
 
 /** Returns the object by which a node registers. */
@@ -142,10 +142,10 @@ function nodeInfoOf(description: NodeDescription, { name, version }: RuntimeHeal
 type Finding = readonly [type: string, status: Condition['status'], reason: string, message: string];
 
 /** The node stays ready without Linux containers, because it can run the pods of other runtimes. */
-function containersCondition({ obstacle }: RuntimeHealth): readonly Finding[] {
-  if (obstacle === undefined) return [];
-  if (obstacle === '') return [['LinuxContainers', 'True', 'ToolsInstalled', 'the node can run Linux containers']];
-  return [['LinuxContainers', 'False', 'ToolsMissing', obstacle]];
+function containersCondition({ blocker }: RuntimeHealth): readonly Finding[] {
+  if (blocker === undefined) return [];
+  if (blocker === '') return [['LinuxContainers', 'True', 'ToolsInstalled', 'the node can run Linux containers']];
+  return [['LinuxContainers', 'False', 'ToolsMissing', blocker]];
 }
 
 function conditionsOf(

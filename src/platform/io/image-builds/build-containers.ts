@@ -8,7 +8,7 @@ import { whiteoutOf } from '../../../node/images/layer-changes.ts';
 import type { ContainerFile, Mount } from '../../../runtime/ports/programs-port.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { LinuxContainers } from '../linux/linux-containers.ts';
-import { obstacleToContainers } from '../linux/node-namespaces.ts';
+import { blockerOfContainers } from '../linux/node-namespaces.ts';
 import type { ProgramFolders } from '../programs/folders.ts';
 import type { Program } from '../programs/program.ts';
 import type { BuildCache } from './build-cache.ts';
@@ -55,8 +55,8 @@ export class BuildContainers {
 
   /** Runs a command on an image with these layers, and returns the layer with its changes. */
   async run(step: RunStep, network: RunNetwork, layers: readonly string[]): Promise<StoredLayer> {
-    const obstacle = obstacleToContainers();
-    if (obstacle !== null) throw new Error(`line ${step.line}: RUN cannot start a container: ${obstacle}`);
+    const blocker = blockerOfContainers();
+    if (blocker !== null) throw new Error(`line ${step.line}: RUN cannot start a container: ${blocker}`);
     const { user, workingDirectory } = step;
     const imageId = layers.join();
     const config = { entrypoint: [], command: [], env: [], workingDirectory, user, diffIds: [] };

@@ -53,7 +53,7 @@ export class CniNetworks {
   }
 
   /** Returns why no pod can be connected, or null. */
-  get obstacle(): string | null {
+  get blocker(): string | null {
     try {
       this.#network();
       return this.#problem;

@@ -41,7 +41,7 @@ import { type ContainerChanges, changesOf } from './container-changes.ts';
 import { ContainerProgram, type ContainerProgramOptions, filesOf } from './container-program.ts';
 import { machineDevices, makeContainerRoot, openVolumes, withRoot } from './container-root.ts';
 import { makeImageVolumes } from './image-volumes.ts';
-import { isInUserNamespace, NodeNamespaces, obstacleToContainers, textOf } from './node-namespaces.ts';
+import { blockerOfContainers, isInUserNamespace, NodeNamespaces, textOf } from './node-namespaces.ts';
 import { PacketRules } from './packet-rules.ts';
 import { linkOf, makePodNamespaces, type PodPlace, removePodNamespaces } from './pod-namespaces.ts';
 import { securityOf } from './security-profiles.ts';
@@ -92,8 +92,8 @@ export class LinuxContainers implements ProgramRuntime {
   }
 
   /** Returns why the node cannot run Linux containers, and what to do about it. Null if it can. */
-  get obstacle(): string | null {
-    return obstacleToContainers() ?? this.#cni?.obstacle ?? null;
+  get blocker(): string | null {
+    return blockerOfContainers() ?? this.#cni?.blocker ?? null;
   }
 
   /** Resolves with the address of the pod if a CNI plugin has chosen it, or else with null. */
@@ -150,7 +150,7 @@ export class LinuxContainers implements ProgramRuntime {
     return this.#rules.setFaults(faults);
   }
 
-  networkObstacle({ address }: ProgramSpec): string | null {
+  networkBlocker({ address }: ProgramSpec): string | null {
     if (address === null) return 'it uses the network of the host: remove hostNetwork';
     if (this.#cni !== null) return 'its network belongs to CNI plugins: use the built-in network';
     return this.#rules.faultError;

@@ -87,8 +87,8 @@ export class NodeNamespaces {
 
   /** Creates the namespaces. Rejects with a message for users if tools or permissions are missing. */
   static async create(): Promise<NodeNamespaces> {
-    const obstacle = obstacleToContainers();
-    if (obstacle !== null) throw new Error(obstacle);
+    const blocker = blockerOfContainers();
+    if (blocker !== null) throw new Error(blocker);
     const id = randomBytes(4).toString('hex');
     // A user namespace can only mount cgroups if it has a namespace for them.
     const ownCgroups = isInUserNamespace() ? ['--cgroup'] : [];
@@ -189,7 +189,7 @@ else printf '%s %s %s\\n' ${id} $code "$(printf %s "$errors" | tail -c ${errorBy
 }
 
 /** Returns why this machine cannot run Linux containers, and what to do about it. Null if it can. */
-export function obstacleToContainers(): string | null {
+export function blockerOfContainers(): string | null {
   if (!system.hasNamespaces) return 'Linux containers need Linux';
   if (process.getuid?.() !== 0) return `Linux containers need root: ${withoutRoot()}`;
   const folders = toolPath().split(delimiter);

@@ -6,14 +6,14 @@ import { pathToFileURL } from 'node:url';
 import { declaredVolumes } from '../../../node/images/declared-volumes.ts';
 import { type Launch, launchOf, launchOfScript, noBinaries, planLaunch } from '../../../node/images/launch.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
-import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt, withPathAsText } from '../../system/container-path.ts';
 import type { PlacedMount } from './folders.ts';
 import { throughLinks } from './root-files.ts';
 
 export interface ImageStart {
-  readonly start: ContainerBirth['start'];
+  readonly start: ContainerStartup['start'];
   readonly argv: readonly string[];
   /** The error message if the shell has no such tool. */
   readonly startError: string;

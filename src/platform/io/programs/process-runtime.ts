@@ -104,7 +104,7 @@ export class ProcessRuntime implements ProgramRuntime {
     return this.#node.folders.read(container, path, bytesMax);
   }
 
-  networkObstacle(): string {
+  networkBlocker(): string {
     return 'a process uses the sockets of the machine: use the runtime worker or containers';
   }
 

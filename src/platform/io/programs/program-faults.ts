@@ -40,17 +40,17 @@ export class ProgramFaults {
   async #enforce(faults: PodFaults): Promise<readonly RealPod[]> {
     this.#connections.setFaults(faults);
     const running = [...this.#running.values()];
-    const [pauseObstacles] = await Promise.all([
+    const [pauseBlockers] = await Promise.all([
       Promise.all(running.map(async ({ program, spec }) => program.setFaults?.(faults, this.#isPaused(faults, spec)))),
       Promise.all(Object.values(this.#runtimes).map(async (runtime) => runtime.setFaults?.(faults))),
     ]);
     const pods = new Map<string, RealPod>();
     for (const [index, { program, spec }] of running.entries()) {
       const { podUid: uid, pod = { namespace: '', name: '' }, type: runtime, address } = spec;
-      const networkObstacle = this.#runtimes[runtime].networkObstacle(spec);
-      const pauseObstacle = pauseObstacles[index] ?? pods.get(uid)?.pauseObstacle ?? null;
+      const networkBlocker = this.#runtimes[runtime].networkBlocker(spec);
+      const pauseBlocker = pauseBlockers[index] ?? pods.get(uid)?.pauseBlocker ?? null;
       const partialMisses = { ...pods.get(uid)?.partialMisses, ...program.partialMisses?.() };
-      pods.set(uid, { uid, ...pod, node: this.#node, runtime, address, networkObstacle, pauseObstacle, partialMisses });
+      pods.set(uid, { uid, ...pod, node: this.#node, runtime, address, networkBlocker, pauseBlocker, partialMisses });
     }
     return [...pods.values()];
   }

@@ -26,7 +26,7 @@ export type MakeFolder = Omit<Extract<ProgramsCommand, { type: 'makeFolder' }>, 
 /** Each method rejects or throws with a message for users. */
 export interface ProgramRuntime {
   /** Why this machine cannot run such programs, and what to do about it. Absent or null if it can. */
-  readonly obstacle?: string | null;
+  readonly blocker?: string | null;
   /** The folder in which this process sees the mounts of containers. Absent or empty if it sees them anyway. */
   readonly mounts?: string;
   findImage(asked: FindImage): Promise<FoundImage>;
@@ -44,7 +44,7 @@ export interface ProgramRuntime {
   /** Applies the faults of links, if its programs do not. Resolves when they are in force. Never rejects. */
   setFaults?(faults: PodFaults): Promise<void>;
   /** Returns why no network fault reaches a program, and what to use instead. Null if they do. */
-  networkObstacle(spec: ProgramSpec): string | null;
+  networkBlocker(spec: ProgramSpec): string | null;
   /** Called when the volumes of a pod are removed, because it has ended. */
   forgetPod?(podUid: string): void;
   close(): void;

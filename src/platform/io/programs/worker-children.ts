@@ -1,5 +1,5 @@
 /** The processes and threads that the module of a `worker` container has started. */
-import type { ContainerBirth, FromContainer } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer } from '../../../runtime/ports/container-thread.ts';
 import type { PartialMisses } from '../../../runtime/ports/pod-faults.ts';
 import { signalGroup } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
@@ -13,7 +13,7 @@ export class WorkerChildren {
   #threads = 0;
   #isPaused = false;
 
-  constructor({ name, value }: ContainerBirth['mark'], guard: Guard) {
+  constructor({ name, value }: ContainerStartup['mark'], guard: Guard) {
     this.#mark = `${name}=${value}`;
     this.#guard = guard;
   }

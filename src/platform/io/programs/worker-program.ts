@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
 import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import {
-  type ContainerBirth,
+  type ContainerStartup,
   type Dial,
   type FromContainer,
   runStates,
@@ -26,7 +26,7 @@ import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
 export interface WorkerProgramOptions {
-  readonly birth: Omit<ContainerBirth, 'outputBytes' | 'routes' | 'podPorts' | 'faults' | 'runState'>;
+  readonly startup: Omit<ContainerStartup, 'outputBytes' | 'routes' | 'podPorts' | 'faults' | 'runState'>;
   readonly env: Readonly<Record<string, string>>;
   /** In bytes. 0 means no limit. */
   readonly memoryLimitBytes: number;
@@ -76,7 +76,7 @@ export class WorkerProgram implements ForegroundProgram {
 
   constructor(options: WorkerProgramOptions) {
     this.#options = options;
-    const { birth, env, memoryLimitBytes } = options;
+    const { startup, env, memoryLimitBytes } = options;
     const outputBytes = new SharedArrayBuffer(4);
     this.#outputBytes = new Int32Array(outputBytes);
     const ports = portTable();
@@ -84,13 +84,13 @@ export class WorkerProgram implements ForegroundProgram {
     const runState = new SharedArrayBuffer(4);
     this.#runState = new Int32Array(runState);
     const current = { routes: options.routes.whole(), faults: options.connections.faults };
-    const workerData: ContainerBirth = { ...birth, ...mapping, ...current, outputBytes, runState };
+    const workerData: ContainerStartup = { ...startup, ...mapping, ...current, outputBytes, runState };
     const { resolve } = createRequire(import.meta.url);
     this.#worker = new Worker(pathToFileURL(resolve(entry)), {
-      name: birth.container,
+      name: startup.container,
       workerData,
       env: { ...env },
-      argv: [...birth.argv],
+      argv: [...startup.argv],
       execArgv: [],
       // The output of the program has its own channel with back-pressure. These streams only have messages from Node.js
       // itself.
@@ -173,13 +173,13 @@ export class WorkerProgram implements ForegroundProgram {
   }
 
   #dial(id: number, dial: Dial): void {
-    const { connections, routes, birth } = this.#options;
+    const { connections, routes, startup } = this.#options;
     const routed = dial.isApi ? dial : { ...dial, peer: routes.withTunnel(dial.peer) };
     const reply = (address: SocketAddress | null): void =>
       this.#tell({ type: 'endpoints', id, endpoints: address === null ? [] : [address] });
     this.#dials.set(
       id,
-      connections.open(birth.place, routed, reply, () => this.#dials.delete(id)),
+      connections.open(startup.place, routed, reply, () => this.#dials.delete(id)),
     );
   }
 
@@ -247,7 +247,7 @@ export class WorkerProgram implements ForegroundProgram {
         return this.#tell({ type: 'memory', id: message.id, buffer });
       }
       case 'wantEndpoints': {
-        const endpoints = this.#options.routes.endpoints(message.route, this.#options.birth.address);
+        const endpoints = this.#options.routes.endpoints(message.route, this.#options.startup.address);
         return this.#tell({ type: 'endpoints', id: message.id, endpoints });
       }
       case 'dial':

@@ -4,7 +4,7 @@ import { mkdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
-import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
@@ -114,7 +114,7 @@ export class WorkerRuntime implements ProgramRuntime {
     if (address !== null) this.#podAt.set(boundAddress(address), podUid);
     const mark = { name: markVariable, value: `${folders.base()}/${container}/${program}/` };
     const options = {
-      birth: {
+      startup: {
         container,
         root,
         mounts: withImageVolumes(root, config, folders.mounts(container)).map(withPathAsText),
@@ -150,7 +150,7 @@ export class WorkerRuntime implements ProgramRuntime {
     return this.#node.folders.read(container, path, bytesMax);
   }
 
-  networkObstacle(): null {
+  networkBlocker(): null {
     return null;
   }
 
@@ -174,7 +174,7 @@ export class WorkerRuntime implements ProgramRuntime {
   }
 
   /** Returns what a worker starts: the program of the image, or a built-in tool that the command names. */
-  #startOf({ image, command, container }: ProgramSpec, root: string): ContainerBirth['start'] {
+  #startOf({ image, command, container }: ProgramSpec, root: string): ContainerStartup['start'] {
     if (image === null) return { type: 'tool' };
     const found = findImage(image, this.#node.settings.images);
     if (found.type === 'unknown') throw new Error(found.message);

@@ -92,7 +92,7 @@ class Programs {
         return this.#complete(command.id, this.#folders.removeVolumes(command.podUid));
       case 'checkContainers': {
         const { id } = command;
-        const message = this.#runtimes.containers.obstacle ?? null;
+        const message = this.#runtimes.containers.blocker ?? null;
         return this.#tell(message === null ? { type: 'done', id } : { type: 'failed', id, message });
       }
       case 'makeSandbox':

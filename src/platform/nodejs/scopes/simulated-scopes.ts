@@ -147,6 +147,6 @@ function evenWhileHeld({ host, after }: ScopeOwner): TimerOwner['after'] {
 /** An actor that is spawned again under its name has the same seed, but must not repeat its UUIDs. */
 function generatorOf(random: Random, nowMs: number): Random {
   const generator = random.fork('globals');
-  generator.divert(Math.round(nowMs * 1_000));
+  generator.reseed(Math.round(nowMs * 1_000));
   return generator;
 }

@@ -1,6 +1,6 @@
 /** Makes the thread of a module a process of its own, whose signals and children do not concern the cluster. */
 import threads, { type MessagePort } from 'node:worker_threads';
-import type { ContainerBirth, FromContainer } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer } from '../../../runtime/ports/container-thread.ts';
 import { system } from '../../system/system.ts';
 import { type InternalChildProcess, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
@@ -9,7 +9,7 @@ import { deliverSignal, isFatal, signalName } from '../pod-process.ts';
 type Tell = (message: FromContainer) => void;
 
 /** The caller must then call `publishPatches`. */
-export function becomeProcess({ mark }: ContainerBirth, port: MessagePort): void {
+export function becomeProcess({ mark }: ContainerStartup, port: MessagePort): void {
   const tell: Tell = (message) => port.postMessage(message);
   keepOwnSignals();
   reportChildren(mark, tell);
@@ -41,7 +41,7 @@ function keepOwnSignals(): void {
 }
 
 /** Each child leads a process group. The mark finds those that leave it, and those of `execSync` and other threads. */
-function reportChildren({ name, value }: ContainerBirth['mark'], tell: Tell): void {
+function reportChildren({ name, value }: ContainerStartup['mark'], tell: Tell): void {
   process.env[name] = value;
   const prototype = requireInternals('child processes') as InternalChildProcess;
   const { spawn } = prototype;

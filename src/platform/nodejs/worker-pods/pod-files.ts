@@ -6,13 +6,13 @@
 import fs from 'node:fs';
 import { dirname, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 
 type Call = (...args: unknown[]) => unknown;
-type Mount = Omit<ContainerBirth['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
+type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
 
 /** What a call does with each of its leading arguments. With `opens`, the flags decide. */
 type Use = 'reads' | 'writes' | 'opens' | 'none';
@@ -37,9 +37,9 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 const returnsPath: ReadonlySet<string> = new Set(['realpath', 'readlink', 'mkdtemp', 'mkdir']);
 
 /** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
-export function mountVolumes(birth: ContainerBirth, moduleUrl: string): void {
-  if (birth.mounts.length === 0) return;
-  const volumes = new Volumes(birth, moduleUrl);
+export function mountVolumes(startup: ContainerStartup, moduleUrl: string): void {
+  if (startup.mounts.length === 0) return;
+  const volumes = new Volumes(startup, moduleUrl);
   const redirectMember = (holder: object, key: string, name: string, style: Style): void => {
     const own = Reflect.get(holder, key) as (Call & { readonly native?: Call }) | undefined;
     if (own === undefined) return;
@@ -112,7 +112,7 @@ class Volumes {
   /** The folders of the volumes on the machine, also without symbolic links. */
   readonly #sources: readonly (readonly [string, Mount])[];
 
-  constructor({ mounts, root }: ContainerBirth, moduleUrl: string) {
+  constructor({ mounts, root }: ContainerStartup, moduleUrl: string) {
     this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));
     const real = (path: string): string => (fs.existsSync(path) ? fs.realpathSync(path) : path);
     this.#sources = this.#mounts.flatMap((mount) =>

@@ -10,7 +10,7 @@ import { isIP } from 'node:net';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ContainerPaths } from '../../../programs/container/container-paths.ts';
 import { type AskServers, type Family, PodNames, readNameFile } from '../../../programs/container/pod-names.ts';
-import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { FaultyQueries } from './faulty-queries.ts';
 
@@ -29,12 +29,12 @@ const sharedResolver = [
  * Redirects the name lookups of this thread to the name servers in its container's files. Until the program resolves a
  * name, this sends no question and opens no socket.
  */
-export function resolveAsPod(birth: ContainerBirth, faults: ContainerFaults): void {
-  const paths = new ContainerPaths(birth);
+export function resolveAsPod(startup: ContainerStartup, faults: ContainerFaults): void {
+  const paths = new ContainerPaths(startup);
   const queries = new FaultyQueries(faults, () => names.servers.timeoutMs * names.servers.attempts);
   const names: PodNames = new PodNames(
     (path) => readNameFile(paths.find('/', path).host),
-    birth.nameServer,
+    startup.nameServer,
     askingServers(queries),
   );
   if (names.servers.servers.length === 0) return;

@@ -4,7 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Container } from '../../../programs/container/container.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
-import type { ContainerBirth } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import { PortTable } from '../../system/port-table.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
@@ -16,30 +16,30 @@ import { resolveAsPod } from './pod-resolver.ts';
 import { leadToServices } from './service-connections.ts';
 
 export function becomePod(
-  birth: ContainerBirth,
+  startup: ContainerStartup,
   container: Container,
   port: MessagePort,
   faults: ContainerFaults,
 ): void {
   captureOutput(container);
   // This comes first, so that all other redirections see the addresses of pods.
-  if (birth.podPorts !== undefined) mapPodPorts(new PortTable(birth.podPorts.memory), birth.podPorts.nodeThread);
-  if (birth.hasOwnNetwork) {
-    allowPrivilegedPorts(birth.address);
-    confineToPod(birth.address, birth.hostname);
+  if (startup.podPorts !== undefined) mapPodPorts(new PortTable(startup.podPorts.memory), startup.podPorts.nodeThread);
+  if (startup.hasOwnNetwork) {
+    allowPrivilegedPorts(startup.address);
+    confineToPod(startup.address, startup.hostname);
   }
-  leadToServices(new ServiceRoutes(birth, port), faults);
-  resolveAsPod(birth, faults);
-  if (birth.start.type === 'module') showPod(birth, birth.start.url, port);
+  leadToServices(new ServiceRoutes(startup, port), faults);
+  resolveAsPod(startup, faults);
+  if (startup.start.type === 'module') showPod(startup, startup.start.url, port);
   replace(globalThis as { container?: Container }, 'container', container);
 }
 
 /** Gives a module and its packages the process, the volumes and the host name of the pod. */
-function showPod(birth: ContainerBirth, moduleUrl: string, port: MessagePort): void {
-  becomeProcess(birth, port);
-  enforceKeepAlive(birth.networkChannel);
-  mountVolumes(birth, moduleUrl);
-  replace(os, 'hostname', () => birth.hostname);
+function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort): void {
+  becomeProcess(startup, port);
+  enforceKeepAlive(startup.networkChannel);
+  mountVolumes(startup, moduleUrl);
+  replace(os, 'hostname', () => startup.hostname);
   publishPatches();
 }
 

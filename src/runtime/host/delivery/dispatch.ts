@@ -81,7 +81,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       return watches.receiveWatched(peer, envelope[1], envelope[2], envelope[3]);
     case operation.childOrder:
       return children.hosted.receive(peer, envelope[1], envelope[2]);
-    case operation.childNews:
+    case operation.childEvent:
       return children.receive(envelope[1], envelope[2]);
     case operation.marker:
       consume(arrival);

@@ -7,7 +7,7 @@
 import type { ActorStatus, SendFailureCode, StreamEndReason } from '../../actor/failure.ts';
 import type { Body } from '../../actor/protocol.ts';
 import type { ThrownError } from '../../actor/thrown.ts';
-import type { ChildNews, ChildOrder } from '../supervision/child-message.ts';
+import type { ChildEvent, ChildOrder } from '../supervision/child-message.ts';
 
 /**
  * The first element of an envelope. The values are part of the format between threads of one version, and are never
@@ -33,7 +33,7 @@ export const operation = {
   repeatedItem: 17,
   watchedAck: 18,
   childOrder: 19,
-  childNews: 20,
+  childEvent: 20,
   marker: 21,
 } as const;
 
@@ -78,7 +78,7 @@ export type Envelope =
   | readonly [op: Operation['watched'], path: string, id: number, report: StatusReport, isOrdered?: true]
   | readonly [op: Operation['watchedAck'], path: string, version: number]
   | readonly [op: Operation['childOrder'], path: string, order: ChildOrder]
-  | readonly [op: Operation['childNews'], path: string, news: ChildNews]
+  | readonly [op: Operation['childEvent'], path: string, event: ChildEvent]
   /** See drain.ts. */
   | readonly [op: Operation['marker'], isReturned: boolean]
   | readonly [op: Operation['ping']]
@@ -121,7 +121,7 @@ export function isOrderedStatus(envelope: Envelope): boolean {
 
 /** Returns the part of an envelope that is the same in each repetition of a run. A stack depends on the machine. */
 export function repeatablePart(envelope: Envelope): readonly unknown[] {
-  if (envelope[0] === operation.childOrder || envelope[0] === operation.childNews)
+  if (envelope[0] === operation.childOrder || envelope[0] === operation.childEvent)
     return [envelope[0], envelope[1], envelope[2].type];
   if (envelope[0] === operation.ended && envelope.length > 4)
     return [envelope[0], envelope[1], envelope[2], envelope[3]];

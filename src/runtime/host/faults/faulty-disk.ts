@@ -49,9 +49,9 @@ export class FaultyDisks {
     this.#options = options;
   }
 
-  /** See Random.divert. */
-  divert(seed: number): void {
-    for (const random of this.#chances.values()) random.divert(seed);
+  /** See Random.reseed. */
+  reseed(seed: number): void {
+    for (const random of this.#chances.values()) random.reseed(seed);
   }
 
   setFaults(faults: readonly DiskFault[]): void {

@@ -61,9 +61,9 @@ export class FaultPlane {
     this.lags = new StreamLags(random);
   }
 
-  /** See Random.divert. */
-  divert(seed: number): void {
-    this.#random.divert(seed);
+  /** See Random.reseed. */
+  reseed(seed: number): void {
+    this.#random.reseed(seed);
   }
 
   get rules(): readonly FaultRule[] {

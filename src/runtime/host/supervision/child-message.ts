@@ -18,4 +18,4 @@ export type ChildChange =
   | { readonly type: 'killed' | 'gone' }
   | { readonly type: 'escalate'; readonly error: ThrownError };
 
-export type ChildNews = { readonly id: string; readonly parent: string } & ChildChange;
+export type ChildEvent = { readonly id: string; readonly parent: string } & ChildChange;

@@ -13,7 +13,7 @@ import { operation } from '../delivery/envelope.ts';
 import type { Transport } from '../delivery/transport.ts';
 import type { HostWorld } from '../host-world.ts';
 import type { Kernel } from '../kernel.ts';
-import type { ChildNews, ChildOrder } from './child-message.ts';
+import type { ChildEvent, ChildOrder } from './child-message.ts';
 import type { DeathWatches } from './death-watches.ts';
 import { HostedChildren, type HostedChildrenOptions } from './hosted-children.ts';
 import type { Lifecycle } from './lifecycle.ts';
@@ -35,7 +35,7 @@ export class Children {
     this.#transport = options.transport;
     this.#lifecycle = options.lifecycle;
     this.#world = options.world;
-    this.hosted = new HostedChildren(options, (path, news) => this.receive(path, news));
+    this.hosted = new HostedChildren(options, (path, event) => this.receive(path, event));
   }
 
   /**
@@ -105,12 +105,12 @@ export class Children {
     return child?.isLost === false ? child.thread : undefined;
   }
 
-  receive(path: string, news: ChildNews): void {
-    const child = this.#kernel.cellAt(news.parent)?.children.get(path);
-    if (child?.id !== news.id) return;
-    if (news.type === 'started') child.spec = { ...child.spec, incarnation: news.incarnation };
-    else if (news.type === 'escalate') this.#escalate(child.parent, news.error);
-    else if (news.type === 'killed') child.wasKilled = true;
+  receive(path: string, event: ChildEvent): void {
+    const child = this.#kernel.cellAt(event.parent)?.children.get(path);
+    if (child?.id !== event.id) return;
+    if (event.type === 'started') child.spec = { ...child.spec, incarnation: event.incarnation };
+    else if (event.type === 'escalate') this.#escalate(child.parent, event.error);
+    else if (event.type === 'killed') child.wasKilled = true;
     else this.#forget(child);
   }
 

@@ -12,7 +12,7 @@ import type { Transport } from '../delivery/transport.ts';
 import type { ActorFaultRule, ActorFaultRules } from '../faults/actor-faults.ts';
 import type { HostWorld } from '../host-world.ts';
 import type { Kernel } from '../kernel.ts';
-import type { ChildChange, ChildNews, ChildOrder } from './child-message.ts';
+import type { ChildChange, ChildEvent, ChildOrder } from './child-message.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 export interface HostedChildrenOptions {
@@ -36,13 +36,13 @@ interface Hosted {
 }
 
 export class HostedChildren {
-  /** Counts the news that parents have been told. */
+  /** Counts the events that parents have been told. */
   changes = 0;
   readonly #options: HostedChildrenOptions;
-  readonly #tellOwnHost: (path: string, news: ChildNews) => void;
+  readonly #tellOwnHost: (path: string, event: ChildEvent) => void;
   readonly #hosted = new Map<string, Hosted>();
 
-  constructor(options: HostedChildrenOptions, tellOwnHost: (path: string, news: ChildNews) => void) {
+  constructor(options: HostedChildrenOptions, tellOwnHost: (path: string, event: ChildEvent) => void) {
     this.#options = options;
     this.#tellOwnHost = tellOwnHost;
   }
@@ -140,7 +140,7 @@ export class HostedChildren {
     const { path, parent = '', lineage } = spec;
     if (isCurrent(world.directory, lineage)) return this.#orEscalate(spec, () => this.start(peer, id, spec));
     world.place?.(path, { id });
-    transport.pass(peer, [operation.childNews, path, { type: 'gone', id, parent }]);
+    transport.pass(peer, [operation.childEvent, path, { type: 'gone', id, parent }]);
   }
 
   #orEscalate(spec: ActorSpec, start: () => void): void {
@@ -181,8 +181,8 @@ export class HostedChildren {
     if (hosted === undefined) return;
     const { kernel, transport } = this.#options;
     this.changes += 1;
-    const news = { id: hosted.id, parent: hosted.parent, ...change };
-    if (hosted.peer === kernel.thread) this.#tellOwnHost(path, news);
-    else transport.pass(hosted.peer, [operation.childNews, path, news]);
+    const event = { id: hosted.id, parent: hosted.parent, ...change };
+    if (hosted.peer === kernel.thread) this.#tellOwnHost(path, event);
+    else transport.pass(hosted.peer, [operation.childEvent, path, event]);
   }
 }

@@ -132,9 +132,9 @@ export class Lifecycle {
   }
 
   /** Uses another seed for the random numbers of all actors, also of later ones. */
-  divert(seed: number): void {
+  reseed(seed: number): void {
     this.#clusterSeed = seed;
-    for (const { context } of this.#cells.values()) context.random.divert(seed);
+    for (const { context } of this.#cells.values()) context.random.reseed(seed);
   }
 
   /** See Host.expect. */

@@ -12,7 +12,7 @@ import type { Incoming } from './incoming.ts';
 import type { EtcdRange } from './key-space.ts';
 
 /** The meaning of a message from the etcd. */
-export type WatchNews =
+export type WatchUpdate =
   /** There may be new events. */
   | { readonly type: 'events' }
   /** The watch has started for the first time, at this revision. */
@@ -73,7 +73,7 @@ export class EtcdWatch {
   }
 
   /** Handles a message. Throws if the bytes are none. */
-  take(bytes: Uint8Array): WatchNews {
+  take(bytes: Uint8Array): WatchUpdate {
     const response = watchResponse.decode(bytes);
     const revision = (response.header?.revision ?? 0) as Revision;
     if (response.compactRevision > 0) {

@@ -220,7 +220,7 @@ test('a random value may be renewed in place if the fault has hidden the deletio
   expect(textsFor('')[0]).toMatch(/^the random value/);
 });
 
-test('omitted fields are counted, and each excused difference is reported', () => {
+test('omitted fields are counted, and each exempted difference is reported', () => {
   const run = (key: string) =>
     historyOf([
       [1, 'login', { data: { key, made: '2026-01-01T00:00:00Z' } }],
@@ -231,9 +231,9 @@ test('omitted fields are counted, and each excused difference is reported', () =
     expect.stringMatching(/^1 field with a timestamp/),
     expect.stringMatching(/^1 random value/),
   ]);
-  const excuses: string[] = [];
-  comparisonWith(run('a'), run('a'), ['secret'])(run('b'), 1, [], (excuse) => excuses.push(excuse));
-  expect(excuses).toEqual(['ignored']);
+  const exemptions: string[] = [];
+  comparisonWith(run('a'), run('a'), ['secret'])(run('b'), 1, [], (exemption) => exemptions.push(exemption));
+  expect(exemptions).toEqual(['ignored']);
 });
 
 test('a restart must not be missing or too many, unless the fault has hidden its reason or shown an old one', () => {

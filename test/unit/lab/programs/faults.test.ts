@@ -13,8 +13,8 @@ import {
   pointText,
 } from '../../../../src/lab/operators/core/process/injection-point.ts';
 import {
+  blockerOf,
   type OperatorFault,
-  obstacleTo,
   operatorGrammar,
 } from '../../../../src/lab/operators/core/process/operator-fault.ts';
 
@@ -116,9 +116,9 @@ test.each([
   ['fail over masters before step 1', 2, 2, true, 'needs at least 3 masters, not 2'],
   ['pause leader before step 1', 2, 3, false, 'needs the signal SIGSTOP, which Windows lacks'],
   ['pause leader before step 1', 2, 1, true, null],
-])('%s with %i replicas and %i masters, signals %s: %s', (text, replicas, masters, hasSignals, obstacle) => {
-  expect(operatorGrammar.parse(text).map((fault) => obstacleTo(fault, replicas, masters, hasSignals))).toEqual([
-    obstacle,
+])('%s with %i replicas and %i masters, signals %s: %s', (text, replicas, masters, hasSignals, blocker) => {
+  expect(operatorGrammar.parse(text).map((fault) => blockerOf(fault, replicas, masters, hasSignals))).toEqual([
+    blocker,
   ]);
 });
 

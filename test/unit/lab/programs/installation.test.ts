@@ -51,7 +51,7 @@ test('each workload that an API server calls needs a program', () => {
 
 test('a probe for another host is not run', () => {
   const container = { name: 'a', livenessProbe: { tcpSocket: { host: 'example.com', port: 80 } } };
-  expect(probesOf('sites', container, true)).toMatchObject([{ obstacle: 'it names another host, example.com' }]);
+  expect(probesOf('sites', container, true)).toMatchObject([{ blocker: 'it names another host, example.com' }]);
 });
 
 test.each(['', 'Certificate'])('a webhook gets a certificate, also without the kind %j', (missing) => {

@@ -14,14 +14,14 @@ const follower = 'master-1/store';
 const server = 'master-0/apiserver';
 const part = (fields: object) => ({ name: '', related: [], text: '', ...fields });
 
-/** Each case is a broken promise without its excuse, and none with it. */
-function excuses(title: string, accusation: string, play: (run: Script, isExcused: boolean) => void): void {
+/** Each case is a broken promise without its exemption, and none with it. */
+function exempts(title: string, accusation: string, play: (run: Script, isExempt: boolean) => void): void {
   test(title, () => {
-    const [bare, excused] = [new Script(), new Script()];
+    const [bare, exempted] = [new Script(), new Script()];
     play(bare, false);
-    play(excused, true);
+    play(exempted, true);
     expect(bare.accusations).toEqual([expect.stringContaining(accusation)]);
-    expect(excused.accusations).toEqual([]);
+    expect(exempted.accusations).toEqual([]);
   });
 }
 
@@ -44,7 +44,7 @@ function remove(run: Script, key: string): void {
   run.request(ann, { type: 'transaction', transaction }, reply);
 }
 
-excuses('a watch for deletions misses no put', 'never shows that change', (run, noPut) => {
+exempts('a watch for deletions misses no put', 'never shows that change', (run, noPut) => {
   const show = run.watch(bob, { noPut });
   remove(run, 'key');
   show('delete', 'key', run.revision);
@@ -53,7 +53,7 @@ excuses('a watch for deletions misses no put', 'never shows that change', (run, 
   show('delete', 'key', run.revision);
 });
 
-excuses('a watch for puts misses no deletion', 'never shows that change', (run, noDelete) => {
+exempts('a watch for puts misses no deletion', 'never shows that change', (run, noDelete) => {
   const show = run.watch(bob, { noDelete });
   run.put(ann, 'key', 'first');
   show('put', 'key', run.revision);
@@ -62,7 +62,7 @@ excuses('a watch for puts misses no deletion', 'never shows that change', (run, 
   show('put', 'key', run.revision);
 });
 
-excuses('a serializable read can be old', 'This reply is stale', (run, serializable) => {
+exempts('a serializable read can be old', 'This reply is stale', (run, serializable) => {
   run.put(ann, 'key', 'old');
   const old = run.keys.get('key');
   run.put(ann, 'key', 'new');
@@ -70,22 +70,22 @@ excuses('a serializable read can be old', 'This reply is stale', (run, serializa
   run.get(bob, 'key', serializable);
 });
 
-excuses('a server that does not know a resource has not lost an object', 'This reply is stale', (run, isUnknown) => {
+exempts('a server that does not know a resource has not lost an object', 'This reply is stale', (run, isUnknown) => {
   api(run, ann, { verb: 'create' }, at(0), 201, at(5));
   api(run, bob, { verb: 'get' }, null, 404, { details: isUnknown ? {} : { name: 'web' } });
 });
 
-excuses('a dry run writes nothing', 'This reply is stale', (run, isDry) => {
+exempts('a dry run writes nothing', 'This reply is stale', (run, isDry) => {
   api(run, ann, { verb: 'update', parameters: isDry ? { dryRun: 'All' } : {} }, at(0), 200, at(5));
   api(run, bob, { verb: 'get' }, null, 200, at(4));
 });
 
-excuses('an update can create a deleted object again', 'without a conflict', (run, creates) => {
+exempts('an update can create a deleted object again', 'without a conflict', (run, creates) => {
   api(run, ann, { verb: 'update' }, at(4), 200, at(5));
   api(run, bob, { verb: 'update' }, at(4), creates ? 201 : 200, at(7));
 });
 
-excuses('the failure branch of a nested transaction has no fence', 'the condition of', (run, isFailure) => {
+exempts('the failure branch of a nested transaction has no fence', 'the condition of', (run, isFailure) => {
   remove(run, 'lock');
   const writes = [putOperation('key', utf8('value'))];
   const branches = { success: isFailure ? [] : writes, failure: isFailure ? writes : [] };
@@ -97,13 +97,13 @@ excuses('the failure branch of a nested transaction has no fence', 'the conditio
 });
 
 for (const fault of ['driftClock begins', 'resumed'])
-  excuses(`a lease can end early after "${fault}"`, 'No client revoked', (run, hasFault) => {
+  exempts(`a lease can end early after "${fault}"`, 'No client revoked', (run, hasFault) => {
     run.grant(ann, 7);
     if (hasFault) run.event('master-0', fault);
     run.send(store, follower, described('append', [part({ type: 'revocation', name: 'lease 7' })]));
   });
 
-excuses('a lease outlasts a time without a leader', 'No master has revoked', (run, hasElection) => {
+exempts('a lease outlasts a time without a leader', 'No master has revoked', (run, hasElection) => {
   run.grant(ann, 7);
   run.put(ann, 'key', 'value', { lease: 7 });
   run.nowMs += 6_000;
@@ -111,28 +111,28 @@ excuses('a lease outlasts a time without a leader', 'No master has revoked', (ru
   run.get(bob, 'key');
 });
 
-for (const excuse of ['only voter', 'next leader'])
-  excuses(`a write needs no confirmation because of the ${excuse}`, 'before any other master', (run, isExcused) => {
+for (const exemption of ['only voter', 'next leader'])
+  exempts(`a write needs no confirmation because of the ${exemption}`, 'before any other master', (run, isExempt) => {
     const vote = described('gives its vote', [part({ type: 'vote', term: 2 })]);
-    if (!isExcused || excuse !== 'only voter') run.send(follower, store, vote);
+    if (!isExempt || exemption !== 'only voter') run.send(follower, store, vote);
     const answers = run.send(ann, store, described('put'));
     run.send(store, follower, described('append', [part({ type: 'entry', name: 'key', index: 5 })]));
-    if (isExcused && excuse === 'next leader') run.send(follower, store, described('commit'));
+    if (isExempt && exemption === 'next leader') run.send(follower, store, described('commit'));
     run.send(store, ann, described('answer', [part({ type: 'written', name: 'key', revision: 2 })]), { answers });
   });
 
-for (const excuse of ['fault', 'scope'])
-  excuses(
-    `the garbage collector can keep an object because of its ${excuse}`,
+for (const exemption of ['fault', 'scope'])
+  exempts(
+    `the garbage collector can keep an object because of its ${exemption}`,
     'has not deleted it',
-    (run, isExcused) => {
+    (run, isExempt) => {
       const owned = { uid: 'b', ownerReferences: [{ name: 'owner', uid: 'a' }] };
-      const dependent = at(5, isExcused && excuse === 'scope' ? owned : { namespace: 'default', ...owned });
+      const dependent = at(5, isExempt && exemption === 'scope' ? owned : { namespace: 'default', ...owned });
       api(run, ann, { verb: 'create', name: 'owner' }, at(0), 201, at(1, { uid: 'a', namespace: 'default' }));
       remove(run, 'pods/default/owner');
       const event = part({ type: 'event', name: 'pods/default/web', revision: 5, uids: { own: 'b', owners: ['a'] } });
       run.send(server, 'master-0/controllers/garbage-collector', described('events', [event]), { watch: 1 });
-      if (isExcused && excuse === 'fault') run.event('master-0/controllers', 'paused');
+      if (isExempt && exemption === 'fault') run.event('master-0/controllers', 'paused');
       run.nowMs += 20_000;
       api(run, bob, { verb: 'get' }, null, 200, dependent);
     },

@@ -18,7 +18,7 @@ import type { User } from '../../objects/calls/user.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';
 import { change } from '../../objects/changes/change.ts';
 import type { RequestEnvironment } from '../environment.ts';
-import { type Availability, availabilityOf, isNews, localAvailability, problemOfService } from './availability.ts';
+import { type Availability, availabilityOf, isNew, localAvailability, problemOfService } from './availability.ts';
 import { type Discovered, openapiUrlIn, resourcesIn } from './discovered-resources.ts';
 import { userHeaders } from './forwarded-request.ts';
 import { extensionProbeTimeoutMs } from './limits.ts';
@@ -100,13 +100,13 @@ function* fetchDocuments(
 function* report(environment: RequestEnvironment, name: string, availability: Availability): Flow<void> {
   const served = environment.catalog.mustServe({ ...registrationResource, version: 'v1' });
   const shown = environment.cache.get(served.stored, '', name)?.object as ApiService | undefined;
-  if (shown === undefined || !isNews(shown, availability)) return;
+  if (shown === undefined || !isNew(shown, availability)) return;
   try {
     yield* change(environment, { served, namespace: '', name, fence: null, isDryRun: false }, (current) => {
       const registration = current.decode() as Mutable<ApiService>;
       // The APIService may now lead elsewhere, or to no Service. The next check handles that.
       const isLocal = registration.spec?.service === undefined;
-      if (isLocal !== (availability === localAvailability) || !isNews(registration, availability)) {
+      if (isLocal !== (availability === localAvailability) || !isNew(registration, availability)) {
         return { type: 'keep' };
       }
       const lastTransitionTime = timestampSeconds(environment.stamp.wallMs);

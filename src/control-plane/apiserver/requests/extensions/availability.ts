@@ -55,7 +55,7 @@ export function availabilityOf(url: string, event: ExtensionResponse | Extension
 }
 
 /** Returns whether the status of the APIService differs and has to be written. */
-export function isNews(registration: ApiService, { status, reason, message }: Availability): boolean {
+export function isNew(registration: ApiService, { status, reason, message }: Availability): boolean {
   const known = findCondition(registration.status?.conditions, 'Available');
   return known?.status !== status || known.reason !== reason || known.message !== message;
 }

@@ -10,7 +10,7 @@ import { deletionField, generationField } from './compared-fields.ts';
 import { isPastCondition } from './conditions.ts';
 import { byGravity, type Difference, ignoring } from './difference.ts';
 import type { Changes } from './object-history.ts';
-import type { Excuse } from './omissions.ts';
+import type { Exemption } from './omissions.ts';
 import { hidesStep, type OperatorFault } from './operator-fault.ts';
 import { learnNameMask } from './random-names.ts';
 import {
@@ -29,19 +29,19 @@ import { isRevision, RunState } from './run-state.ts';
 
 /**
  * Returns the differences of a run with these faults after a step, by default the last. The gravest comes first.
- * `onExcuse` is called for each difference that is not held against the operator.
+ * `onExemption` is called for each difference that is not held against the operator.
  */
 export type Comparison = (
   changes: Changes,
   step?: number,
   faults?: readonly OperatorFault[],
-  onExcuse?: (excuse: Excuse) => void,
+  onExemption?: (exemption: Exemption) => void,
 ) => readonly Difference[];
 
 interface Runs extends States {
   readonly faults: readonly OperatorFault[];
-  /** Takes note of an excuse, and returns no findings. */
-  readonly excuse: (reason: Excuse) => readonly Finding[];
+  /** Takes note of an exemption, and returns no findings. */
+  readonly exemption: (reason: Exemption) => readonly Finding[];
 }
 
 /** `ignored` has patterns as for `ignoring`. */
@@ -50,7 +50,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
   const isIgnored = ignoring(ignored);
   const usual = new Map<number, Pick<Runs, 'one' | 'other'>>();
   const whole = { one: new RunState(first, maskName), other: new RunState(second, maskName) };
-  return (changes, step = Infinity, faults = [], onExcuse = () => {}) => {
+  return (changes, step = Infinity, faults = [], onExemption = () => {}) => {
     const stateOf = (all: Changes): RunState =>
       new RunState(
         all.filter((change) => change.step <= step),
@@ -59,21 +59,21 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
     const { one, other } = usual.get(step) ?? { one: stateOf(first), other: stateOf(second) };
     usual.set(step, { one, other });
     const found = stateOf(changes);
-    const excuse = (reason: Excuse): readonly Finding[] => {
-      onExcuse(reason);
+    const exemption = (reason: Exemption): readonly Finding[] => {
+      onExemption(reason);
       return [];
     };
-    const runs = { one, other, found, faults, excuse };
+    const runs = { one, other, found, faults, exemption };
     const random = randomPlaces(one, other);
     const copies = random.filter((place) => !isIgnored(place));
     // An operator that has missed the deletion of an object can renew its values in place.
     const replaced = replacedValues(random, { found, ...whole }).flatMap((finding) =>
-      hasHiddenDeletion(finding.name, runs) ? excuse('unseenState') : [finding],
+      hasHiddenDeletion(finding.name, runs) ? exemption('unseenState') : [finding],
     );
     const ofRandom = [...brokenCopies(copies, runs), ...replaced];
     const names = [...new Set([...one.names, ...found.names])].toSorted();
     return [...names.flatMap((name) => ofObjects(name, runs)), ...ofRandom]
-      .flatMap((finding) => (isIgnored(finding) ? excuse('ignored') : [finding]))
+      .flatMap((finding) => (isIgnored(finding) ? exemption('ignored') : [finding]))
       .map((finding): Difference => {
         const isWritten = [one, found].some((run) => run.get(finding.name).changes.some((change) => change.isWritten));
         return { ...finding, isWritten, text: `${finding.text} in a fault-free run` };
@@ -83,7 +83,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
 }
 
 function ofObjects(name: string, runs: Runs): readonly Finding[] {
-  const { one, other, found, faults, excuse } = runs;
+  const { one, other, found, faults, exemption } = runs;
   const {
     count: usual,
     changes: [creation],
@@ -91,17 +91,17 @@ function ofObjects(name: string, runs: Runs): readonly Finding[] {
   const { count, changes } = found.get(name);
   const isSteady = usual === other.get(name).count;
   if (isSteady && count === usual) return [...ofFields(name, runs), ...ofReplacements(name, runs)];
-  if (!isSteady && (count > 0 || usual === 0 || other.get(name).count === 0)) return excuse('unsteadyCount');
+  if (!isSteady && (count > 0 || usual === 0 || other.get(name).count === 0)) return exemption('unsteadyCount');
   const isSkipped = creation !== undefined && changes.length === 0 && hidesStep(faults, creation.step);
-  if (isSkipped && isRetainedClaim(creation, one.changes)) return excuse('unseenState');
+  if (isSkipped && isRetainedClaim(creation, one.changes)) return exemption('unseenState');
   const unseen = one
     .get(name)
     .changes.filter((each) => isRevision(each) && !each.former && hidesStep(faults, each.step));
-  if (count < usual && usual - count <= unseen.length) return excuse('unseenState');
+  if (count < usual && usual - count <= unseen.length) return exemption('unseenState');
   return [{ type: 'existence', name, path: '', text: countText(name, usual, count) }];
 }
 
-function ofFields(name: string, { one, other, found, faults, excuse }: Runs): readonly Finding[] {
+function ofFields(name: string, { one, other, found, faults, exemption }: Runs): readonly Finding[] {
   const paths = new Set([...one.get(name).fields.keys(), ...found.get(name).fields.keys()]);
   return [...paths].flatMap((path): readonly Finding[] => {
     const place = { name, path };
@@ -111,8 +111,8 @@ function ofFields(name: string, { one, other, found, faults, excuse }: Runs): re
     if (path === generationField && value === 'current') return [];
     // Revisions are numbered in the order in which the operator has seen the templates.
     if (/^revision$|^annotations\..*\/revision$/.test(path) && one.get(name).changes.some(isRevision)) {
-      if (hasStaleCache(faults)) return excuse('staleState');
-      if (one.changes.some(({ step }) => hidesStep(faults, step))) return excuse('unseenState');
+      if (hasStaleCache(faults)) return exemption('staleState');
+      if (one.changes.some(({ step }) => hidesStep(faults, step))) return exemption('unseenState');
     }
     const finding = (usual: string): Finding => ({
       type: typeOf(path),
@@ -126,18 +126,18 @@ function ofFields(name: string, { one, other, found, faults, excuse }: Runs): re
     if (owner !== undefined && owner === found.versionOwner(value)) return [];
     const type = /^status\.conditions\.(.*)\./.exec(path)?.[1];
     const isPast = type !== undefined && isPastCondition(type, one.get(name).changes, found.get(name).changes);
-    return isPast ? excuse('pastCondition') : [finding(expected)];
+    return isPast ? exemption('pastCondition') : [finding(expected)];
   });
 }
 
-function ofReplacements(name: string, { one, other, found, faults, excuse }: Runs): readonly Finding[] {
+function ofReplacements(name: string, { one, other, found, faults, exemption }: Runs): readonly Finding[] {
   const usual = [one.get(name).changes, other.get(name).changes];
   const { changes, fields } = found.get(name);
   if (changes.some(isRevision) && !changes.some(({ isWritten }) => isWritten)) return [];
   const finding = (type: Finding['type'], text: string): readonly Finding[] =>
     // Every controller follows the old wish that a stale cache shows. Pods are made to be replaced.
     type === 'restart' && hasStaleCache(faults)
-      ? excuse('staleState')
+      ? exemption('staleState')
       : [{ type, name, path: 'restarts', text: `${name} ${text}` }];
   const deleted = surplusDeletions(usual, changes, name.includes('*'));
   const rolled = surplusRollouts(usual, changes);
@@ -149,7 +149,7 @@ function ofReplacements(name: string, { one, other, found, faults, excuse }: Run
     (name.startsWith('secret/') && [...fields.keys()].some((path) => isRandom({ name, path }, one, other)));
   const ofKept = (): readonly Finding[] =>
     isSkipped && !hasData
-      ? excuse('unseenState')
+      ? exemption('unseenState')
       : finding('kept', `was not replaced; it is deleted and created by step ${kept}`);
   return [
     ...(deleted === undefined ? [] : finding(name.startsWith('pod/') ? 'restart' : 'loss', deleted)),

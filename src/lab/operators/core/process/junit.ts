@@ -1,7 +1,7 @@
 /** The report about an operator as JUnit XML, which CI services show. Each fault is a test case. */
 
 import { escapeXml } from '../../../reports/core/format.ts';
-import { excuses } from './omissions.ts';
+import { exemptions } from './omissions.ts';
 import { isUndecided, isUnsteady, type OperatorResult } from './operator-report.ts';
 
 interface TestCase {
@@ -44,7 +44,7 @@ function testCase(result: OperatorResult): TestCase {
   if (isUnsteady(result))
     return { ...known, problem: 'error', lines: [`not confirmed by a second run: ${errors[0]}`, ...lines.slice(1)] };
   if (errors.length > 0) return { ...known, problem: 'failure', lines };
-  if (isUndecided(result)) return { ...known, problem: 'skipped', lines: [excuses.noise] };
+  if (isUndecided(result)) return { ...known, problem: 'skipped', lines: [exemptions.noise] };
   return { ...known, problem: isHit ? null : 'skipped', lines: ['the fault was not injected'] };
 }
 

@@ -146,8 +146,8 @@ export class ObjectHistory {
           return { revision, resource, isDeletion: isGone || isBeingDeleted(object) };
         });
       // Nodes report their status all the time.
-      const news = all.filter(({ resource, isWritten }) => isWritten || resource !== 'nodes');
-      return { changes, resources: [...new Set(news.map(({ resource }) => resource))] };
+      const relevant = all.filter(({ resource, isWritten }) => isWritten || resource !== 'nodes');
+      return { changes, resources: [...new Set(relevant.map(({ resource }) => resource))] };
     });
   }
 }

@@ -7,7 +7,7 @@ import { randomPlaces } from './random-values.ts';
 import { isFormerRevision, RunState } from './run-state.ts';
 
 /** Why a run was judged less strictly than others, by the names that results have in a search file. */
-export const excuses = {
+export const exemptions = {
   ignored: 'a difference matched --ignore',
   noise: 'a difference also occurred without faults, so it decides nothing',
   pastCondition: 'a condition differed that only records a past phase',
@@ -17,7 +17,7 @@ export const excuses = {
   noStaleList: 'the operator was restarted, but sent no list request that allows a stale reply',
 } as const;
 
-export type Excuse = keyof typeof excuses;
+export type Exemption = keyof typeof exemptions;
 
 /** Returns a line for each reason, with the numbers at the end of the first of two runs without faults. */
 export function omissionsOf(first: Changes, second: Changes): readonly string[] {

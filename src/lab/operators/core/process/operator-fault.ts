@@ -113,12 +113,7 @@ export function hidesStep(faults: readonly OperatorFault[], step: number): boole
 }
 
 /** Returns why a fault cannot happen with these numbers of replicas and masters, or null if it can. */
-export function obstacleTo(
-  fault: OperatorFault,
-  replicas: number,
-  masters: number,
-  hasSignals: boolean,
-): string | null {
+export function blockerOf(fault: OperatorFault, replicas: number, masters: number, hasSignals: boolean): string | null {
   if (fault.type !== 'failover') return replicas === 1 ? null : `needs 1 replica, not ${replicas}`;
   if (replicas === 1) return 'needs 2 replicas, not 1';
   if (fault.action === 'pause leader' && !hasSignals) return 'needs the signal SIGSTOP, which Windows lacks';

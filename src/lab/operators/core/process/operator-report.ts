@@ -5,7 +5,7 @@ import { countText, profileNote, secondsText, shortened } from '../../../reports
 import { atMost, type CrashReport, type Explored, section, summaryOf, type Tested } from '../crash-report.ts';
 import type { OperatorRecord } from './choose-faults.ts';
 import type { FailoverTimes, UnleasedWrite } from './election.ts';
-import { type Excuse, excuses } from './omissions.ts';
+import { type Exemption, exemptions } from './omissions.ts';
 
 /** A failure of the operator, summarized over all runs with the same faults. */
 export interface ProgramFailure extends Pick<Tested, 'faults' | 'steps' | 'errors'> {
@@ -53,7 +53,7 @@ export interface OperatorResult extends Omit<ProgramFailure, 'wrong'>, ProgramFa
   readonly subjects: readonly string[];
   readonly durationMs: number;
   /** Why the run was judged less strictly than others. */
-  readonly excuses?: readonly Excuse[];
+  readonly excuses?: readonly Exemption[];
   /** For the page of a run that failed. Absent for others. */
   readonly trace?: Pick<TraceView, 'rows' | 'histories' | 'line'>;
   /** True if it comes from a search file. */
@@ -159,16 +159,16 @@ export function operatorReport(
     ...section('Failovers:', failovers.flatMap(failoverLines)),
     ...section('Exits that the test did not inject:', atMost(linesMax, exits)),
     ...section('RBAC denied these requests:', atMost(linesMax, forbidden)),
-    ...section('Not compared or not applied:', [...baseline.omissions, ...excuseLines(results)]),
+    ...section('Not compared or not applied:', [...baseline.omissions, ...exemptionLines(results)]),
     ...baseline.warnings.map((warning) => `warning: ${warning}`),
     profileNote([baseline.profile]),
   ]);
   return { ...summary, triggered: summary.hit, failures, unsteady, failovers, exits, forbidden };
 }
 
-function excuseLines(results: readonly OperatorResult[]): readonly string[] {
-  return Object.entries(excuses).flatMap(([excuse, reason]) => {
-    const count = results.filter((result) => result.excuses?.some((each) => each === excuse)).length;
+function exemptionLines(results: readonly OperatorResult[]): readonly string[] {
+  return Object.entries(exemptions).flatMap(([exemption, reason]) => {
+    const count = results.filter((result) => result.excuses?.some((each) => each === exemption)).length;
     return count === 0 ? [] : [`with ${count} of ${countText(results.length, 'fault')}, ${reason}`];
   });
 }

@@ -8,7 +8,7 @@ export interface PlannedProbe {
   readonly name: string;
   readonly probe: Probe;
   /** Why it cannot be run, or null. */
-  readonly obstacle: string | null;
+  readonly blocker: string | null;
 }
 
 /** A probe that times out while the program computes is repeated with this much more time: the machine can be busy. */
@@ -20,7 +20,7 @@ export function probesOf(workload: string, container: Container, isIsolated: boo
   return (['startup', 'liveness'] as const).flatMap((type) => {
     const probe = container[`${type}Probe`];
     const name = `the ${type} probe of ${workload}`;
-    return probe ? [{ type, name, probe, obstacle: obstacleTo(probe, isIsolated) }] : [];
+    return probe ? [{ type, name, probe, blocker: blockerOf(probe, isIsolated) }] : [];
   });
 }
 
@@ -39,7 +39,7 @@ export function reactionMs({ containers, terminationGracePeriodSeconds = 30 }: P
   }, 0);
 }
 
-function obstacleTo({ exec, httpGet, tcpSocket }: Probe, isIsolated: boolean): string | null {
+function blockerOf({ exec, httpGet, tcpSocket }: Probe, isIsolated: boolean): string | null {
   if (exec !== undefined) return isIsolated ? null : "its command needs the pod's files, which only --isolate provides";
   const host = (httpGet ?? tcpSocket)?.host ?? '';
   return ownHosts.has(host) ? null : `it names another host, ${host}`;

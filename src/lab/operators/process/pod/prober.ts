@@ -44,9 +44,9 @@ export class Prober {
     this.#context = context;
     this.#process = process;
     this.#startedMs = clock.nowMs;
-    for (const { name, obstacle } of planned) if (obstacle !== null) probes.set(name, obstacle);
+    for (const { name, blocker } of planned) if (blocker !== null) probes.set(name, blocker);
     const usable = planned.filter(
-      ({ name, obstacle }) => obstacle === null && (setup.reference?.probes.has(name) ?? true),
+      ({ name, blocker }) => blocker === null && (setup.reference?.probes.has(name) ?? true),
     );
     const skipped = planned.find((each) => each.type === 'startup' && !usable.includes(each));
     this.#probes = usable.map((each) => {

@@ -40,7 +40,7 @@ process.on('message', ({ port, question }, socket) => {
 process.on('disconnect', () => process.exit());`;
 
 /** Returns why this machine cannot make a sandbox, or null if it can. */
-export function sandboxObstacle(): string | null {
+export function sandboxBlocker(): string | null {
   if (!system.hasNamespaces) return 'it needs Linux';
   const script = 'ip link set lo up && nsenter --version';
   const { status, stderr, error } = spawnSync('unshare', unshared(script), { env: toolVariables(), encoding: 'utf8' });

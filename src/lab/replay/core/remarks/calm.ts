@@ -1,4 +1,4 @@
-/** Faults and elections excuse a cluster that is late, or whose clocks disagree. */
+/** Faults and elections exempt a cluster that is late, or whose clocks disagree. */
 
 import { countUpTo } from '../../../common/core/collections.ts';
 import { isUser } from '../places.ts';

@@ -1,9 +1,9 @@
-/** An excuse is as narrow as its reason: this kind of fault, on this member, overlapping this operation. */
+/** An exemption is as narrow as its reason: this kind of fault, on this member, overlapping this operation. */
 import { describe, expect, test } from 'vitest';
 import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
-import { Excuses } from '../../../src/lab/checks/core/excuses.ts';
+import { Exemptions } from '../../../src/lab/checks/core/exemptions.ts';
 import { CheckTally, checkLines } from '../../../src/lab/fuzz/core/check-tally.ts';
-import { excusedRequests } from '../../../src/lab/stress/core/service-requests.ts';
+import { exemptedRequests } from '../../../src/lab/stress/core/service-requests.ts';
 import { bareVerdict, findingOf, notApplied, unknownFinding } from '../../../src/lab/stress/core/verdict.ts';
 import { WorkloadInvariant } from '../../../src/lab/stress/core/workload-invariant.ts';
 
@@ -13,7 +13,7 @@ function fault(name: string, target: string, fromMs = 1_000, more: object = {}) 
   return { step: 0, fault: name, targets: [target], fromMs, untilMs: fromMs + 1_000, prevented: null, ...more };
 }
 
-const excusesOf = (...faults: object[]) => new Excuses(faults, () => recoveryMs);
+const exemptionsOf = (...faults: object[]) => new Exemptions(faults, () => recoveryMs);
 
 test.each([
   ['kill', 'node-0', 'endedContainers', true],
@@ -31,13 +31,13 @@ test.each([
   ['pause', 'client-0', 'lag', false],
   ['deletePods', 'default/web-1', 'deletedPods', true],
   ['deletePods', 'shop/web-1', 'deletedPods', false],
-])('%s of %s excuses %s: %s', (name, target, effect, isExcuse) => {
+])('%s of %s exempts %s: %s', (name, target, effect, isExempt) => {
   const on = { nodes: ['node-0'], pods: 'default/web-', controller: 'endpointslice-controller' };
-  expect(excusesOf(fault(name, target)).of([effect], on)).toHaveLength(Number(isExcuse));
+  expect(exemptionsOf(fault(name, target)).of([effect], on)).toHaveLength(Number(isExempt));
 });
 
-test('an excuse lasts until the cluster has had the time to recover, which other faults of masters prolong', () => {
-  const endOf = (...faults: object[]) => excusesOf(...faults).of(['nodeOutage'], { nodes: ['node-0'] })[0]?.untilMs;
+test('an exemption lasts until the cluster has had the time to recover, which other faults of masters prolong', () => {
+  const endOf = (...faults: object[]) => exemptionsOf(...faults).of(['nodeOutage'], { nodes: ['node-0'] })[0]?.untilMs;
   const killed = fault('kill', 'node-0');
   expect(endOf(killed)).toBe(2_500);
   expect(endOf(killed, fault('pause', 'master-0', 2_400))).toBe(3_900);
@@ -49,19 +49,19 @@ test('an excuse lasts until the cluster has had the time to recover, which other
 describe('requests to a Service', () => {
   const lost = (atMs: number, pod?: string) => ({ fromMs: atMs, untilMs: atMs + 1, loss: 'lost', pod });
   const answered = (atMs: number) => ({ fromMs: atMs, untilMs: atMs + 1, loss: null });
-  const excused = (injected: object, requests: object[], more: object = {}): boolean[] => {
+  const exempted = (injected: object, requests: object[], more: object = {}): boolean[] => {
     const history = { node: 'node-0', pods: 'default/web-', requests, deletedMs: new Map(), nodeLostMs: [], ...more };
-    return excusedRequests(history, excusesOf(injected)).map((reason) => reason !== null);
+    return exemptedRequests(history, exemptionsOf(injected)).map((reason) => reason !== null);
   };
 
-  test.each(faultNames)('%s of a master excuses no loss by itself', (name) => {
-    expect(excused(fault(name, 'master-0'), [lost(1_500, 'web-1'), lost(1_600)])).toEqual([false, false]);
+  test.each(faultNames)('%s of a master exempts no loss by itself', (name) => {
+    expect(exempted(fault(name, 'master-0'), [lost(1_500, 'web-1'), lost(1_600)])).toEqual([false, false]);
   });
 
   test('an outage of the node leaves out all requests until it has ended and one is answered', () => {
     const requests = [lost(900), answered(1_100), lost(2_400), lost(3_000), answered(3_100), lost(3_200)];
-    expect(excused(fault('kill', 'node-0'), requests)).toEqual([false, true, true, true, false, false]);
-    expect(excused(fault('kill', 'node-1'), requests)).not.toContain(true);
+    expect(exempted(fault('kill', 'node-0'), requests)).toEqual([false, true, true, true, false, false]);
+    expect(exempted(fault('kill', 'node-1'), requests)).not.toContain(true);
   });
 
   test('a pod may cut off a request only if a fault overlaps its deletion', () => {
@@ -70,13 +70,13 @@ describe('requests to a Service', () => {
       ['during', 1_200],
     ]);
     const requests = [lost(1_300, 'during'), lost(1_300, 'early'), lost(1_300, 'running'), lost(2_600, 'during')];
-    expect(excused(fault('delayWatches', 'master-0'), requests, { deletedMs })).toEqual([true, false, false, false]);
+    expect(exempted(fault('delayWatches', 'master-0'), requests, { deletedMs })).toEqual([true, false, false, false]);
   });
 
   test('a node whose heartbeats a fault has hidden is out of service from the moment at which it is marked', () => {
     const refusals = fault('refuseWrites', 'master-0');
-    expect(excused(refusals, [lost(1_500), lost(2_100)], { nodeLostMs: [2_000] })).toEqual([false, true]);
-    expect(excused(refusals, [lost(3_100)], { nodeLostMs: [3_000] })).toEqual([false]);
+    expect(exempted(refusals, [lost(1_500), lost(2_100)], { nodeLostMs: [2_000] })).toEqual([false, true]);
+    expect(exempted(refusals, [lost(3_100)], { nodeLostMs: [3_000] })).toEqual([false]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** Finds out whether a test can start Linux containers without touching a network of the machine. */
 import { networkInterfaces } from 'node:os';
-import { obstacleToContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
 import { findPackaged } from '../../installed.ts';
 
 /** Other test files can run in the same network: `tmc` are links of pods, `cni` and `veth` those of CNI plugins. */
@@ -12,8 +12,8 @@ export function hasContainerPrograms(): boolean {
 }
 
 /** Returns why a test cannot start containers here, or null. */
-export function containerObstacle(): string | null {
+export function containerBlocker(): string | null {
   const isAlone = Object.keys(networkInterfaces()).every((name) => ownLinks.test(name));
-  if (!hasContainerPrograms() || isAlone) return obstacleToContainers();
+  if (!hasContainerPrograms() || isAlone) return blockerOfContainers();
   return 'they need a network namespace without other networks: use .ci/alone';
 }

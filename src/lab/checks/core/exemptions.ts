@@ -1,4 +1,4 @@
-/** Finds the fault that excuses an operation: a kind with that effect, on that member, overlapping the operation. */
+/** Finds the fault that exempts an operation: a kind with that effect, on that member, overlapping the operation. */
 
 import { hasShortcut, type ShortcutSettings } from '../../../base/shortcuts.ts';
 import { type FaultEffect, faultEffects, nodeParts } from '../../../cluster/faults/core/effects.ts';
@@ -12,18 +12,18 @@ export interface Interval {
 }
 
 /** The time in which a fault has an effect. */
-export interface Excuse extends Interval {
+export interface Exemption extends Interval {
   /** Such as `kill of node-0 ends containers`. */
   readonly reason: string;
 }
 
 /** What an operation depends on, besides the masters. */
 export interface Dependencies {
-  /** Faults of other nodes excuse nothing. */
+  /** Faults of other nodes exempt nothing. */
   readonly nodes?: readonly string[];
   /** The beginning of the names of its pods, such as `default/web-`. */
   readonly pods?: string;
-  /** Faults of other single controllers excuse nothing. */
+  /** Faults of other single controllers exempt nothing. */
   readonly controller?: string;
 }
 
@@ -45,7 +45,7 @@ const lingering: ReadonlySet<FaultEffect> = new Set([
 /** Completes the text of a failure that cannot be judged, because the faults are unknown. */
 export const unknownFaults = 'the fault function may have caused this, so use a fault plan to get a definite result';
 
-export class Excuses {
+export class Exemptions {
   /** False if a function has injected the faults. Then a failure that a fault might explain is undecided. */
   readonly areKnown: boolean;
   readonly #faults: readonly InjectedFault[];
@@ -59,7 +59,7 @@ export class Excuses {
   }
 
   /** Returns the times in which faults had one of these effects. */
-  of(effects: readonly FaultEffect[], dependencies: Dependencies = {}): readonly Excuse[] {
+  of(effects: readonly FaultEffect[], dependencies: Dependencies = {}): readonly Exemption[] {
     return this.#faults.flatMap((fault) =>
       effects.flatMap((effect) => {
         const target = targetWith(effect, fault, dependencies);
@@ -105,7 +105,7 @@ function healedMs({ untilMs, healError }: InjectedFault): number {
 
 /** Returns the first target at which a fault has this effect on the operation. */
 function targetWith(effect: FaultEffect, { fault, targets }: InjectedFault, on: Dependencies): string | undefined {
-  const components = faultKinds[fault].excuses[effect] ?? [];
+  const components = faultKinds[fault].exemptions[effect] ?? [];
   if (components.includes('pod')) return targets.find((pod) => on.pods !== undefined && pod.startsWith(on.pods));
   return targets.find((target) => componentsOf(target, on).some((component) => components.includes(component)));
 }
