@@ -23,5 +23,6 @@ const routes = {
 
 createServer(async (request, response) => {
   const body = await text(request).catch(() => null);
-  if (body !== null) response.end(JSON.stringify(await routes[`${request.method} ${request.url}`](body)));
+  const route = routes[`${request.method} ${request.url}`];
+  if (body !== null) response.end(JSON.stringify(await route(body)));
 }).listen(80);
