@@ -3,7 +3,7 @@
  * of modules. Bundles share the files of their parts; see scripts/bundle-parts.ts.
  */
 import { isAscii } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -31,12 +31,14 @@ export function runBundle(name: string, onUncached: (writeCache: () => void) => 
   const folder = dirname(require.resolve('#workers/worker-entry'));
   const filename = join(folder, name);
   const files = JSON.parse(readFileSync(`${filename}.json`, 'utf8')) as readonly string[];
-  const bytes = Buffer.concat([head, ...files.map((file) => readFileSync(join(folder, 'parts', file))), tail]);
+  const bytes = readBriefly([head, ...files.map((file) => join(folder, 'parts', file)), tail]);
   const cachePath = codeCachePath(filename, bytes);
   const cachedData = contentOf(cachePath);
   // Decoding UTF-8 takes longer, and such a string is in the heap of each thread.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const script = new Script(text, { filename, ...(cachedData === undefined ? {} : { cachedData }) });
+  release(bytes);
+  if (cachedData !== undefined) release(cachedData);
   const parts: Record<string, unknown> = {};
   const start = script.runInThisContext() as Start;
   start(
@@ -52,8 +54,46 @@ export function runBundle(name: string, onUncached: (writeCache: () => void) => 
 
 function contentOf(path: string): Buffer | undefined {
   try {
-    return readFileSync(path);
+    return readBriefly([path]);
   } catch {
     return undefined;
   }
+}
+
+/** Node.js 20 has these, but the library of our TypeScript target does not. */
+type Resizable = ArrayBuffer & { resize(length: number): void };
+const Resizable = ArrayBuffer as unknown as new (length: number, options: { maxByteLength: number }) => Resizable;
+
+/**
+ * Joins files and bytes in memory that `release` returns to the system at once. An ordinary buffer stays until a full
+ * collection, and then the C library keeps it: 10 MB for each master.
+ */
+function readBriefly(sources: readonly (string | Buffer)[]): Buffer {
+  const lengths = sources.map((source) => (typeof source === 'string' ? statSync(source).size : source.length));
+  const maxByteLength = lengths.reduce((sum, length) => sum + length, 0);
+  const bytes = Buffer.from(new Resizable(maxByteLength, { maxByteLength }), 0, maxByteLength);
+  let at = 0;
+  for (const [index, source] of sources.entries()) {
+    const part = bytes.subarray(at, at + (lengths[index] ?? 0));
+    if (typeof source === 'string') fill(part, source);
+    else part.set(source);
+    at += part.length;
+  }
+  return bytes;
+}
+
+function fill(part: Buffer, path: string): void {
+  const file = openSync(path, 'r');
+  try {
+    for (let at = 0, read = 0; at < part.length; at += read) {
+      read = readSync(file, part, at, part.length - at, at);
+      if (read === 0) throw new Error(`${path} has changed while it was read`);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+function release(bytes: Buffer): void {
+  (bytes.buffer as Resizable).resize(0);
 }
