@@ -71,6 +71,7 @@ import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { createdResponse, createObject, echoed, placeInNamespace } from './create.ts';
 import { applyPatch, decodePatched } from './patching.ts';
+import { renewalOf } from './renew-lease.ts';
 import { checkReadable, checkUid, checkVersion, revisionNamed } from './sent-version.ts';
 
 export function targetOf(call: Call, isDryRun: boolean): ChangeTarget {
@@ -123,6 +124,9 @@ export function* handlePatch(environment: RequestEnvironment, call: Call, part: 
   const target = targetOf(call, options.isDryRun);
   let warnings: readonly string[] = [];
   const changed = yield* change(environment, target, function* (current) {
+    const isPlain = type === 'merge' && duplicates.length === 0;
+    const renewal = isPlain ? renewalOf(environment, call, current, patch) : undefined;
+    if (renewal !== undefined) return renewal;
     const tree = yield* converting(environment, () => servedTree(call.served, current));
     const patched = applyPatch(environment, call.served.info, type, tree, patch);
     const decoded = decodePatched(patched, () =>

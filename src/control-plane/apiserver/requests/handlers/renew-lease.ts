@@ -1,0 +1,50 @@
+/**
+ * The heartbeat of a kubelet: a merge patch that repeats its Lease with a new renewTime. A large cluster has a hundred
+ * of these in each second. Nothing of such a patch needs defaults, validation or new owners of fields. Any other patch
+ * takes the path of all kinds in update.ts. Both store the same bytes.
+ */
+import { isPlainTimestamp, timestampSeconds } from '../../../../base/time.ts';
+import { equalJson, fieldOf, isJsonObject, type Json } from '../../../../kubernetes/api/json/json.ts';
+import { isSystemComponent } from '../../access/internal.ts';
+import { nodeOf } from '../../access/node-authorizer.ts';
+import { isAnybodyAsked } from '../../admission/dynamic-admission.ts';
+import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
+import type { Call } from '../../objects/calls/call.ts';
+import type { Decision } from '../../objects/changes/change.ts';
+import { managerName } from '../../objects/changes/field-ownership.ts';
+import type { RequestEnvironment } from '../environment.ts';
+
+const micros = /\.\d{6}Z$/;
+
+/** Returns undefined unless the patch only renews the Lease, and its writer is the only owner of fields. */
+export function renewalOf(
+  environment: RequestEnvironment,
+  call: Call,
+  current: CacheEntry,
+  patch: Json,
+): Decision | undefined {
+  const { request, served } = call;
+  if (served.info.resource !== 'leases' || served.info.group !== 'coordination.k8s.io') return undefined;
+  if (!isSystemComponent(request) || nodeOf(call.user) !== undefined) return undefined;
+  if (Object.keys(request.parameters).length > 0 || isAnybodyAsked(environment, served)) return undefined;
+  const old = current.object;
+  const { name, namespace, ownerReferences, deletionTimestamp, managedFields = [] } = old.metadata;
+  const [entry] = managedFields;
+  const isOwn = managedFields.length === 1 && entry?.operation === 'Update' && entry.manager === managerName(call, '');
+  const renewTime = inner(patch, 'spec', 'renewTime');
+  if (!isOwn || deletionTimestamp !== undefined || typeof renewTime !== 'string') return undefined;
+  if (inner(entry.fieldsV1 as Json, 'f:spec', 'f:renewTime') === undefined) return undefined;
+  if (renewTime === (old.spec as { renewTime?: string } | undefined)?.renewTime || !micros.test(renewTime))
+    return undefined;
+  const spec = { ...(old.spec as object), renewTime };
+  const repeated = { apiVersion: old.apiVersion, kind: old.kind, metadata: { name, namespace, ownerReferences }, spec };
+  if (!isPlainTimestamp(renewTime.replace(micros, 'Z')) || !equalJson(patch, repeated)) return undefined;
+  const time = timestampSeconds(environment.stamp.wallMs);
+  const metadata = { ...old.metadata, managedFields: [{ ...entry, time }] };
+  return { type: 'write', object: { ...old, metadata, spec } };
+}
+
+function inner(tree: Json | undefined, outer: string, name: string): Json | undefined {
+  const part = isJsonObject(tree) ? fieldOf(tree, outer) : undefined;
+  return isJsonObject(part) ? fieldOf(part, name) : undefined;
+}
