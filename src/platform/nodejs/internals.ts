@@ -29,10 +29,14 @@ export interface InternalChildProcess extends ChildProcess {
 }
 
 export interface HttpParser {
-  readonly socket: Socket | null;
+  readonly socket: InternalSocket | null;
   readonly incoming: { readonly complete: boolean } | null;
   remove(): void;
   close(): void;
+}
+
+export interface Http2StreamHandle {
+  destroy(): void;
 }
 
 interface HttpConnections {
@@ -115,6 +119,7 @@ export const internals = {
     names: ['_header', '_storeHeader'],
     sample: () => new (builtIn('node:http').OutgoingMessage)(),
   },
+  'pools of HTTP parsers': { neededFor: 'simulated pods', names: ['alloc', 'free', 'ctor'], sample: parserPool },
   'network modules': {
     neededFor: 'simulated pods',
     names: ['_normalizeArgs', '_listen2', 'addRequest', 'owner_symbol', 'expired', 'undici'],
@@ -183,6 +188,10 @@ export function connectionsOf(server: object): HttpConnections | undefined {
 
 export function normalizeConnectArguments(args: readonly unknown[]): ConnectArguments {
   return Array.isArray(args[0]) ? (args[0] as never) : Reflect.get(builtIn('node:net'), '_normalizeArgs')(args);
+}
+
+export function parserPool(): { ctor(): HttpParser; free(parser: HttpParser): boolean } {
+  return Reflect.get(builtIn('node:_http_common') ?? {}, 'parsers');
 }
 
 export function undiciSource(): string {

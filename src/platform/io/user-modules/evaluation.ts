@@ -7,7 +7,9 @@ interface Tracker {
   current?: Evaluation | undefined;
   /** Instances with a top-level await can interleave. */
   readonly awaiting: AsyncLocalStorage<Evaluation>;
-  readonly unfinished: Set<Evaluation>;
+  /** The main loop of a service never finishes, and must not keep its simulation in memory. */
+  readonly unfinished: WeakSet<Evaluation>;
+  unfinishedCount: number;
 }
 
 const shared = globalThis as { [currentEvaluationKey]?: Tracker };
@@ -24,21 +26,25 @@ export function evaluate(evaluation: Evaluation, run: () => void): void {
 }
 
 export async function evaluateAsync(evaluation: Evaluation, run: () => unknown): Promise<void> {
-  const { awaiting, unfinished } = trackerOfThread();
+  const tracker = trackerOfThread();
+  const { awaiting, unfinished } = tracker;
   unfinished.add(evaluation);
+  tracker.unfinishedCount += 1;
   try {
     await awaiting.run(evaluation, run);
   } finally {
     unfinished.delete(evaluation);
+    tracker.unfinishedCount -= 1;
     // An enabled storage slows down every Promise of the thread.
-    if (unfinished.size === 0) awaiting.disable();
+    if (tracker.unfinishedCount === 0) awaiting.disable();
   }
 }
 
 function trackerOfThread(): Tracker {
   shared[currentEvaluationKey] ??= Object.assign(currentEvaluation, {
     awaiting: new AsyncLocalStorage<Evaluation>(),
-    unfinished: new Set<Evaluation>(),
+    unfinished: new WeakSet<Evaluation>(),
+    unfinishedCount: 0,
   });
   return shared[currentEvaluationKey];
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { stress } from '../../../../src/lab/index.ts';
+import { endedPodVisibleMs } from '../../../../src/node/kubelet/limits.ts';
 import { podLog } from '../../../pod-log.ts';
 import { temporaryProject } from '../../platform/loading/projects.ts';
 
@@ -114,7 +115,7 @@ test.each([
   await cluster.faults.run({ steps: [{ deletePods: 'pod/slow', graceful }] });
   await cluster.sleep(1_000);
   expect(await cluster.api.list('pods')).toHaveLength(count);
-  await cluster.sleep(1_000);
+  await cluster.sleep(1_000 + endedPodVisibleMs);
   expect(await cluster.api.list('pods')).toEqual([]);
 });
 

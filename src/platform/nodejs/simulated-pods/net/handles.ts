@@ -2,7 +2,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { SocketEnds, SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
 import { type InternalSocket, ownerOf } from '../../internals.ts';
-import { inNextTurn } from '../../scopes/real-work.ts';
 import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
 import type { ProcessNetwork, Receiver } from './process-network.ts';
 
@@ -164,14 +163,6 @@ export class StreamHandle extends Handle {
 
   abandon(): void {
     this.#hangUp();
-    const owner = ownerOf(this);
-    // A native parser is never collected, and would keep the whole dead process.
-    inNextTurn(() => {
-      const { parser } = owner;
-      owner.parser = null;
-      parser?.remove();
-      parser?.close();
-    });
   }
 
   protected take(event: SocketEvent): void {

@@ -3,14 +3,16 @@ import http from 'node:http';
 import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import https from 'node:https';
 import type { Server } from 'node:net';
-import { connectionsOf, type HttpParser } from '../../internals.ts';
-import type { Restore } from '../../patch.ts';
+import { connectionsOf, type HttpParser, parserPool, requireInternals } from '../../internals.ts';
+import { type Restore, replace } from '../../patch.ts';
+import type { NativeObjects } from './native-objects.ts';
 import { onNetwork } from './sockets.ts';
 
 type Agent = http.Agent & { addRequest(...args: unknown[]): void };
 
 export function simulateHttp(): readonly Restore[] {
   return [
+    ...poolParsersByProcess(),
     onNetwork<Agent>(http.Agent.prototype, 'addRequest', (network, args, real, agent) => {
       const module = [http, https].find(({ globalAgent }) => globalAgent === agent);
       if (module === undefined) return real();
@@ -30,6 +32,25 @@ export function simulateHttp(): readonly Restore[] {
           message._header = `${message._header.slice(0, -2)}Date: ${new Date().toUTCString()}\r\n\r\n`;
       },
     ),
+  ];
+}
+
+/** A parser returns to the process that has created it, whoever frees it, because it is closed with that process. */
+function poolParsersByProcess(): readonly Restore[] {
+  requireInternals('pools of HTTP parsers');
+  const pool = parserPool();
+  const free = pool.free.bind(pool);
+  const owners = new WeakMap<HttpParser, NativeObjects>();
+  return [
+    onNetwork(pool, 'alloc', ({ natives }) => {
+      const parser = natives.freeParsers.pop() ?? natives.addParser(pool.ctor());
+      owners.set(parser, natives);
+      return parser;
+    }),
+    replace(pool, 'free', (parser) => {
+      owners.get(parser)?.freeParsers.push(parser);
+      return owners.has(parser) || free(parser);
+    }),
   ];
 }
 

@@ -2,7 +2,10 @@
 import type { PodNames } from '../../../../programs/container/pod-names.ts';
 import type { RouteProtocol } from '../../../../runtime/ports/routes.ts';
 import type { SocketCommand, SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
+import type { Http2StreamHandle } from '../../internals.ts';
+import { inNextTurn } from '../../scopes/real-work.ts';
 import type { SimulatedNetwork } from '../../scopes/scope.ts';
+import { NativeObjects } from './native-objects.ts';
 import { NativeTimers } from './native-timers.ts';
 
 export interface NetworkAccess {
@@ -27,6 +30,7 @@ export class ProcessNetwork implements SimulatedNetwork {
   readonly access: NetworkAccess;
   readonly receivers = new Map<number, Receiver>();
   readonly timers = new NativeTimers();
+  readonly natives = new NativeObjects();
   /** True once it has a session of HTTP/2, which writes in a later turn of the real event loop. */
   usesHttp2 = false;
   readonly #singletons = new Map<unknown, unknown>();
@@ -59,6 +63,7 @@ export class ProcessNetwork implements SimulatedNetwork {
 
   adopt(type: string, resource: object): boolean {
     this.usesHttp2 ||= type === 'HTTP2SESSION';
+    if (type === 'HTTP2STREAM') this.natives.addStream(resource as Http2StreamHandle);
     // The library has real timers in the scope of a client, but none in that of a pod.
     const isOwn = type === 'Timeout' && (this.access.ports !== undefined || this.timers.isExpected);
     if (isOwn) this.timers.adopt(resource);
@@ -70,5 +75,6 @@ export class ProcessNetwork implements SimulatedNetwork {
     for (const receiver of this.receivers.values()) receiver.abandon?.();
     this.receivers.clear();
     this.timers.close();
+    inNextTurn(() => this.natives.release());
   }
 }

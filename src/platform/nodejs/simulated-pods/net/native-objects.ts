@@ -1,0 +1,30 @@
+/** The native objects of a process that Node.js never collects. Each would keep its whole simulation in memory. */
+import type { Http2StreamHandle, HttpParser } from '../../internals.ts';
+
+export class NativeObjects {
+  /** Takes the place of the thread's pool. */
+  readonly freeParsers: HttpParser[] = [];
+  readonly #parsers: HttpParser[] = [];
+  /** A closed stream is collected as usual. */
+  readonly #streams: WeakRef<Http2StreamHandle>[] = [];
+
+  addParser(parser: HttpParser): HttpParser {
+    this.#parsers.push(parser);
+    return parser;
+  }
+
+  addStream(stream: Http2StreamHandle): void {
+    this.#streams.push(new WeakRef(stream));
+  }
+
+  /** Must not be called from a callback of one of the objects. */
+  release(): void {
+    this.freeParsers.length = 0;
+    for (const parser of this.#parsers.splice(0)) {
+      if (parser.socket !== null) parser.socket.parser = null;
+      parser.remove();
+      parser.close();
+    }
+    for (const stream of this.#streams.splice(0)) stream.deref()?.destroy();
+  }
+}

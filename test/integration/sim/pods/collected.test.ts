@@ -1,0 +1,26 @@
+/** A search has hundreds of runs, so a simulated pod must leave nothing that keeps its run in memory. */
+import { queryObjects } from 'node:v8';
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import { Universe } from '../../../../src/runtime/sim/universe.ts';
+import { podLog } from '../../../pod-log.ts';
+
+const images = { busy: new URL('busy-service.mjs', import.meta.url).href };
+
+async function run(seed: number) {
+  await using cluster = await Cluster.start({ nodes: 1, runtime: 'worker', images, simulated: { seed } });
+  const spec = { containers: [{ name: 'busy', image: 'busy' }] };
+  await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'busy' }, spec });
+  await cluster.sleep(1_000);
+  await cluster.kill('pod/busy');
+  await cluster.sleep(1_000);
+  expect(await podLog(cluster, 'busy')).toContain('served');
+}
+
+test('open connections and an endless top-level await end with their simulation', async () => {
+  await run(1);
+  const before = queryObjects(Universe);
+  for (const seed of [2, 3, 4, 5]) await run(seed);
+  // Caches can refer to the latest run.
+  await expect.poll(() => queryObjects(Universe), { timeout: 20_000 }).toBeLessThanOrEqual(before + 1);
+});
