@@ -29,7 +29,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     const reply = replies.get(message.number);
     return message.answers !== undefined ? [] : [reply === undefined ? [message] : [message, reply]];
   });
-  const firstFault = record.events.find(({ text }) => /begins|^killed|^paused/.test(text))?.after ?? 0;
+  const firstFault = beforeFirstFault(record, traffic);
   const series = [...groupBy(all, seriesOf).values()];
   const { named, term } = namedIn(all, violation);
   const focus = named[0]?.[0].number ?? end;
@@ -77,6 +77,13 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   };
 }
 
+/** Returns the number of the last message before any fault. The death of a pod is no event of the cluster. */
+function beforeFirstFault({ events }: RunRecord, traffic: readonly RunMessage[]): number {
+  const event = events.find(({ text }) => /begins|^killed|^paused/.test(text));
+  const exit = traffic.find(({ type }) => type === 'exits');
+  return exit === undefined ? (event?.after ?? 0) : Math.min(exit.number - 1, event?.after ?? Infinity);
+}
+
 /** Returns the exchanges with the rarest words of the violation. Of those that repeat, two are enough. */
 function namedIn(
   all: readonly Exchange[],
@@ -89,7 +96,8 @@ function namedIn(
   };
   const groups = termsOf(violation, (term) => about(term).length > 0)
     .map((term) => ({ term, found: about(term) }))
-    .filter(({ term, found }) => vaguenessOf(term) === 0 && found.length < commonFrom);
+    .filter(({ term, found }) => vaguenessOf(term) === 0 && found.length < commonFrom)
+    .sort((one, other) => one.found.length - other.found.length);
   const named = [...new Set(groups.slice(0, 2).flatMap(({ found }) => found))].slice(0, shownMax.named);
   return { named, term: groups[0]?.term };
 }
@@ -120,7 +128,7 @@ function withSyncs([request, reply]: Exchange, traffic: readonly RunMessage[]): 
   const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);
   const end = (reply ?? later.find((message) => message.traffic === 'request'))?.number ?? Infinity;
   const syncs = later.filter(({ type, number }) => type === 'syncs' && number < end);
-  return reply === undefined ? [request, ...syncs.slice(0, 1)] : [request, ...syncs.slice(-1), reply];
+  return reply === undefined ? [request, ...syncs.slice(0, 1)] : [request, ...syncs.slice(-2), reply];
 }
 
 function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): readonly (readonly [number, string])[] {
