@@ -1,7 +1,7 @@
 /**
  * The heartbeat of a kubelet: a merge patch that repeats its Lease with a new renewTime. A large cluster has a hundred
  * of these in each second. Nothing of such a patch needs defaults, validation or new owners of fields. Any other patch
- * takes the path of all kinds in update.ts. Both store the same bytes.
+ * takes the path of all kinds in update.ts. Both store the same object.
  */
 import { isPlainTimestamp, timestampSeconds } from '../../../../base/time.ts';
 import { equalJson, fieldOf, isJsonObject, type Json } from '../../../../kubernetes/api/json/json.ts';
