@@ -91,7 +91,7 @@ export type PlainCommand = Exclude<
   { readonly type: 'runFaults' | 'injectFault' | 'holdLock' | 'ping' }
 >;
 
-/** An event of a lock. `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
+/** `taken` is sent only if the client does not want to wait. After `held`, only `lost` can follow. */
 export type LockEvent =
   /** Nobody else can get the lock within `validMs`. With `renewals`, this comes again after each renewal. */
   | { readonly type: 'held'; readonly validMs?: number }

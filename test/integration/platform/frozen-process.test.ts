@@ -67,7 +67,7 @@ describe.runIf(has('linux'))('a frozen process', () => {
   });
 
   test('is not blamed for a command that waits for paused masters', async () => {
-    const { running, notices, warn } = await serve({ pong: { blocker: 'master-0 is paused' } });
+    const { running, notices, warn } = await serve({ pong: { obstacle: 'master-0 is paused' } });
     await expect(new ControlClient('lab', running, warn, limits).send({ type: 'heal' })).rejects.toThrow();
     expect(notices).toContain('waiting for cluster lab: master-0 is paused');
   });

@@ -118,7 +118,7 @@ test('a spawned actor is forked, unless it depends on state outside the cluster'
   await using fork = await original.fork();
   expect(await fork.actor('honest').ask('count')).toBe(2);
   expect(await actor.ask('count')).toBe(2);
-  await (await original.spawn('leaky', counter('(globalThis.leaked = (globalThis.leaked ?? 0) + 1)'))).ask('count');
+  await (await original.spawn('leaky', counter('(Math.leaked = (Math.leaked ?? 0) + 1)'))).ask('count');
   await expect(original.fork()).rejects.toMatchObject({ code: 'diverged' });
   expect(await actor.ask('count')).toBe(3);
 });
