@@ -34,6 +34,8 @@ interface Delayed {
   readonly handling: Handling;
   /** For a tell: what it is called as a dead letter. */
   readonly letter: Omit<DeadLetter, 'reason'> | null;
+  /** An item of a lagging stream is still inside of its server, and dies with it. */
+  readonly isLagging: boolean;
 }
 
 /** A delayed message whose sender has died. */
@@ -176,8 +178,9 @@ export class Transport {
       }
       const letter = envelope[0] === operation.tell ? { from, to, type: envelope[4].type } : null;
       const link = letter === null ? (this.#links.get(peer)?.outbound ?? null) : null;
-      if (twin !== null) this.#delayed.add(atMs, { peer, from, link, parcel: twin, handling, letter: null });
-      this.#delayed.add(atMs, { peer, from, link, parcel, handling, letter });
+      const delayed = { peer, from, link, parcel, handling, letter, isLagging: lagMs !== null };
+      if (twin !== null) this.#delayed.add(atMs, { ...delayed, parcel: twin, letter: null });
+      this.#delayed.add(atMs, delayed);
       return 'taken';
     }
     if (twin !== null) this.#hand(peer, twin, handling);
@@ -223,7 +226,8 @@ export class Transport {
     assert(this.#othersPacking === this.#ownPacking, 'only messages in a shared heap outlive their thread');
     const messages: InFlightMessage[] = [];
     for (let atMs = this.#delayed.nextAtMs(); atMs !== undefined; atMs = this.#delayed.nextAtMs()) {
-      const { peer, from, link, parcel } = must(this.#delayed.takeDue(atMs), 'a delayed message');
+      const { peer, from, link, parcel, isLagging } = must(this.#delayed.takeDue(atMs), 'a delayed message');
+      if (isLagging) continue;
       const { envelope, length } = parcel as OwnedEnvelope;
       const hasWay = envelope[0] === operation.tell || link === this.#links.get(peer)?.outbound;
       if (hasWay && peer !== this.thread) messages.push({ peer, from, envelope, length, delayMs: atMs - nowMs });
