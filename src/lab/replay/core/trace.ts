@@ -5,7 +5,7 @@ import { shortened } from '../../reports/core/format.ts';
 import { excerptOf } from '../../stress/core/source-line.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
 import { explain } from './causes/explanation.ts';
-import { explainService } from './causes/service-trace.ts';
+import { explainService, inServiceContext } from './causes/service-trace.ts';
 import { mentions, termsOf, vaguenessOf } from './causes/terms.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
@@ -128,8 +128,9 @@ export function traceAbout(record: RunRecord, name: string, end = record.message
   const about = withUnsent(record, end).filter((message) => subject.isIn(message));
   const nothing = `No message is about ${name}: no key, object, value or actor has this name, or has it as a part.`;
   const head = about.length === 0 ? nothing : `${about.length} messages are about ${name}.`;
-  const leftOut = Math.max(0, about.length - listedMax);
-  return tell(record, { messages: about.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
+  const { messages, ...context } = inServiceContext(record, about) ?? { messages: about };
+  const leftOut = Math.max(0, messages.length - listedMax);
+  return tell(record, { ...context, messages: messages.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
 }
 
 function tell(

@@ -32,6 +32,7 @@ test('a double charge is triggered at its request, told, replayed, forked and pr
     /> pod\/bank\S+ +POST \/charges "order-2".*syncs.*held by the partition.*exits with code 137.*POST \/charges "order-2"/s,
   );
   expect(run.text).not.toMatch(/> master-/);
+  expect(run.about('order-2').text).toMatch(/isolate begins.*exits with code 137.*"order-2","order-2".* times\)/s);
   const charge = run.about('order-2').messages.find(({ type }) => type === 'POST /charges');
   await using fork = await run.at(`message ${charge.number}`);
   expect(await fork.api.list('pods')).toHaveLength(2);

@@ -19,6 +19,7 @@ type Exchange = readonly [RunMessage, RunMessage?];
 const shownMax = { named: 8, disturbed: 5, processes: 8, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
+const processEvents: ReadonlySet<string> = new Set(['starts', 'exits', 'loses']);
 
 /** Returns null if no pod has done anything. */
 export function explainService(record: RunRecord, violation: RunViolation, end: number): Explanation | null {
@@ -51,7 +52,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       shownMax.disturbed,
     ),
     ...nearest(
-      all.filter(([{ type, number }]) => /^(starts|exits|loses)$/.test(type) && number > firstFault),
+      all.filter(([{ type, number }]) => processEvents.has(type) && number > firstFault),
       shownMax.processes,
     ),
     ...nearest(
@@ -75,6 +76,33 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     subject: { has: () => true },
     foot: [`(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`],
   };
+}
+
+/**
+ * Adds the faults and the restarts of pods to some messages, and folds the equal replies to a check that is retried.
+ * Returns null if none of them is of a pod.
+ */
+export function inServiceContext(
+  record: RunRecord,
+  about: readonly RunMessage[],
+): Pick<Explanation['selection'], 'messages' | 'suffixes' | 'hasAllFaults'> | null {
+  if (!about.some(({ traffic }) => traffic !== undefined)) return null;
+  const between = record.messages.slice(about[0]?.number, about.at(-1)?.number);
+  const restarts = between.filter(({ traffic, type }) => traffic === 'note' && processEvents.has(type));
+  const replyOf = (message?: RunMessage): string | undefined =>
+    message?.traffic === 'response'
+      ? [message.from, message.to, message.fault, message.parts[0]?.content].join()
+      : undefined;
+  const messages: RunMessage[] = [];
+  const repeats = new Map<number, number>();
+  for (const message of [...new Set([...about, ...restarts])].sort((one, other) => one.number - other.number)) {
+    const last = messages.at(-1);
+    if (last === undefined || replyOf(message) === undefined || replyOf(message) !== replyOf(last))
+      messages.push(message);
+    else repeats.set(last.number, (repeats.get(last.number) ?? 1) + 1);
+  }
+  const suffixes = new Map([...repeats].map(([number, count]) => [number, ` (${count} times)`]));
+  return { messages, suffixes, hasAllFaults: true };
 }
 
 /** Returns the number of the last message before any fault. The death of a pod is no event of the cluster. */
