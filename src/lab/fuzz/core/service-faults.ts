@@ -40,7 +40,7 @@ export const serviceAims = ['kill', 'pause', 'isolate', 'delay']
 /** Returns one to three incidents. Those with consecutive numbers begin with different kinds. */
 export function drawIncidents(services: Services, number: number, runMs: number, random: Random): readonly FaultStep[] {
   const count = random.pick([1, 2, 2, 3]);
-  return Array.from({ length: count }, (_, index) => {
+  const drawn = Array.from({ length: count }, (_, index) => {
     const shuffled = random.shuffle(services.pods);
     const hit = shuffled.slice(0, random.chance(0.6) ? 1 : random.integer(1, shuffled.length + 1));
     const pods = hit.map(({ name }) => name);
@@ -53,13 +53,16 @@ export function drawIncidents(services: Services, number: number, runMs: number,
     const isLong = random.chance(0.5);
     const forMs = Math.round(isLong ? runMs * (0.3 + 0.35 * random.fraction()) : 10 * 100 ** random.fraction());
     const atMs = Math.max(0, runMs * 0.9 - forMs) * random.fraction();
-    return faults.map(
+    return { atMs, forMs, faults };
+  }).sort((one, other) => one.atMs - other.atMs);
+  return drawn.flatMap(({ atMs, forMs, faults }) =>
+    faults.map(
       (fault, order): FaultStep =>
         ({
           at: `${(atMs + order / 10).toFixed(1)}ms`,
           ...fault,
           ...(!('deletePods' in fault) && { for: `${forMs}ms` }),
         }) as FaultStep,
-    );
-  }).flat();
+    ),
+  );
 }
