@@ -199,7 +199,7 @@ export class ThreadWorld implements HostWorld {
         this.#mesh?.catchUp();
         return host.inspect();
       },
-      deadLetters: () => host.deadLetters.newest(),
+      deadLetters: () => host.kernel.deadLetters.newest(),
       observe: (enabled) => {
         host.transport.observe = enabled ? (...seen) => this.#observed(...seen) : null;
       },

@@ -3,21 +3,23 @@ import type { InputBody } from '../actor/input.ts';
 import { inputsPerShare, sliceMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
 import { noteConsumed } from './delivery/mailbox.ts';
+import type { HostWorld } from './host-world.ts';
+
+export interface Runner {
+  step(cell: Cell, input: InputBody): void;
+  /** If this returns true, the runner adds the actor again later. */
+  mustRest(cell: Cell): boolean;
+}
 
 export class RunQueue {
-  readonly #step: (cell: Cell, input: InputBody) => void;
-  readonly #turnMs: () => number;
-  readonly #mustRest: (cell: Cell) => boolean;
+  readonly #world: Pick<HostWorld, 'turnMs'>;
   #cells: Cell[] = [];
   /** The actors that wait for the next turn; see Role.mustYield. */
   #yielding: Cell[] = [];
   #turn = 1;
 
-  /** `turnMs` returns how long the current turn has lasted. If `mustRest` returns true, it adds the actor later. */
-  constructor(step: (cell: Cell, input: InputBody) => void, turnMs: () => number, mustRest: (cell: Cell) => boolean) {
-    this.#mustRest = mustRest;
-    this.#step = step;
-    this.#turnMs = turnMs;
+  constructor(world: Pick<HostWorld, 'turnMs'>) {
+    this.#world = world;
   }
 
   get isEmpty(): boolean {
@@ -45,22 +47,22 @@ export class RunQueue {
    * Runs rounds, in which each actor has its share, until `budget` inputs are handled or the time of the turn is over.
    * Returns what is left of the budget, or 0 in both of these cases.
    */
-  drain(budget: number): number {
+  drain(budget: number, runner: Runner): number {
     let left = budget;
     while (this.#cells.length > 0 && left > 0) {
       const cells = this.#cells;
       this.#cells = [];
-      for (const cell of cells) left -= this.#runShare(cell);
-      if (this.#turnMs() >= sliceMs) return 0;
+      for (const cell of cells) left -= this.#runShare(cell, runner);
+      if (this.#world.turnMs() >= sliceMs) return 0;
     }
     return Math.max(0, left);
   }
 
   /** Returns the number of handled inputs. */
-  #runShare(cell: Cell): number {
+  #runShare(cell: Cell, runner: Runner): number {
     cell.isRunnable = false;
-    if (this.#mustRest(cell)) return 0;
-    const endMs = cell.mailbox.length > 1 ? this.#turnMs() + sliceMs : Number.POSITIVE_INFINITY;
+    if (runner.mustRest(cell)) return 0;
+    const endMs = cell.mailbox.length > 1 ? this.#world.turnMs() + sliceMs : Number.POSITIVE_INFINITY;
     let handled = 0;
     while (handled < inputsPerShare && cell.status === 'running') {
       const queued = cell.mailbox.peek();
@@ -68,8 +70,8 @@ export class RunQueue {
       cell.mailbox.remove(queued);
       handled += 1;
       if (queued.link !== null) noteConsumed(queued.link, queued.bytes);
-      if (!isWithdrawn(cell, queued.input)) this.#step(cell, queued.input);
-      if (cell.mailbox.length > 0 && this.#turnMs() >= endMs) break;
+      if (!isWithdrawn(cell, queued.input)) runner.step(cell, queued.input);
+      if (cell.mailbox.length > 0 && this.#world.turnMs() >= endMs) break;
     }
     if (cell.status === 'running' && cell.mailbox.length > 0) this.add(cell);
     return handled;

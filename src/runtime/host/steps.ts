@@ -4,24 +4,34 @@ import type { Effect } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';
 import type { Cell } from './cell.ts';
 import type { Transport } from './delivery/transport.ts';
-import { type EffectTables, perform } from './effect-performer.ts';
+import { perform } from './effect-performer.ts';
+import type { ActorFaultInjector } from './faults/actor-fault-injector.ts';
+import type { HostParts } from './host-parts.ts';
+import type { Runner } from './run-queue.ts';
 import type { Lifecycle } from './supervision/lifecycle.ts';
 
-export class Steps {
-  readonly #tables: EffectTables;
+export class Steps implements Runner {
+  readonly #parts: HostParts;
   readonly #lifecycle: Lifecycle;
   readonly #transport: Transport;
+  readonly #injector: ActorFaultInjector;
   #touched: Cell[] = [];
 
-  constructor(tables: EffectTables, lifecycle: Lifecycle, transport: Transport) {
-    this.#tables = tables;
-    this.#lifecycle = lifecycle;
-    this.#transport = transport;
+  constructor(parts: HostParts, injector: ActorFaultInjector) {
+    this.#parts = parts;
+    this.#lifecycle = parts.lifecycle;
+    this.#transport = parts.transport;
+    this.#injector = injector;
+    parts.lifecycle.events.lastEffects.on((cell, effects) => this.#perform(cell, effects));
   }
 
   /** True if no actor waits for `flush`. */
   get isFlushed(): boolean {
     return this.#touched.length === 0;
+  }
+
+  mustRest(cell: Cell): boolean {
+    return this.#injector.mustRest(cell);
   }
 
   /** Lets an actor handle one input, and carries out its effects. */
@@ -36,8 +46,8 @@ export class Steps {
     try {
       // The host owns the input, so it sets the time in place. A copy for each input would cost as much as a small
       // step.
-      const stamped = stampInPlace(input, this.#tables.host.stamp);
-      this.perform(cell, incarnation.feed(stamped));
+      const stamped = stampInPlace(input, this.#parts.kernel.stamp);
+      this.#perform(cell, incarnation.feed(stamped));
     } catch (error) {
       this.#lifecycle.fail(cell, 'step', input.type, error);
       return;
@@ -56,19 +66,19 @@ export class Steps {
       cell.isTouched = false;
       if (cell.status !== 'running') continue;
       try {
-        this.perform(cell, cell.incarnation?.endTurn(this.#tables.host.stamp) ?? []);
+        this.#perform(cell, cell.incarnation?.endTurn(this.#parts.kernel.stamp) ?? []);
       } catch (error) {
         this.#lifecycle.fail(cell, 'flush', 'flush', error);
       }
     }
   }
 
-  perform(cell: Cell, effects: readonly Effect[]): void {
+  #perform(cell: Cell, effects: readonly Effect[]): void {
     this.#transport.beginEffects();
     for (const effect of effects) {
       // Nothing of a spawned actor may follow its `terminated`.
       if (cell.status === 'ended' && cell.role.isSpawned === true) return;
-      perform(this.#tables, cell, effect);
+      perform(this.#parts, cell, effect);
       this.#transport.inspector?.performed?.(cell.self.path, effect);
     }
   }

@@ -31,7 +31,7 @@ function sendToPaused(effects: Effect[], two = echo, pauseMs = 10) {
     scripted,
     told: scripted.of('b/two', 'tell').map(messageOf),
     failures: scripted.of('a/one', 'askFailed').map(({ failure }) => failure.code),
-    deadLetters: universe.thread('a')?.host.deadLetters.counts(),
+    deadLetters: universe.thread('a')?.host.kernel.deadLetters.counts(),
   };
 }
 

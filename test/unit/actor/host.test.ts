@@ -119,7 +119,7 @@ test('an item for several streams of one thread is sent once, and each stream ge
   host.transport.observe = (_from, _to, _envelope, bytes) => {
     sent += bytes;
   };
-  universe.thread('a')?.host.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'go' }]);
+  universe.thread('a')?.host.kernel.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'go' }]);
   universe.thread('a')?.wake();
   universe.runFor(20);
   const items = scripted.of('a/one', 'item').map(({ id, body }) => ({ id, body: body as { bytes: Uint8Array } }));
@@ -189,7 +189,7 @@ test('a watcher sees running, terminated when the actor fails, and running again
     return [];
   });
   universe.runFor(20);
-  universe.thread('a')?.host.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'break' }]);
+  universe.thread('a')?.host.kernel.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'break' }]);
   universe.thread('a')?.wake();
   universe.runFor(1_000);
   expect(scripted.of('a/one', 'watched').map(({ status, incarnation }) => [status, incarnation])).toEqual([
@@ -434,7 +434,7 @@ test('one actor can be suspended while its neighbour runs on', () => {
   universe.runFor(5);
   universe.thread('b')?.host.suspend('b/two');
   universe.thread('b')?.host.start({ path: 'b/other', role: 'scripted', args: null, incarnation: 1 });
-  universe.thread('a')?.host.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'note' }]);
+  universe.thread('a')?.host.kernel.send('b', 'a/one', 'b/two', [1, 'b/two', 'a/one', 1, { type: 'note' }]);
   universe.thread('a')?.wake();
   universe.runFor(50);
   expect(scripted.of('b/two', 'tell')).toHaveLength(0);

@@ -40,7 +40,7 @@ function run(actor: Actor): Run {
     const cell = host?.cellAt('t/actor');
     if (host === undefined || cell === undefined) throw new Error('no actor');
     const from = { path: 't/actor', incarnation: 1 };
-    host.deliver(cell, { type: 'tell', from, body: { type: 'word', message: word } as never });
+    host.kernel.deliver(cell, { type: 'tell', from, body: { type: 'word', message: word } as never });
     universe.thread('t')?.wake();
   };
   return { universe, logged, faults, say };

@@ -76,7 +76,7 @@ function startCandidates(count: number, { seed = 1, ttlSeconds = 2, areLinked = 
     const thread = must(universe.thread(name), 'a living candidate');
     const from = { path: 's/test', incarnation: 1 };
     const cell = must(thread.host.cellAt(`${name}/c`), 'a living candidate');
-    thread.host.deliver(cell, { type: 'tell', from, body: { type, message: null } as never });
+    thread.host.kernel.deliver(cell, { type: 'tell', from, body: { type, message: null } as never });
     thread.wake();
   };
   return { universe, log, last, leaders, say };

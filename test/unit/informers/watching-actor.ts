@@ -56,7 +56,7 @@ export function startWatching(servers: number, seed = 1, silenceMs = 500): Watch
   const order = (type: string): void => {
     const thread = must(universe.thread('w'), 'watcher');
     const cell = must(thread.host.cellAt('w/watcher'), 'watcher');
-    thread.host.deliver(cell, {
+    thread.host.kernel.deliver(cell, {
       type: 'tell',
       from: { path: 'w/test', incarnation: 1 },
       body: { type, message: null } as never,

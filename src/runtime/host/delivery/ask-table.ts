@@ -12,7 +12,7 @@ import { type SendFailureCode, sendFailures } from '../../actor/failure.ts';
 import type { AnyProtocol, Ask } from '../../actor/protocol.ts';
 import type { ThrownError } from '../../actor/thrown.ts';
 import type { Cell } from '../cell.ts';
-import { FaultPlane } from '../faults/link-faults.ts';
+import type { FaultPlane } from '../faults/link-faults.ts';
 import type { Arrival, Kernel } from '../kernel.ts';
 import { type AskEnvelope, type Envelope, operation } from './envelope.ts';
 import type { Offer } from './outbound-link.ts';
@@ -162,7 +162,7 @@ export class AskTable {
   /** Handles the loss of a thread: asks to it fail, and asks from it are cancelled. */
   peerGone(peer: string): void {
     for (const [askId, entry] of this.#outstanding)
-      if (entry.peer === peer) this.#kernel.inFlight.behind(entry.to, () => this.#fail(askId, 'peerFailed'));
+      if (entry.peer === peer) this.#kernel.deadSenders.behind(entry.to, () => this.#fail(askId, 'peerFailed'));
     for (const askId of this.#requestOf.get(peer)?.keys() ?? []) this.receiveCancel(peer, askId);
     this.#requestOf.delete(peer);
   }

@@ -6,40 +6,20 @@
 import { unreachable } from '../../../base/assert.ts';
 import { isStopRequest } from '../../actor/control.ts';
 import type { AnyProtocol, Tell } from '../../actor/protocol.ts';
+import type { HostParts } from '../host-parts.ts';
 import type { Arrival, Kernel } from '../kernel.ts';
-import type { Children } from '../supervision/children.ts';
-import type { DeathWatches } from '../supervision/death-watches.ts';
-import type { Lifecycle } from '../supervision/lifecycle.ts';
-import type { Stops } from '../supervision/stops.ts';
-import type { AskTable } from './ask-table.ts';
-import type { Drain } from './drain.ts';
 import { type Envelope, operation } from './envelope.ts';
 import { type InboundLink, noteConsumed } from './mailbox.ts';
-import type { RestartBuffer } from './restart-buffer.ts';
-import type { StreamTable } from './stream-table.ts';
-import type { Transport } from './transport.ts';
+import type { HeldMessage } from './restart-buffer.ts';
 
 type Addressed = Extract<Envelope, readonly [(typeof operation)['tell' | 'ask' | 'subscribe'], ...unknown[]]>;
 
-export interface Dispatch {
-  readonly kernel: Kernel;
-  readonly transport: Transport;
-  readonly asks: AskTable;
-  readonly streams: StreamTable;
-  readonly watches: DeathWatches;
-  readonly held: RestartBuffer;
-  readonly children: Children;
-  readonly lifecycle: Lifecycle;
-  readonly stops: Stops;
-  readonly drain: Drain;
-}
-
 /** Dispatches one envelope from `link`. `bytes` is its size in the link's window. */
-export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: Envelope, bytes: number): void {
-  const { kernel, transport, asks, streams, watches, children } = tables;
+export function dispatchEnvelope(parts: HostParts, link: InboundLink, envelope: Envelope, bytes: number): void {
+  const { kernel, transport, asks, streams, watches, children } = parts;
   const arrival: Arrival = { link, bytes };
   const { peer } = link;
-  if (intercept(tables, peer, envelope, bytes)) return consume(arrival);
+  if (intercept(parts, peer, envelope, bytes)) return consume(arrival);
   switch (envelope[0]) {
     case operation.tell:
       return deliverTell(kernel, arrival, envelope);
@@ -71,7 +51,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       consume(arrival);
       return asks.receiveCancel(peer, envelope[1]);
     case operation.watch:
-      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], isAboutToStart(tables, envelope[1]));
+      return watches.watchers.receiveWatch(peer, envelope[1], envelope[2], isAboutToStart(parts, envelope[1]));
     case operation.unwatch:
       return watches.watchers.receiveUnwatch(peer, envelope[1], envelope[2]);
     case operation.watchedAck:
@@ -85,7 +65,7 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
       return children.receive(envelope[1], envelope[2]);
     case operation.marker:
       consume(arrival);
-      return envelope[1] ? tables.drain.answered(peer) : transport.pass(peer, [operation.marker, true]);
+      return envelope[1] ? parts.drain.answered(peer) : transport.pass(peer, [operation.marker, true]);
     case operation.ping:
       kernel.send(peer, kernel.thread, peer, [operation.pong]);
       return;
@@ -98,13 +78,13 @@ export function dispatchEnvelope(tables: Dispatch, link: InboundLink, envelope: 
   }
 }
 
-function isAboutToStart({ children, lifecycle }: Dispatch, path: string): boolean {
+function isAboutToStart({ children, lifecycle }: HostParts, path: string): boolean {
   return children.hosted.isExpected(path) || lifecycle.isExpected(path);
 }
 
 /** Returns whether the host keeps an envelope for a later incarnation, or answers it itself. */
-function intercept(tables: Dispatch, peer: string, envelope: Envelope, bytes: number): boolean {
-  const { kernel, held, children, stops } = tables;
+function intercept(parts: HostParts, peer: string, envelope: Envelope, bytes: number): boolean {
+  const { kernel, held, children, stops } = parts;
   const isAddressed =
     envelope[0] === operation.tell || envelope[0] === operation.ask || envelope[0] === operation.subscribe;
   if (isAddressed && children.hosted.isExpected(envelope[1])) children.hosted.holdMessages(envelope[1]);
@@ -116,12 +96,12 @@ function intercept(tables: Dispatch, peer: string, envelope: Envelope, bytes: nu
     return true;
   }
   const isFull = isAddressed && (kernel.cellAt(envelope[1])?.mailbox.isOverLimit ?? held.isOverLimit(envelope[1]));
-  if (isFull) refuse(tables, peer, envelope);
+  if (isFull) refuse(parts, peer, envelope);
   return isFull || held.take(peer, envelope, bytes);
 }
 
 /** Turns a message for a full mailbox into a dead letter, and tells its sender if that waits for an outcome. */
-function refuse({ kernel, streams }: Dispatch, peer: string, envelope: Addressed): void {
+function refuse({ kernel, streams }: HostParts, peer: string, envelope: Addressed): void {
   const [, to, from] = envelope;
   const body = envelope[0] === operation.tell ? envelope[4] : envelope[6];
   kernel.addDeadLetter('mailboxFull', to, from, body.type);
@@ -129,10 +109,9 @@ function refuse({ kernel, streams }: Dispatch, peer: string, envelope: Addressed
   else if (envelope[0] === operation.subscribe) streams.reject(peer, envelope);
 }
 
-/** Dispatches the messages that have waited for the actor at `path`. Their links have their credit back already. */
-export function dispatchHeld(tables: Dispatch, path: string): void {
-  for (const { peer, envelope, bytes } of tables.held.release(path))
-    dispatchEnvelope(tables, { peer, messages: 0, bytes: 0 }, envelope, bytes);
+/** Dispatches a message that has waited for its receiver. Its link has the credit back already. */
+export function dispatchHeld(parts: HostParts, { peer, envelope, bytes }: HeldMessage): void {
+  dispatchEnvelope(parts, { peer, messages: 0, bytes: 0 }, envelope, bytes);
 }
 
 function deliverTell(

@@ -1,12 +1,12 @@
 /**
  * The messages that were on a slow link when their sender's thread died. They still arrive, as packets do that have
- * left their machine, and the news of the death stays behind them, as the end of a TCP connection does. The next
+ * left their machine, and the notice of the death stays behind them, as the end of a TCP connection does. The next
  * incarnation has a new connection, so its messages can overtake them. Only in simulation.
  */
-import { must } from '../../../base/assert.ts';
+
 import { isStopRequest } from '../../actor/control.ts';
-import type { HostClock } from '../host-clock.ts';
-import { type Dispatch, dispatchEnvelope } from './dispatch.ts';
+import type { HostParts } from '../host-parts.ts';
+import { dispatchEnvelope } from './dispatch.ts';
 import { operation } from './envelope.ts';
 import type { InFlightMessage } from './transport.ts';
 
@@ -19,57 +19,36 @@ function outlivesSender({ envelope }: InFlightMessage): boolean {
   return !(isStopRequest(envelope[6]) && envelope[6].isFromOwner);
 }
 
-/** Calls `run` in a turn of the host. */
-type After = (delayMs: number, run: () => void) => void;
-
 /** The messages of dead threads that are on their way to one host. */
 export class InFlight {
-  readonly #tables: Dispatch;
-  readonly #clock: HostClock;
-  readonly #after: After;
-  /** By the path of the sender. */
-  readonly #senders = new Map<string, { messages: number; readonly waiting: (() => void)[] }>();
+  readonly #parts: HostParts;
 
-  constructor(tables: Dispatch, clock: HostClock, after: After) {
-    this.#tables = tables;
-    this.#clock = clock;
-    this.#after = after;
+  constructor(parts: HostParts) {
+    this.#parts = parts;
   }
 
   /** Returns what this host leaves behind when its own thread dies. */
   takeRemains(): { readonly messages: readonly InFlightMessage[]; readonly lastAsk: number } {
-    const { transport, asks } = this.#tables;
-    const messages = transport.takeInFlight(this.#clock.now().monotonicMs).filter(outlivesSender);
+    const { kernel, transport, asks } = this.#parts;
+    const messages = transport.takeInFlight(kernel.clock.now().monotonicMs).filter(outlivesSender);
     return { messages, lastAsk: asks.lastAsk };
   }
 
   /** Announces a message of the dead `thread`. Returns the function that must be called when it arrives. */
   expect(thread: string, message: InFlightMessage): () => void {
-    const sender = this.#senders.get(message.from) ?? { messages: 0, waiting: [] };
-    this.#senders.set(message.from, sender);
-    sender.messages += 1;
-    return () => this.#after(0, () => this.#arrive(thread, message));
-  }
-
-  /** Calls `run` after the last message from `path` has arrived, or at once if there is none. */
-  behind(path: string, run: () => void): void {
-    const sender = this.#senders.get(path);
-    if (sender === undefined) run();
-    else sender.waiting.push(run);
+    const { kernel } = this.#parts;
+    kernel.deadSenders.expect(message.from);
+    return () => kernel.later(0, () => this.#arrive(thread, message));
   }
 
   #arrive(thread: string, message: InFlightMessage): void {
     const { from, envelope, length } = message;
-    const { transport, asks } = this.#tables;
+    const { kernel, transport, asks } = this.#parts;
     transport.inspector?.arrived?.(thread, [message]);
     // Its link is gone, so the message counts in no window.
-    dispatchEnvelope(this.#tables, { peer: thread, messages: 0, bytes: 0 }, envelope, length);
+    dispatchEnvelope(this.#parts, { peer: thread, messages: 0, bytes: 0 }, envelope, length);
     // Nobody else is left to cancel the ask at its deadline.
-    if (envelope[0] === operation.ask) this.#after(envelope[5], () => asks.receiveCancel(thread, envelope[4]));
-    const sender = must(this.#senders.get(from), 'a message in flight was announced');
-    sender.messages -= 1;
-    if (sender.messages > 0) return;
-    this.#senders.delete(from);
-    for (const run of sender.waiting) run();
+    if (envelope[0] === operation.ask) kernel.later(envelope[5], () => asks.receiveCancel(thread, envelope[4]));
+    kernel.deadSenders.arrived(from);
   }
 }

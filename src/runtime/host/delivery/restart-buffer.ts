@@ -4,9 +4,10 @@
  * links, so they hold up no other actor of the thread.
  */
 import { mailboxBytesMax, mailboxInputsMax } from '../../actor/limits.ts';
+import { Emitter } from '../emitter.ts';
 import { type Envelope, operation } from './envelope.ts';
 
-interface HeldMessage {
+export interface HeldMessage {
   readonly peer: string;
   readonly envelope: Envelope;
   readonly bytes: number;
@@ -23,6 +24,7 @@ interface Queue {
 const heldMax = mailboxInputsMax / 2;
 
 export class RestartBuffer {
+  readonly released = new Emitter<[HeldMessage]>();
   readonly #queues = new Map<string, Queue>();
 
   /** Holds the messages to `path` from now on. Returns false if they are held already. */
@@ -52,11 +54,11 @@ export class RestartBuffer {
     return this.#queues.get(path)?.messages.length ?? 0;
   }
 
-  /** Ends the wait, and returns the messages in their order. */
-  release(path: string): readonly HeldMessage[] {
+  /** Ends the wait, and emits the messages in their order. */
+  release(path: string): void {
     const queue = this.#queues.get(path);
     this.#queues.delete(path);
-    return queue?.messages ?? [];
+    for (const message of queue?.messages ?? []) this.released.emit(message);
   }
 
   /** Keeps only the tells of a lost thread, because the numbers of its exchanges mean others on its next link. */

@@ -173,7 +173,7 @@ export class StreamTable {
   peerGone(peer: string): void {
     for (const [subscription, entry] of this.#subscriptions) {
       if (entry.peer === peer)
-        this.#kernel.inFlight.behind(entry.to, () => this.#endSubscription(subscription, 'peerFailed'));
+        this.#kernel.deadSenders.behind(entry.to, () => this.#endSubscription(subscription, 'peerFailed'));
     }
     for (const subscription of this.#streamOf.get(peer)?.keys() ?? []) this.receiveUnsubscribe(peer, subscription);
     this.#streamOf.delete(peer);

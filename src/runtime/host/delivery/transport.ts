@@ -10,9 +10,8 @@ import type { Overflow } from '../../actor/effect.ts';
 import { type FaultPlane, undisturbed } from '../faults/link-faults.ts';
 import type { HostWorld } from '../host-world.ts';
 import type { HostInspector } from '../inspector.ts';
-import type { Kernel } from '../kernel.ts';
 import type { OwnedEnvelope } from './codec.ts';
-import type { DeadLetter } from './dead-letters.ts';
+import type { DeadLetter, DeadLetters } from './dead-letters.ts';
 import type { DirectoryView } from './directory.ts';
 import { type Envelope, isControl, isOrderedStatus, operation } from './envelope.ts';
 import { type InboundLink, isRefillDue } from './mailbox.ts';
@@ -61,14 +60,16 @@ interface Link {
 /** Is called with each message that is sent. */
 export type Observe = (from: string, to: string, envelope: Envelope, bytes: number) => void;
 
-type TransportHost = Pick<Kernel, 'thread' | 'routeOf' | 'addDeadLetter'>;
+interface Router {
+  routeOf(path: string): string | undefined;
+}
 
 export class Transport {
   readonly thread: string;
   observe: Observe | null = null;
   /** Only in simulation. */
   inspector: HostInspector | null = null;
-  readonly #host: TransportHost;
+  readonly #deadLetters: DeadLetters;
   readonly #faults: FaultPlane;
   readonly #ownPacking: Packing = copying();
   readonly #othersPacking: Packing;
@@ -86,13 +87,13 @@ export class Transport {
   readonly #releaseAtMs = new Map<string, MonotonicMs>();
 
   constructor(
-    host: TransportHost,
+    thread: string,
+    deadLetters: DeadLetters,
     faults: FaultPlane,
     { sharesHeap, directory }: Pick<HostWorld, 'sharesHeap' | 'directory'>,
   ) {
-    const { thread } = host;
     this.thread = thread;
-    this.#host = host;
+    this.#deadLetters = deadLetters;
     this.#faults = faults;
     this.#directory = directory;
     this.#othersPacking = sharesHeap ? this.#ownPacking : encoding;
@@ -208,14 +209,15 @@ export class Transport {
   }
 
   /** Sends the delayed messages that are due. */
-  release(nowMs: MonotonicMs): void {
+  release(nowMs: MonotonicMs, router: Router): void {
     for (let due = this.#delayed.takeDue(nowMs); due !== undefined; due = this.#delayed.takeDue(nowMs)) {
       const { peer, link, parcel, handling, letter } = due;
       // The thread of a stopped actor is removed, and would take the tell along.
-      if (letter !== null && this.#host.routeOf(letter.to) !== peer) this.#noteDead('noRoute', letter);
+      if (letter !== null && router.routeOf(letter.to) !== peer)
+        this.#deadLetters.add({ reason: 'noRoute', ...letter });
       else if (link !== null && link !== this.#links.get(peer)?.outbound) continue;
       else if (this.#hand(peer, parcel, handling) === 'rejected' && letter !== null)
-        this.#noteDead('mailboxFull', letter);
+        this.#deadLetters.add({ reason: 'mailboxFull', ...letter });
     }
     // Clearing a map allocates a new table, even if the map is empty.
     if (this.#releaseAtMs.size > 0 && this.#delayed.length === 0) this.#releaseAtMs.clear();
@@ -302,10 +304,6 @@ export class Transport {
   #behindMs(pair: string): number {
     const atMs = this.#releaseAtMs.get(pair) ?? 0;
     return atMs >= (this.#delayed.nextAtMs() ?? Infinity) ? atMs : 0;
-  }
-
-  #noteDead(reason: DeadLetter['reason'], { to, from, type }: Omit<DeadLetter, 'reason'>): void {
-    this.#host.addDeadLetter(reason, to, from, type);
   }
 
   #linkTo(peer: string): Link {

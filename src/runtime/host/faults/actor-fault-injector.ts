@@ -2,7 +2,6 @@
 
 import type { Cell } from '../cell.ts';
 import type { Kernel } from '../kernel.ts';
-import type { RunQueue } from '../run-queue.ts';
 import type { HostedChildren } from '../supervision/hosted-children.ts';
 import type { Lifecycle } from '../supervision/lifecycle.ts';
 import type { ActorFaultRule, ActorFaultRules } from './actor-faults.ts';
@@ -10,9 +9,8 @@ import type { ActorFaultRule, ActorFaultRules } from './actor-faults.ts';
 export interface ActorFaultInjectorOptions {
   readonly kernel: Kernel;
   readonly lifecycle: Lifecycle;
-  readonly holds: ActorFaultRules;
+  readonly actorFaults: ActorFaultRules;
   readonly children: HostedChildren;
-  readonly runnable: RunQueue;
 }
 
 export class ActorFaultInjector {
@@ -26,21 +24,21 @@ export class ActorFaultInjector {
 
   /** Pauses an actor and its children, also across their crashes. */
   suspend(path: string): void {
-    this.#options.holds.suspended.add(path);
+    this.#options.actorFaults.suspended.add(path);
     this.#update(path);
   }
 
   /** Ends the pause of `suspend`. Returns false if there was none. */
   resume(path: string): boolean {
-    if (!this.#options.holds.suspended.delete(path)) return false;
+    if (!this.#options.actorFaults.suspended.delete(path)) return false;
     this.#update(path);
     return true;
   }
 
-  /** Replaces the holds. */
+  /** Replaces the rules. */
   set(all: readonly ActorFaultRule[]): void {
-    const { holds, lifecycle, children } = this.#options;
-    if (!holds.set(all)) return;
+    const { actorFaults, lifecycle, children } = this.#options;
+    if (!actorFaults.set(all)) return;
     for (const cell of this.#resting.keys()) this.#endRest(cell);
     // Parents come before their children.
     for (const cell of lifecycle.cells()) this.#setStatus(cell);
@@ -49,9 +47,9 @@ export class ActorFaultInjector {
 
   /** Returns whether an actor is starting, or is slowed and has used up its share of time. It is then run later. */
   mustRest(cell: Cell): boolean {
-    const { kernel, holds } = this.#options;
+    const { kernel, actorFaults } = this.#options;
     const nowMs = kernel.stamp.monotonicMs;
-    const restMs = nowMs < cell.readyAtMs ? cell.readyAtMs - nowMs : holds.restMs(cell.self.path, nowMs);
+    const restMs = nowMs < cell.readyAtMs ? cell.readyAtMs - nowMs : actorFaults.restMs(cell.self.path, nowMs);
     if (restMs > 0 && !this.#resting.has(cell))
       this.#resting.set(
         cell,
@@ -80,6 +78,6 @@ export class ActorFaultInjector {
   }
 
   #offer(cell: Cell): void {
-    if (cell.status === 'running' && cell.mailbox.length > 0) this.#options.runnable.add(cell);
+    if (cell.status === 'running' && cell.mailbox.length > 0) this.#options.kernel.runnable.add(cell);
   }
 }

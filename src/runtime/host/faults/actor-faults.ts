@@ -13,29 +13,29 @@ export type ActorFaultRule =
 export class ActorFaultRules {
   /** The actors that were paused by a call to this host. Such a pause ends with a kill of the actor. */
   readonly suspended = new Set<string>();
-  #holds: readonly ActorFaultRule[] = [];
+  #rules: readonly ActorFaultRule[] = [];
   #slow: readonly Extract<ActorFaultRule, { type: 'slow' }>[] = [];
 
-  /** Replaces the holds. Returns false if there were none and are none. */
-  set(holds: readonly ActorFaultRule[]): boolean {
-    const isChange = holds.length + this.#holds.length > 0;
-    this.#holds = holds;
-    this.#slow = holds.filter((hold) => hold.type === 'slow');
+  /** Replaces the rules. Returns false if there were none and are none. */
+  set(rules: readonly ActorFaultRule[]): boolean {
+    const isChange = rules.length + this.#rules.length > 0;
+    this.#rules = rules;
+    this.#slow = rules.filter((rule) => rule.type === 'slow');
     return isChange;
   }
 
   isKilled(path: string): boolean {
-    return this.#holds.some((hold) => hold.type === 'kill' && hold.path === path);
+    return this.#rules.some((rule) => rule.type === 'kill' && rule.path === path);
   }
 
   isPaused(path: string): boolean {
-    return this.suspended.has(path) || this.#holds.some((hold) => hold.type === 'pause' && isWithin(path, hold.path));
+    return this.suspended.has(path) || this.#rules.some((rule) => rule.type === 'pause' && isWithin(path, rule.path));
   }
 
   /** Returns how long an actor has to rest from now on, or 0 if it can run. */
   restMs(path: string, nowMs: number): number {
     if (this.#slow.length === 0) return 0;
-    const own = this.#slow.filter((hold) => isWithin(path, hold.path));
+    const own = this.#slow.filter((rule) => isWithin(path, rule.path));
     return restMs(own, nowMs);
   }
 }

@@ -4,7 +4,7 @@
  * again with that thread.
  */
 import { assert } from '../../../base/assert.ts';
-import { assertPath, isWithin, parentOf } from '../../actor/address.ts';
+import { assertPath, isWithin } from '../../actor/address.ts';
 import { reviveError, type ThrownError } from '../../actor/thrown.ts';
 import type { ActorSpec, Cell, Child } from '../cell.ts';
 import { copyArgs } from '../delivery/codec.ts';
@@ -35,7 +35,13 @@ export class Children {
     this.#transport = options.transport;
     this.#lifecycle = options.lifecycle;
     this.#world = options.world;
-    this.hosted = new HostedChildren(options, (path, event) => this.receive(path, event));
+    this.hosted = new HostedChildren(options);
+    this.hosted.localEvents.on((path, event) => this.receive(path, event));
+    const { events } = options.lifecycle;
+    events.reconfigured.on((parent) => this.#inheritArgs(parent));
+    events.ending.on((parent, isKilled) => {
+      for (const child of parent.children.values()) this.#end(child, isKilled);
+    });
   }
 
   /**
@@ -56,7 +62,7 @@ export class Children {
       assertPath(thread);
       assert(isWithin(path, parent.self.path), 'a child on another thread has a path below its parent', { path });
     }
-    if (former !== undefined) this.end(former, false);
+    if (former !== undefined) this.#end(former, false);
     const spec = { ...given, args: copyArgs(childArgs?.(parent.spec.args, given.args) ?? given.args) };
     const flags = { isLost: false, isStopping: false, wasKilled: false };
     const child: Child = { id: '', parent, thread, spec, onGone: [], ...flags };
@@ -71,7 +77,7 @@ export class Children {
   }
 
   /** Passes the new arguments of a parent on, if its children inherit them. */
-  inheritArgs({ role: { childArgs }, spec, children }: Cell): void {
+  #inheritArgs({ role: { childArgs }, spec, children }: Cell): void {
     if (childArgs === undefined) return;
     for (const child of children.values()) this.reconfigure(child, childArgs(spec.args, child.spec.args));
   }
@@ -93,16 +99,9 @@ export class Children {
   }
 
   /** Ends a child at once. */
-  end(child: Child, isKilled: boolean): void {
+  #end(child: Child, isKilled: boolean): void {
     this.#order(child, { type: 'end', id: child.id, isKilled });
     this.#forget(child);
-  }
-
-  /** Returns the thread of an own child. Unlike its placement, this lasts until its end is known here. */
-  threadOf(path: string): string | undefined {
-    if (this.remote.size === 0) return undefined;
-    const child = this.#kernel.cellAt(parentOf(path) ?? '')?.children.get(path);
-    return child?.isLost === false ? child.thread : undefined;
   }
 
   receive(path: string, event: ChildEvent): void {

@@ -267,7 +267,7 @@ export class DeathWatches {
 
   #tell(cell: Cell, path: string, interest: Interest): void {
     const { incarnation, status, watchers } = interest;
-    this.#kernel.inFlight.behind(path, () => {
+    this.#kernel.deadSenders.behind(path, () => {
       if (watchers.has(cell)) this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
     });
   }

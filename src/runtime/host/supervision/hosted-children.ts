@@ -9,6 +9,7 @@ import { isCurrent } from '../delivery/directory.ts';
 import { operation } from '../delivery/envelope.ts';
 import type { RestartBuffer } from '../delivery/restart-buffer.ts';
 import type { Transport } from '../delivery/transport.ts';
+import { Emitter } from '../emitter.ts';
 import type { ActorFaultRule, ActorFaultRules } from '../faults/actor-faults.ts';
 import type { HostWorld } from '../host-world.ts';
 import type { Kernel } from '../kernel.ts';
@@ -19,11 +20,9 @@ export interface HostedChildrenOptions {
   readonly kernel: Kernel;
   readonly transport: Transport;
   readonly lifecycle: Lifecycle;
-  readonly holds: ActorFaultRules;
+  readonly actorFaults: ActorFaultRules;
   readonly held: RestartBuffer;
   readonly world: HostWorld;
-  /** Dispatches the messages that have waited for a path. */
-  readonly releaseHeld: (path: string) => void;
 }
 
 interface Hosted {
@@ -38,13 +37,21 @@ interface Hosted {
 export class HostedChildren {
   /** Counts the events that parents have been told. */
   changes = 0;
+  /** The events for parents on this thread. */
+  readonly localEvents = new Emitter<[path: string, event: ChildEvent]>();
   readonly #options: HostedChildrenOptions;
-  readonly #tellOwnHost: (path: string, event: ChildEvent) => void;
   readonly #hosted = new Map<string, Hosted>();
 
-  constructor(options: HostedChildrenOptions, tellOwnHost: (path: string, event: ChildEvent) => void) {
+  constructor(options: HostedChildrenOptions) {
     this.#options = options;
-    this.#tellOwnHost = tellOwnHost;
+    const { events } = options.lifecycle;
+    events.started.on(({ path, parent, incarnation }) => {
+      if (parent !== undefined && incarnation > 1) this.#tell(path, { type: 'started', incarnation });
+    });
+    events.childEscalated.on((spec, error) => this.#escalate(spec, error));
+    events.terminated.on(({ path, parent }) => {
+      if (parent !== undefined && this.#hosted.get(path)?.killed === null) this.#gone(path);
+    });
   }
 
   killed(): readonly ActorSpec[] {
@@ -59,12 +66,12 @@ export class HostedChildren {
 
   /** Holds the messages to an expected child until it has started, or its placement has been withdrawn. */
   holdMessages(path: string): void {
-    const { kernel, held, lifecycle, releaseHeld } = this.#options;
+    const { kernel, held, lifecycle } = this.#options;
     if (!held.hold(path)) return;
     const stopFollowing = kernel.followRoute(path, () => {
       if (this.isExpected(path)) return;
       stopFollowing();
-      if (lifecycle.restartingAt(path) === undefined) releaseHeld(path);
+      if (lifecycle.restartingAt(path) === undefined) held.release(path);
     });
   }
 
@@ -75,9 +82,9 @@ export class HostedChildren {
     this.#end(path, false);
     const hosted: Hosted = { id, parent, peer, killed: null };
     this.#hosted.set(path, hosted);
-    if (this.#options.holds.isKilled(path)) this.#keepDown(hosted, spec);
+    if (this.#options.actorFaults.isKilled(path)) this.#keepDown(hosted, spec);
     else this.#options.lifecycle.start(spec);
-    this.#options.releaseHeld(path);
+    this.#options.held.release(path);
   }
 
   receive(peer: string, path: string, order: ChildOrder): void {
@@ -98,23 +105,14 @@ export class HostedChildren {
     return true;
   }
 
-  started({ path, incarnation }: ActorSpec): void {
-    if (incarnation > 1) this.#tell(path, { type: 'started', incarnation });
-  }
-
-  /** Must be called when the lifecycle is done with a child. */
-  ended({ path }: ActorSpec): void {
-    if (this.#hosted.get(path)?.killed === null) this.#gone(path);
-  }
-
   /** Fails the parent of a child. */
-  escalate({ path }: ActorSpec, error: unknown): void {
+  #escalate({ path }: ActorSpec, error: unknown): void {
     this.#tell(path, { type: 'escalate', error: describeError(error) });
   }
 
   /** Kills the children that are held now, and starts those that are not held any more. */
   apply(all: readonly ActorFaultRule[]): void {
-    const { lifecycle, holds } = this.#options;
+    const { lifecycle, actorFaults } = this.#options;
     for (const { type, path } of all) {
       const cell = lifecycle.cellAt(path) ?? lifecycle.restartingAt(path);
       const hosted = this.#hosted.get(path);
@@ -124,7 +122,7 @@ export class HostedChildren {
     }
     for (const [path, hosted] of this.#hosted) {
       const spec = hosted.killed;
-      if (spec === null || holds.isKilled(path)) continue;
+      if (spec === null || actorFaults.isKilled(path)) continue;
       hosted.killed = null;
       this.#orEscalate(spec, () => lifecycle.start(spec));
     }
@@ -147,7 +145,7 @@ export class HostedChildren {
     try {
       start();
     } catch (error) {
-      this.escalate(spec, error);
+      this.#escalate(spec, error);
       this.#gone(spec.path);
     }
   }
@@ -182,7 +180,7 @@ export class HostedChildren {
     const { kernel, transport } = this.#options;
     this.changes += 1;
     const event = { id: hosted.id, parent: hosted.parent, ...change };
-    if (hosted.peer === kernel.thread) this.#tellOwnHost(path, event);
+    if (hosted.peer === kernel.thread) this.localEvents.emit(path, event);
     else transport.pass(hosted.peer, [operation.childEvent, path, event]);
   }
 }

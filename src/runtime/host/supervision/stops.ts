@@ -22,6 +22,7 @@ export class Stops {
 
   constructor(options: StopsOptions) {
     this.#options = options;
+    options.lifecycle.events.terminated.on(({ path }) => this.#confirm(path));
   }
 
   /** Stops an actor of this host for good. Returns false if there is none. */
@@ -40,8 +41,7 @@ export class Stops {
     return true;
   }
 
-  /** Must be called when an actor has ended and will not be restarted. */
-  ended(path: string): void {
+  #confirm(path: string): void {
     const waiting = this.#waiting.get(path) ?? [];
     this.#waiting.delete(path);
     for (const onEnded of waiting) onEnded();

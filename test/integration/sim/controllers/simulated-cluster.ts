@@ -159,8 +159,8 @@ export class SimulatedCluster {
     this.#outbox.push({ type: 'ask', to, id, body: { type: 'call', request }, timeoutMs: 6_000 });
     const thread = must(this.universe.thread('test'), 'the test thread');
     const cell = must(thread.host.cellAt(clientPath), 'the client');
-    thread.host.deliver(cell, { type: 'timer', key: 'go' } as never);
-    thread.host.deliver(cell, {
+    thread.host.kernel.deliver(cell, { type: 'timer', key: 'go' } as never);
+    thread.host.kernel.deliver(cell, {
       type: 'tell',
       from: { path: clientPath, incarnation: 1 },
       body: { type: 'go' } as never,
