@@ -160,6 +160,7 @@ export type { Service } from './kubernetes/kinds/service/types.ts';
 export type { ServiceAccount } from './kubernetes/kinds/serviceaccount/types.ts';
 export type { StatefulSet } from './kubernetes/kinds/statefulset/strategy.ts';
 export type { StorageClass } from './kubernetes/kinds/storageclass/strategy.ts';
+export type { ProgramUser } from './kubernetes/ports/programs-port.ts';
 export type {
   ApiRequest,
   ApiResponse,
@@ -167,6 +168,12 @@ export type {
   ResourceRequest,
 } from './kubernetes/protocol/apiserver.ts';
 export type { RuntimeHandler } from './kubernetes/protocol/runtime-handlers.ts';
+export type {
+  ForwardedAnswer,
+  ForwardedRequest,
+  SimulatedExtension,
+} from './kubernetes/simulated-ports/simulated-extensions.ts';
+export type { SimulatedWebhook, WebhookReview } from './kubernetes/simulated-ports/simulated-webhooks.ts';
 export type { Credential } from './node/images/challenge.ts';
 export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
@@ -189,13 +196,6 @@ export type { ThrownError } from './runtime/actor/thrown.ts';
 export type { SlownessOptions } from './runtime/fabric/slowdown.ts';
 export type { FaultRule } from './runtime/host/faults/link-faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
-export type { ProgramUser } from './runtime/ports/programs-port.ts';
-export type {
-  ForwardedAnswer,
-  ForwardedRequest,
-  SimulatedExtension,
-} from './runtime/sim/simulated-extensions.ts';
-export type { SimulatedWebhook, WebhookReview } from './runtime/sim/simulated-webhooks.ts';
 export type { ActorStream } from './runtime/spawned/actor-stream.ts';
 export type { CustomActor, CustomActorContext, CustomEffect } from './runtime/spawned/context-types.ts';
 export {

@@ -23,17 +23,17 @@ import { readinessOf } from '../../src/control-plane/apiserver/requests/handlers
 import { Relays } from '../../src/control-plane/apiserver/requests/sessions/relays.ts';
 import { Sessions } from '../../src/control-plane/apiserver/requests/sessions/sessions.ts';
 import { WatchHub } from '../../src/control-plane/apiserver/requests/watches/watch-hub.ts';
+import type { AuditEvent } from '../../src/kubernetes/ports/audit-port.ts';
+import type { CryptoEvent } from '../../src/kubernetes/ports/crypto-port.ts';
+import type { DocumentEvent } from '../../src/kubernetes/ports/document-port.ts';
+import { type ExtensionEvent, isStreamEvent } from '../../src/kubernetes/ports/extensions-port.ts';
+import type { WebhookEvent } from '../../src/kubernetes/ports/webhooks-port.ts';
 import type { ApiServerProtocol } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { FlowRunner } from '../../src/runtime/actor/flow-runner.ts';
 import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
-import type { AuditEvent } from '../../src/runtime/ports/audit-port.ts';
-import type { CryptoEvent } from '../../src/runtime/ports/crypto-port.ts';
-import type { DocumentEvent } from '../../src/runtime/ports/document-port.ts';
-import { type ExtensionEvent, isStreamEvent } from '../../src/runtime/ports/extensions-port.ts';
-import type { WebhookEvent } from '../../src/runtime/ports/webhooks-port.ts';
 
 /** The events of the ports. */
 interface ApiServerEvents {

@@ -5,6 +5,7 @@
  * A single master serves the address itself until its first failure (port-loan.ts).
  */
 import { combineLatest, concat, EMPTY, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
+import type { RelayEvent } from '../../src/kubernetes/ports/relay-port.ts';
 import type { BalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
@@ -12,7 +13,6 @@ import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';
 import { replies } from '../../src/runtime/actor/serving.ts';
-import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
 import { CheckedMasters } from './checked-masters.ts';
 import { MasterAddresses } from './master-addresses.ts';
 import { PortLoan } from './port-loan.ts';

@@ -15,11 +15,11 @@ import {
   take,
 } from 'rxjs';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
+import type { RelayEvent } from '../../src/kubernetes/ports/relay-port.ts';
 import type { BalancerArgs, Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { askRequest } from '../../src/runtime/actor/messages.ts';
-import type { RelayEvent } from '../../src/runtime/ports/relay-port.ts';
 import { relay } from './relay.ts';
 
 /** A connection to a paused master stays silent for this time, which is longer than clients wait for a handshake. */

@@ -22,13 +22,13 @@ import {
 } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
+import type { RelayCommand } from '../../src/kubernetes/ports/relay-port.ts';
 import type { Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { type BackendState, Backends } from '../../src/node/network/backends.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type AskRequest, askRequest } from '../../src/runtime/actor/messages.ts';
-import type { RelayCommand } from '../../src/runtime/ports/relay-port.ts';
 import { relay } from './relay.ts';
 
 /** Even on a busy machine, an API server answers within this time. */

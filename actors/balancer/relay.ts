@@ -1,5 +1,5 @@
+import type { RelayCommand } from '../../src/kubernetes/ports/relay-port.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import type { RelayCommand } from '../../src/runtime/ports/relay-port.ts';
 
 /** Returns the effect that sends a command to the balancer's port. */
 export function relay(command: RelayCommand): Effect {

@@ -4,14 +4,14 @@ import { decodeBase64 } from '../../src/base/base64.ts';
 import { utf8Text } from '../../src/base/bytes.ts';
 import { secretResource } from '../../src/control-plane/controllers/resources.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
-import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import {
   authoritySecret,
   type CertificateArgs,
   type CertificateEvent,
   type CertificateOrder,
   type IssuedCertificate,
-} from '../../src/runtime/ports/certificate-port.ts';
+} from '../../src/kubernetes/ports/certificate-port.ts';
+import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 const secret = { verb: 'get', resource: secretResource, namespace: 'kube-system', name: authoritySecret.name } as const;
 

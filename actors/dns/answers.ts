@@ -4,15 +4,15 @@ import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { EndpointSlice } from '../../src/kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
-import { answerQuestion } from '../../src/node/network/dns/answer-question.ts';
-import { Directory, directoryIndexes } from '../../src/node/network/dns/directory.ts';
-import { firstListTimeoutMs } from '../../src/node/network/dns/limits.ts';
-import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import {
   type NameServerCommand,
   type NameServerEvent,
   serverFailure,
-} from '../../src/runtime/ports/name-server-port.ts';
+} from '../../src/kubernetes/ports/name-server-port.ts';
+import { answerQuestion } from '../../src/node/network/dns/answer-question.ts';
+import { Directory, directoryIndexes } from '../../src/node/network/dns/directory.ts';
+import { firstListTimeoutMs } from '../../src/node/network/dns/limits.ts';
+import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 type Asked = Extract<NameServerEvent, { type: 'asked' }>;
 

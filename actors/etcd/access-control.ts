@@ -2,9 +2,9 @@
  * Authorizes requests to etcd's API, and serves its Auth service. Until it is enabled, every client may do everything.
  */
 import type { WallMs } from '../../src/base/brand.ts';
+import type { PasswordCommand, PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcCredentials, GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
-import type { PasswordCommand, PasswordEvent } from '../../src/runtime/ports/password-port.ts';
 import { type AuthStore, isRoot, userOf } from '../../src/store/etcd/auth/auth-store.ts';
 import { type BookChange, bookChanges } from '../../src/store/etcd/auth/changes.ts';
 import { authenticateRequest, authenticateResponse } from '../../src/store/etcd/auth/messages.ts';

@@ -5,6 +5,7 @@
  */
 import type { WallMs } from '../../src/base/brand.ts';
 import { fnv1a } from '../../src/base/hash.ts';
+import type { PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
 import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
 import type { EtcdProtocol } from '../../src/kubernetes/protocol/etcd.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
@@ -12,7 +13,6 @@ import type { StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
-import type { PasswordEvent } from '../../src/runtime/ports/password-port.ts';
 import { type Need, needsOf, needsOfMethod, reads } from '../../src/store/etcd/auth/permission.ts';
 import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
 import { isMessage } from '../../src/store/etcd/codec.ts';

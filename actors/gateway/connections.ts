@@ -15,6 +15,7 @@ import type { ForwardHandshake } from '../../src/kubernetes/http/forwarding.ts';
 import { PortWire } from '../../src/kubernetes/http/port-wire.ts';
 import type { Handshake } from '../../src/kubernetes/http/upgrade.ts';
 import type { SessionEnd, Wire, WireEvent } from '../../src/kubernetes/http/wire.ts';
+import type { HttpRequest } from '../../src/kubernetes/ports/listener-port.ts';
 import type {
   ApiResponse,
   ApiServerRef,
@@ -25,7 +26,6 @@ import { sessionChunkBytesMax, sessionInputTimeoutMs } from '../../src/kubernete
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
-import type { HttpRequest } from '../../src/runtime/ports/listener-port.ts';
 import { http, respond } from './listener-effects.ts';
 import { PassedUpgrades } from './passed-upgrades.ts';
 import { StreamSockets } from './stream-sockets.ts';

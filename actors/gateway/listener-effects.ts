@@ -1,9 +1,9 @@
 /** Creates the effects that send commands to the gateway's listener. */
 
 import { responseHeaders } from '../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
+import type { ListenerCommand } from '../../src/kubernetes/ports/listener-port.ts';
 import type { ApiResponse } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
-import type { ListenerCommand } from '../../src/runtime/ports/listener-port.ts';
 
 export function http(command: ListenerCommand): Effect {
   return { type: 'io', port: 'http', command };

@@ -9,6 +9,7 @@ import { translateRequest } from '../../src/control-plane/apiserver/requests/gat
 import { serviceUnavailable, timeout } from '../../src/kubernetes/api/status-errors.ts';
 import { isRead } from '../../src/kubernetes/client/retry.ts';
 import { asYaml } from '../../src/kubernetes/http/yaml-response.ts';
+import type { HttpRequest } from '../../src/kubernetes/ports/listener-port.ts';
 import {
   type ApiRequest,
   type ApiResponse,
@@ -21,7 +22,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { AskOutcome } from '../../src/runtime/actor/flow.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
-import type { HttpRequest } from '../../src/runtime/ports/listener-port.ts';
 import { http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */

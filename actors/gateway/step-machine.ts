@@ -8,13 +8,13 @@ import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/h
 import { bodyBytesMax } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { StatusError } from '../../src/kubernetes/api/status.ts';
 import { requestEntityTooLarge, serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
+import type { ListenerEvent } from '../../src/kubernetes/ports/listener-port.ts';
 import type { GatewayArgs } from '../../src/kubernetes/protocol/args/gateway.ts';
 import type { GatewayAddress, GatewayProtocol, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import type { ListenerEvent } from '../../src/runtime/ports/listener-port.ts';
 import { BorrowedPort } from './borrowed-port.ts';
 import { Connections } from './connections.ts';
 import { http, respond } from './listener-effects.ts';

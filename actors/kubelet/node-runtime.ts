@@ -5,6 +5,7 @@
  * requests about the whole node, and reports the changes of both runtimes.
  */
 
+import type { ProgramType } from '../../src/kubernetes/ports/programs-port.ts';
 import type { NodeRuntimeArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { RuntimeContainer, RuntimeProtocol, SandboxConfig } from '../../src/kubernetes/protocol/runtime.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
@@ -23,7 +24,6 @@ import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ClockReading, StreamId } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
-import type { ProgramType } from '../../src/runtime/ports/programs-port.ts';
 
 export interface NodeRuntimeState {
   readonly simulated: SimulatedContainers;

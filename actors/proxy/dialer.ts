@@ -18,6 +18,7 @@ import {
   takeUntil,
   takeWhile,
 } from 'rxjs';
+import type { DialerCommand, DialerEvent } from '../../src/kubernetes/ports/dialer-port.ts';
 import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { type DialItem, runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
 import { sessionInputTimeoutMs } from '../../src/kubernetes/protocol/session.ts';
@@ -27,7 +28,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { AskFailedError, StreamEndedError } from '../../src/runtime/actor/failure.ts';
 import { eventsOf } from '../../src/runtime/actor/inputs.ts';
 import { askRequest, reliably, subscription } from '../../src/runtime/actor/messages.ts';
-import type { DialerCommand, DialerEvent } from '../../src/runtime/ports/dialer-port.ts';
 import type { ServiceWatch } from './service-watch.ts';
 
 const outputCredit = 16;

@@ -4,8 +4,8 @@ import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import type { Tunnels } from '../../src/kubernetes/ports/routes.ts';
 import { type MachinePlace, type PodState, podKey, tunnelsOf } from '../../src/node/network/distant-pods.ts';
-import type { Tunnels } from '../../src/runtime/ports/routes.ts';
 import type { KnownNodes } from './known-nodes.ts';
 
 const core = { group: '', version: 'v1' };

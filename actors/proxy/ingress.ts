@@ -29,6 +29,7 @@ import { whenServing$ } from '../../src/kubernetes/informers/operators.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Ingress, IngressClass } from '../../src/kubernetes/kinds/ingress/types.ts';
 import type { Secret } from '../../src/kubernetes/kinds/secret/strategy.ts';
+import type { HostCertificate, IngressCommand, IngressEvent } from '../../src/kubernetes/ports/ingress-port.ts';
 import type { IngressArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { backendRoutes } from '../../src/node/network/ingress/backends.ts';
 import { certificatesOf } from '../../src/node/network/ingress/certificates.ts';
@@ -42,7 +43,6 @@ import type { Actor, StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
 import type { AnyProtocol } from '../../src/runtime/actor/protocol.ts';
-import type { HostCertificate, IngressCommand, IngressEvent } from '../../src/runtime/ports/ingress-port.ts';
 import { connectToApi } from './connect-to-api.ts';
 import { ServiceWatch } from './service-watch.ts';
 

@@ -5,6 +5,8 @@ import { uidOf } from '../../src/kubernetes/api/object-meta.ts';
 import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
+import type { ForwardCommand, ForwardEvent, HealthCheck } from '../../src/kubernetes/ports/forward-port.ts';
+import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
 import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { eventRetryMs, listenRetryMs } from '../../src/node/network/limits.ts';
 import { hasAddress, refusalToListen } from '../../src/node/network/listening.ts';
@@ -14,8 +16,6 @@ import type { ProxyPlace } from '../../src/node/network/service-routes.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf } from '../../src/runtime/actor/inputs.ts';
-import type { ForwardCommand, ForwardEvent, HealthCheck } from '../../src/runtime/ports/forward-port.ts';
-import type { RouteChanges } from '../../src/runtime/ports/routes.ts';
 import type { Connect, RoutesOf, ServiceWatch } from './service-watch.ts';
 
 export interface ListenersOptions {

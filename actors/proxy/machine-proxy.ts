@@ -23,6 +23,7 @@ import {
 } from 'rxjs';
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import { nameOf } from '../../src/kubernetes/api/object-meta.ts';
+import { noTunnels } from '../../src/kubernetes/ports/routes.ts';
 import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { declaredRoutes, endpointRoutes, type PodState, withTunnels } from '../../src/node/network/distant-pods.ts';
@@ -34,7 +35,6 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
-import { noTunnels } from '../../src/runtime/ports/routes.ts';
 import { dialer$ } from './dialer.ts';
 import { podStates$, tunnels$ } from './distant-pods.ts';
 import { type KnownNodes, watchNodeNames, watchNodes } from './known-nodes.ts';

@@ -25,6 +25,7 @@ import {
   take,
   tap,
 } from 'rxjs';
+import { type ConnectionLimits, noTunnels, type RouteChanges } from '../../src/kubernetes/ports/routes.ts';
 import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { machineProxyPath, proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
@@ -40,7 +41,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tells } from '../../src/runtime/actor/inputs.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
 import { replies } from '../../src/runtime/actor/serving.ts';
-import { type ConnectionLimits, noTunnels, type RouteChanges } from '../../src/runtime/ports/routes.ts';
 import { tunnels$ } from './distant-pods.ts';
 import { watchNodes } from './known-nodes.ts';
 import { finderOf, listen$ } from './listeners.ts';

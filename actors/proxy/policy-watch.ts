@@ -20,9 +20,9 @@ import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { NetworkPolicy } from '../../src/kubernetes/kinds/networkpolicy/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
+import type { ConnectionLimits } from '../../src/kubernetes/ports/routes.ts';
 import { limitsOf } from '../../src/node/network/policy/node-limits.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
-import type { ConnectionLimits } from '../../src/runtime/ports/routes.ts';
 import type { Connect } from './service-watch.ts';
 
 const core = { group: '', version: 'v1' };

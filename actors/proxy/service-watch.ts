@@ -18,6 +18,8 @@ import type { Informer } from '../../src/kubernetes/informers/informer.ts';
 import { eachOf } from '../../src/kubernetes/informers/operators.ts';
 import type { EndpointSlice } from '../../src/kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
+import type { HealthCheck } from '../../src/kubernetes/ports/forward-port.ts';
+import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
 import { healthCheckOf } from '../../src/node/network/listening.ts';
 import { RouteFeed } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
@@ -29,8 +31,6 @@ import {
 } from '../../src/node/network/service-routes.ts';
 import { type ServiceState, ServiceTable } from '../../src/node/network/service-table.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
-import type { HealthCheck } from '../../src/runtime/ports/forward-port.ts';
-import type { RouteChanges } from '../../src/runtime/ports/routes.ts';
 
 export type RoutesOf = (state: ServiceState) => readonly ServiceRoute[];
 

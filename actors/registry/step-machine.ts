@@ -1,5 +1,6 @@
 /** The registry actor. It opens its folder, then its listener. It passes all requests to the pure Registry. */
 
+import type { BlobServerCommand, BlobServerEvent } from '../../src/kubernetes/ports/blob-server-port.ts';
 import type { RegistryArgs } from '../../src/kubernetes/protocol/args/registry.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { RegistryProtocol } from '../../src/kubernetes/protocol/registry.ts';
@@ -7,7 +8,6 @@ import { Registry } from '../../src/node/images/registry.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import type { BlobServerCommand, BlobServerEvent } from '../../src/runtime/ports/blob-server-port.ts';
 
 interface RegistryState {
   readonly args: RegistryArgs;

@@ -1,10 +1,10 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
+import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
 import type { Clock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
-import type { ClientSockets } from '../runtime/ports/simulated-pods.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';

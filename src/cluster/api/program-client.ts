@@ -1,10 +1,10 @@
 /** A client in this program: its access to the store and the API servers, and its pauses. */
 
 import type { Random } from '../../base/random.ts';
+import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
-import type { ClientSockets } from '../../runtime/ports/simulated-pods.ts';
 import { StoreClient } from '../../store/client/store-client.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';

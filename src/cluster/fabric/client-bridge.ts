@@ -6,13 +6,13 @@
  */
 
 import { concatMap, from, map, Observable, of } from 'rxjs';
+import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { ActorPath, ItemOf, Protocol, ReplyOf, RequestOf } from '../../runtime/actor/protocol.ts';
 import { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
-import type { ClientSockets } from '../../runtime/ports/simulated-pods.ts';
 import type { Bridge, Pacing } from './bridge.ts';
 
 /** What clients of the store and of the API servers use. */

@@ -8,8 +8,8 @@ import type {
   ForwardedRequest,
   SimulatedExtension,
   WatchFeed,
-} from '../../runtime/sim/simulated-extensions.ts';
-import type { SimulatedWebhook } from '../../runtime/sim/simulated-webhooks.ts';
+} from '../../kubernetes/simulated-ports/simulated-extensions.ts';
+import type { SimulatedWebhook } from '../../kubernetes/simulated-ports/simulated-webhooks.ts';
 
 /** The handlers inside the simulation. */
 export interface ServersWorld {

@@ -5,11 +5,11 @@
 
 import type { BugName } from '../../base/bugs.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import type { SimulatedPods } from '../../kubernetes/ports/simulated-pods.ts';
+import type { SimulatedRoles } from '../../kubernetes/simulated-ports/simulated-roles.ts';
 import type { ImageContent, PushedImage } from '../../node/images/content.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
-import type { SimulatedPods } from '../../runtime/ports/simulated-pods.ts';
-import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Dashboard, DashboardOptions } from '../api/dashboard.ts';
 import type { ApiServerOptions } from '../options/api-server-options.ts';

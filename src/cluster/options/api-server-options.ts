@@ -26,8 +26,8 @@ import type { TokenUser } from '../../control-plane/apiserver/objects/settings.t
 import { checkServiceRanges } from '../../control-plane/apiserver/objects/storage/service-ranges.ts';
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
 import { ineffectiveGates } from '../../kubernetes/kinds/features/effective-gates.ts';
+import type { AcceptedKey, TokenKey } from '../../kubernetes/ports/crypto-port.ts';
 import { apiReadTimeoutMs } from '../../kubernetes/protocol/apiserver.ts';
-import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
 import type { OperatingSystem, PemReader } from './environment.ts';
 import { needed } from './environment.ts';
 

@@ -1,8 +1,8 @@
 /** What the parts of a cluster ask of the JavaScript runtime around them. It is the lower half of a `Platform`. */
 
 import type { Shell } from '../../base/shell-word.ts';
+import type { AcceptedKey, TokenKey } from '../../kubernetes/ports/crypto-port.ts';
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
-import type { AcceptedKey, TokenKey } from '../../runtime/ports/crypto-port.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
 export interface Environment extends FabricEnvironment {

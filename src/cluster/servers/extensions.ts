@@ -9,7 +9,7 @@ import { utf8 } from '../../base/bytes.ts';
 import { extensionsFolder } from '../../base/data-layout.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { ApiService } from '../../kubernetes/kinds/apiservice/strategy.ts';
-import type { SimulatedExtension } from '../../runtime/sim/simulated-extensions.ts';
+import type { SimulatedExtension } from '../../kubernetes/simulated-ports/simulated-extensions.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { serverCalls } from '../cluster-calls.ts';

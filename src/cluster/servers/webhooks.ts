@@ -12,7 +12,7 @@ import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { webhookUrl } from '../../kubernetes/http/webhook-url.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { WebhookClientConfig, WebhookConfiguration } from '../../kubernetes/kinds/webhookconfiguration/types.ts';
-import type { SimulatedWebhook } from '../../runtime/sim/simulated-webhooks.ts';
+import type { SimulatedWebhook } from '../../kubernetes/simulated-ports/simulated-webhooks.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { waitForObject } from '../api/waits.ts';

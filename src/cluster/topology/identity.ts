@@ -2,7 +2,7 @@
 
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { addressOfMaster } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
-import type { TokenKey } from '../../runtime/ports/crypto-port.ts';
+import type { TokenKey } from '../../kubernetes/ports/crypto-port.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { ProfileName } from '../options/timing.ts';

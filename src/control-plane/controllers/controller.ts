@@ -17,7 +17,7 @@ import type { IndexFunction } from '../../kubernetes/api/object-index.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
 import type { ApiOutcome, RequestSubject } from '../../kubernetes/client/api-client.ts';
-import type { CertificateOrder, IssuedCertificate } from '../../runtime/ports/certificate-port.ts';
+import type { CertificateOrder, IssuedCertificate } from '../../kubernetes/ports/certificate-port.ts';
 import type { ApiCall, Plan } from './plan.ts';
 
 /** One resource that a controller keeps a cache of. */

@@ -4,7 +4,6 @@
  */
 
 import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
-import type { ProxyRequest } from '../../runtime/ports/extensions-port.ts';
 import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
 import type {
   BodyEncoding,
@@ -16,6 +15,7 @@ import type {
   Verb,
 } from '../api/request.ts';
 import type { Status } from '../api/status.ts';
+import type { ProxyRequest } from '../ports/extensions-port.ts';
 import type { SessionItem } from './runtime.ts';
 import type { SessionInput, SessionInputOutcome, SessionSize } from './session.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
-import type { RouteProtocol } from '../../runtime/ports/routes.ts';
+import type { RouteProtocol } from '../ports/routes.ts';
 
 export interface ConnectionRequest {
   /** `namespace/name` of a Service, or one of its addresses. */

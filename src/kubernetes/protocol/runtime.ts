@@ -21,8 +21,8 @@ import type {
   SecurityProfile,
   VolumeContent,
   VolumeFile,
-} from '../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../runtime/ports/routes.ts';
+} from '../ports/programs-port.ts';
+import type { RouteChanges } from '../ports/routes.ts';
 
 export type {
   ContainerPrivileges,

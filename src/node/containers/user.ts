@@ -1,5 +1,5 @@
 /** The user whom programs in a container see. */
-import type { ContainerPrivileges, ProgramUser } from '../../runtime/ports/programs-port.ts';
+import type { ContainerPrivileges, ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 
 /** Returns the user that the security contexts name, or root. */
 export function userOf({ uid = 0, gid = 0, additionalGids = [] }: ContainerPrivileges = {}): ProgramUser {

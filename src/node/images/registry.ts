@@ -6,7 +6,7 @@
  */
 
 import type { Random } from '../../base/random.ts';
-import type { BlobRequest, BlobServerCommand, BlobServerEvent } from '../../runtime/ports/blob-server-port.ts';
+import type { BlobRequest, BlobServerCommand, BlobServerEvent } from '../../kubernetes/ports/blob-server-port.ts';
 import { acceptManifest } from './accept-manifest.ts';
 import { basicHeader, type Credential } from './challenge.ts';
 import { hexOf, isDigest } from './digest.ts';

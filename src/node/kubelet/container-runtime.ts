@@ -3,6 +3,7 @@
  * it concerns.
  */
 
+import type { ProgramsEvent } from '../../kubernetes/ports/programs-port.ts';
 import type {
   RuntimeContainer,
   RuntimeImage,
@@ -11,7 +12,6 @@ import type {
 } from '../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';
 import type { Input } from '../../runtime/actor/input.ts';
-import type { ProgramsEvent } from '../../runtime/ports/programs-port.ts';
 
 /** The events of the port for real programs. */
 export interface RuntimeEvents {

@@ -2,7 +2,7 @@
  * A network of the user for Linux containers, which plugins of the Container Network Interface set up. Models the
  * specification of CNI 1.0, and how containerd chooses a configuration and calls its plugins.
  */
-import type { PortMapping } from '../../runtime/ports/programs-port.ts';
+import type { PortMapping } from '../../kubernetes/ports/programs-port.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

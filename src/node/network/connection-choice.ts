@@ -1,8 +1,8 @@
 /** Decides to which endpoints a connection goes, when a client asks the proxy. */
 
+import { isPermitted } from '../../kubernetes/ports/connection-rules.ts';
+import { type ConnectionLimits, type RouteProtocol, routeKey } from '../../kubernetes/ports/routes.ts';
 import type { ConnectionChoice, ConnectionRequest } from '../../kubernetes/protocol/proxy.ts';
-import { isPermitted } from '../../runtime/ports/connection-rules.ts';
-import { type ConnectionLimits, type RouteProtocol, routeKey } from '../../runtime/ports/routes.ts';
 import { admits, type RouteTable } from './route-table.ts';
 import type { ServiceEndpoint } from './service-endpoint.ts';
 import type { ServiceState } from './service-table.ts';

@@ -13,7 +13,7 @@ import { objectKey } from '../../kubernetes/api/object-meta.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
-import { type RouteProtocol, type Tunnels, tunnelTo, tunnelToPod } from '../../runtime/ports/routes.ts';
+import { type RouteProtocol, type Tunnels, tunnelTo, tunnelToPod } from '../../kubernetes/ports/routes.ts';
 import { ownsAddress } from './policy/policies.ts';
 import { endpointsOf, protocolOf, type ServiceEndpoint } from './service-endpoint.ts';
 import { eachPort, type ServiceRoute } from './service-routes.ts';

@@ -2,6 +2,8 @@
  * The nftables rules that lose the packets of a Linux container as the faults of its pod say. The first rule that
  * matches a peer decides, so they go from single addresses to the whole cluster.
  */
+
+import type { Route } from '../../kubernetes/ports/routes.ts';
 import {
   addressOfEnd,
   type Link,
@@ -10,7 +12,6 @@ import {
   PodLinks,
   rangeOf,
 } from '../../runtime/ports/pod-faults.ts';
-import type { Route } from '../../runtime/ports/routes.ts';
 import { blockV4, bothAddresses } from './packet-addresses.ts';
 
 /** A node, and the addresses of what the cluster itself serves. */

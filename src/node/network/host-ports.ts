@@ -1,6 +1,6 @@
 /** Where a node listens for the `hostPort`s of a pod, and what it says if it cannot. */
-import type { PortMapping } from '../../runtime/ports/programs-port.ts';
-import { type RouteProtocol, routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import type { PortMapping } from '../../kubernetes/ports/programs-port.ts';
+import { type RouteProtocol, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { adviceFor } from './listening.ts';
 
 export interface HostPortPlace extends SocketAddress {

@@ -3,8 +3,8 @@
 import type { Occurrence } from '../../kubernetes/kinds/event/event-recorder.ts';
 import { needsHealthPort } from '../../kubernetes/kinds/service/needs.ts';
 import type { Service } from '../../kubernetes/kinds/service/types.ts';
-import { type HealthCheck, healthAddress } from '../../runtime/ports/forward-port.ts';
-import { routeKey } from '../../runtime/ports/routes.ts';
+import { type HealthCheck, healthAddress } from '../../kubernetes/ports/forward-port.ts';
+import { routeKey } from '../../kubernetes/ports/routes.ts';
 import { endpointsOf, protocolOf } from './service-endpoint.ts';
 import type { ProxyPlace, ServiceRoute } from './service-routes.ts';
 import type { ServiceState } from './service-table.ts';

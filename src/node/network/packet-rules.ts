@@ -19,14 +19,14 @@
  * exception that cannot be written closes what it is an exception of.
  */
 
-import { type AllowedPeer, type AllowedPorts, isPermitted } from '../../runtime/ports/connection-rules.ts';
+import { type AllowedPeer, type AllowedPorts, isPermitted } from '../../kubernetes/ports/connection-rules.ts';
 import {
   type ConnectionLimits,
   type Route,
   routeKey,
   type SocketAddress,
   type Tunnels,
-} from '../../runtime/ports/routes.ts';
+} from '../../kubernetes/ports/routes.ts';
 import { type FaultRulesInput, faultRules } from './fault-rules.ts';
 import { addressV4, blockV4, bothAddresses } from './packet-addresses.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the pod behind an address among the endpoints of Services, so that no proxy has to watch pods. */
 import type { EndpointSlice } from '../../kubernetes/kinds/endpointslice/types.ts';
-import type { SocketAddress } from '../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 
 export interface PlacedPod {
   readonly uid: string;

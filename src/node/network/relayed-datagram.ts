@@ -7,7 +7,7 @@
  *
  * Models RFC 1928 section 7 (SOCKS), without fragments.
  */
-import type { SocketAddress } from '../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 
 export interface RelayedDatagram {
   /** The address of the pod that gets the datagram, or that has sent it. */

@@ -5,7 +5,7 @@
 import { assert } from '../../base/assert.ts';
 import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
 import { equalJson } from '../../kubernetes/api/json/json.ts';
-import { type RouteChanges, routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import { type RouteChanges, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { ServiceEndpoint } from './service-endpoint.ts';
 import type { ProxyPlace, ServiceRoute } from './service-routes.ts';
 

@@ -6,8 +6,8 @@
 
 import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
-import { isWithin } from '../../runtime/ports/connection-rules.ts';
-import { type Route, type RouteChanges, routeKey, type SocketAddress } from '../../runtime/ports/routes.ts';
+import { isWithin } from '../../kubernetes/ports/connection-rules.ts';
+import { type Route, type RouteChanges, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { affinityClientsMax, endpointAttemptsMax } from './limits.ts';
 
 interface Entry<Endpoint extends SocketAddress> {

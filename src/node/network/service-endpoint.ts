@@ -6,7 +6,7 @@
 import { hostBehind } from '../../kubernetes/kinds/endpoints/server-addresses.ts';
 import type { Endpoint, EndpointSlice } from '../../kubernetes/kinds/endpointslice/types.ts';
 import type { ServicePort } from '../../kubernetes/kinds/service/types.ts';
-import type { RouteProtocol, SocketAddress } from '../../runtime/ports/routes.ts';
+import type { RouteProtocol, SocketAddress } from '../../kubernetes/ports/routes.ts';
 
 /** Node.js does not support SCTP, so no route has it. */
 export type PortProtocol = RouteProtocol | 'sctp';

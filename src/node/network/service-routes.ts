@@ -10,7 +10,7 @@
  */
 
 import type { Service, ServicePort, ServiceSpec } from '../../kubernetes/kinds/service/types.ts';
-import type { Route, RouteProtocol } from '../../runtime/ports/routes.ts';
+import type { Route, RouteProtocol } from '../../kubernetes/ports/routes.ts';
 import {
   anywhere,
   clusterEndpoints,

@@ -1,5 +1,5 @@
 /** The ports at which programs of the machine reach Services if the cluster may not listen below 1024. */
-import { routeKey } from '../../runtime/ports/routes.ts';
+import { routeKey } from '../../kubernetes/ports/routes.ts';
 import type { ServiceRoute } from './service-routes.ts';
 
 const firstUnprivilegedPort = 1_024;

@@ -1,5 +1,5 @@
 /** Finds the AppArmor profile of a container among those that the machine has loaded. */
-import type { SecurityProfile } from '../../runtime/ports/programs-port.ts';
+import type { SecurityProfile } from '../../kubernetes/ports/programs-port.ts';
 
 /** The default profiles of container engines. Each of them fits all containers. */
 const defaults = ['cri-containerd.apparmor.d', 'docker-default', 'crio-default'] as const;

@@ -1,5 +1,5 @@
 /** The limits of a container for its cgroup, and the readings from it. Both versions of cgroups are supported. */
-import type { ProcessorLimits } from '../../runtime/ports/programs-port.ts';
+import type { ProcessorLimits } from '../../kubernetes/ports/programs-port.ts';
 
 export interface ContainerLimits extends ProcessorLimits {
   /** In bytes. 0 means no limit. */

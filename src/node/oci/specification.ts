@@ -2,7 +2,7 @@
  * Makes the OCI runtime specification of a container, which runc reads from `config.json`. Models
  * opencontainers/runtime-spec config.md and config-linux.md, and the defaults of containerd for Kubernetes.
  */
-import type { ContainerPrivileges } from '../../runtime/ports/programs-port.ts';
+import type { ContainerPrivileges } from '../../kubernetes/ports/programs-port.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { type ContainerLimits, type Counted, type Resources, resourcesOf } from './resources.ts';
 import { defaultSeccomp, type Seccomp } from './seccomp.ts';

@@ -1,7 +1,7 @@
 /** Loads the code of simulated actors, from the same files that worker threads run. */
 
 import type { BugName, switchBugs } from '../../base/bugs.ts';
-import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
+import type { SimulatedRoles } from '../../kubernetes/simulated-ports/simulated-roles.ts';
 import { runBundle } from '../threads/bundle.ts';
 import { offerSimulationCache } from '../threads/code-cache.ts';
 

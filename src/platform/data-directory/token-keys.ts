@@ -1,6 +1,6 @@
 /** Keys for the tokens of service accounts, from PEM strings. */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import type { AcceptedKey, SignatureAlgorithm, TokenKey } from '../../runtime/ports/crypto-port.ts';
+import type { AcceptedKey, SignatureAlgorithm, TokenKey } from '../../kubernetes/ports/crypto-port.ts';
 
 /** The algorithms of elliptic curves, by the name that OpenSSL gives the curve. */
 const algorithmsOfCurves: Readonly<Record<string, SignatureAlgorithm>> = {

@@ -1,6 +1,6 @@
 /** The Listener port of a simulated master: `node:http` on the simulated network, without TLS and upgrades. */
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
-import type { ListenerCommand, ListenerEvent } from '../../runtime/ports/listener-port.ts';
+import type { ListenerCommand, ListenerEvent } from '../../kubernetes/ports/listener-port.ts';
 import { collectBody, headersOf } from '../io/http/incoming-request.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
 

@@ -1,12 +1,13 @@
 /** The NameServer port of a simulation. No name outside of the cluster exists. */
-import type { OpenPort } from '../../runtime/actor/port.ts';
+
 import {
   type NameAnswer,
   type NameServerCommand,
   type NameServerEvent,
   type Question,
   serverFailure,
-} from '../../runtime/ports/name-server-port.ts';
+} from '../../kubernetes/ports/name-server-port.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
 
 export class SimulatedNameServer {
   readonly #waiting = new Map<number, (answer: NameAnswer) => void>();

@@ -4,15 +4,15 @@ import { fileURLToPath } from 'node:url';
 import { must } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { Random } from '../../base/random.ts';
-import type { Station } from '../../node/network/simulated/network.ts';
-import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import {
   messageBytesMax,
   type ProgramSpec,
   type ProgramsCommand,
   type ProgramsEvent,
   type ProgramsSettings,
-} from '../../runtime/ports/programs-port.ts';
+} from '../../kubernetes/ports/programs-port.ts';
+import type { Station } from '../../node/network/simulated/network.ts';
+import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { ConnectionProgram } from '../io/programs/connection-program.ts';
 import { findImage } from '../io/programs/images.ts';
 import { probeNetwork } from '../io/programs/network-probe.ts';

@@ -1,10 +1,10 @@
 /** Where the connections of a simulated node's pods lead, by the routes and NetworkPolicies from its proxy. */
 import type { Random } from '../../base/random.ts';
 import { defaultServiceNetwork } from '../../base/service-network.ts';
+import { isPermitted, unlimited } from '../../kubernetes/ports/connection-rules.ts';
+import { type ConnectionLimits, type RouteChanges, routeKey } from '../../kubernetes/ports/routes.ts';
 import { RouteTable } from '../../node/network/route-table.ts';
 import type { Router } from '../../node/network/simulated/socket-stack.ts';
-import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
-import { type ConnectionLimits, type RouteChanges, routeKey } from '../../runtime/ports/routes.ts';
 
 export class NodeRoutes {
   readonly #table: RouteTable;

@@ -1,6 +1,6 @@
 /** The volumes of all simulated pods. Those on a disk outlive the crash of their node, as far as they were synced. */
 import type { Random } from '../../base/random.ts';
-import type { VolumeContent } from '../../runtime/ports/programs-port.ts';
+import type { VolumeContent } from '../../kubernetes/ports/programs-port.ts';
 import { putFile } from '../nodejs/simulated-pods/files/container-files.ts';
 import { Volume } from '../nodejs/simulated-pods/files/volume.ts';
 

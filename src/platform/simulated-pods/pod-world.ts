@@ -1,8 +1,8 @@
 /** What the simulated ports of one cluster share. */
 import type { Random } from '../../base/random.ts';
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { Station } from '../../node/network/simulated/network.ts';
 import type { PodFaults } from '../../runtime/ports/pod-faults.ts';
-import type { SocketAddress } from '../../runtime/ports/routes.ts';
 import type { Kernel } from '../nodejs/simulated-pods/event-loop.ts';
 import type { Announcer } from './announcer.ts';
 import type { NodeRoutes } from './node-routes.ts';

@@ -4,14 +4,14 @@
  */
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
+import type { SimulatedPods, SocketClient, SocketCommand } from '../../kubernetes/ports/simulated-pods.ts';
 import { Network, type Station } from '../../node/network/simulated/network.ts';
 import { type Binding, type Router, SocketStack } from '../../node/network/simulated/socket-stack.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Port } from '../../runtime/actor/port.ts';
 import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
 import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
-import type { SocketAddress } from '../../runtime/ports/routes.ts';
-import type { SimulatedPods, SocketClient, SocketCommand } from '../../runtime/ports/simulated-pods.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import { inNextTurn } from '../nodejs/scopes/real-work.ts';

@@ -2,8 +2,8 @@
 
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { needed } from '../../cluster/options/environment.ts';
+import type { SimulatedRoles } from '../../kubernetes/simulated-ports/simulated-roles.ts';
 import { noActorScopes } from '../../runtime/ports/actor-scopes.ts';
-import type { SimulatedRoles } from '../../runtime/sim/simulated-roles.ts';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 import { importEach } from '../io/user-modules/import-modules.ts';
 import { loadModule } from '../io/user-modules/load-module.ts';

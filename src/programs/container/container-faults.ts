@@ -2,13 +2,13 @@
 import { randomInt } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { Random } from '../../base/random.ts';
-import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 import {
   type ContainerStartup,
   type FromContainer,
   runStates,
   type ToContainer,
-} from '../../runtime/ports/container-thread.ts';
+} from '../../kubernetes/ports/container-thread.ts';
+import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 import {
   isBroken,
   isHealthy,

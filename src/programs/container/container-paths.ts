@@ -4,10 +4,10 @@
  */
 
 import { lstatSync, readlinkSync } from 'node:fs';
+import type { ContainerStartup } from '../../kubernetes/ports/container-thread.ts';
 import type { MountPoint } from '../../platform/system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt } from '../../platform/system/container-path.ts';
 import { system } from '../../platform/system/system.ts';
-import type { ContainerStartup } from '../../runtime/ports/container-thread.ts';
 
 export interface ResolvedPath {
   /** The path on the machine. */

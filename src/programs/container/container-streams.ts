@@ -1,5 +1,5 @@
 /** The standard streams of a container's program. */
-import { outputWindowBytes } from '../../runtime/ports/programs-port.ts';
+import { outputWindowBytes } from '../../kubernetes/ports/programs-port.ts';
 
 const chunkBytesMax = 64 * 1024;
 const waitMs = 1_000;

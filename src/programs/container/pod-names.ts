@@ -5,9 +5,9 @@
  */
 import type { LookupAddress } from 'node:dns';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import type { NameServerPlace } from '../../kubernetes/ports/programs-port.ts';
 import { HostsFile } from '../../node/names/hosts-file.ts';
 import { namesToTry, parseResolverFile, type ResolverSettings } from '../../node/names/resolver-file.ts';
-import type { NameServerPlace } from '../../runtime/ports/programs-port.ts';
 
 export type Family = 0 | 4 | 6;
 

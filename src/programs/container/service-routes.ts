@@ -7,9 +7,8 @@ import { performance } from 'node:perf_hooks';
 import type { MessagePort } from 'node:worker_threads';
 import { isClusterAddress } from '../../base/pod-network.ts';
 import { Random } from '../../base/random.ts';
-import { admits, RouteTable } from '../../node/network/route-table.ts';
-import { isPermitted, unlimited } from '../../runtime/ports/connection-rules.ts';
-import type { ContainerStartup, Dial, FromContainer, ToContainer } from '../../runtime/ports/container-thread.ts';
+import { isPermitted, unlimited } from '../../kubernetes/ports/connection-rules.ts';
+import type { ContainerStartup, Dial, FromContainer, ToContainer } from '../../kubernetes/ports/container-thread.ts';
 import {
   noTunnels,
   type Route,
@@ -17,7 +16,8 @@ import {
   routeKey,
   type SocketAddress,
   tunnelTo,
-} from '../../runtime/ports/routes.ts';
+} from '../../kubernetes/ports/routes.ts';
+import { admits, RouteTable } from '../../node/network/route-table.ts';
 
 type Endpoints = readonly SocketAddress[];
 

@@ -1,5 +1,5 @@
 /** The programs of the built-in images, by the second part of the image name. */
-import { petImages, singleCommands } from '../../runtime/ports/built-in-images.ts';
+import { petImages, singleCommands } from '../../kubernetes/ports/built-in-images.ts';
 import type { Container, ContainerMain } from '../container/container.ts';
 import { echoServer } from './echo.ts';
 import { keyValueStore } from './kv.ts';

@@ -3,7 +3,7 @@
  * src/programs/shell are always available. Servers are loaded when they are called, so that a thread for a small tool
  * such as `true` starts quickly.
  */
-import { singleCommands } from '../../runtime/ports/built-in-images.ts';
+import { singleCommands } from '../../kubernetes/ports/built-in-images.ts';
 import type { AsyncTool } from './async-tool.ts';
 import { curl } from './curl.ts';
 import { ip } from './ip.ts';

@@ -1,7 +1,7 @@
 /** The servers in the tutorials of Kubernetes. Their responses are those in the documentation. */
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { tutorialImages } from '../../runtime/ports/built-in-images.ts';
+import type { tutorialImages } from '../../kubernetes/ports/built-in-images.ts';
 import type { Container, ContainerMain } from '../container/container.ts';
 import { bodyOf, endPolitely, type Handler, respond, serve } from './http-serving.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Ports connect actors to the world. There is no other connection. Real hosts use those in src/platform/io, and
- * simulated hosts those in src/runtime/sim. Both have the same commands and events.
+ * simulated hosts their simulations. Both have the same commands and events.
  */
 import type { Address } from './address.ts';
 

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
+import type { BlobServerCommand, BlobServerEvent } from '../../../src/kubernetes/ports/blob-server-port.ts';
 import { openBlobServer } from '../../../src/platform/io/images/blob-server.ts';
 import type { Address } from '../../../src/runtime/actor/address.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { BlobServerCommand, BlobServerEvent } from '../../../src/runtime/ports/blob-server-port.ts';
 import { has } from '../../needs.ts';
 
 const hex = 'a'.repeat(64);

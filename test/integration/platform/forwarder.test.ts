@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
+import type { ForwardEvent } from '../../../src/kubernetes/ports/forward-port.ts';
+import type { Route, SocketAddress } from '../../../src/kubernetes/ports/routes.ts';
 import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts';
-import type { ForwardEvent } from '../../../src/runtime/ports/forward-port.ts';
-import type { Route, SocketAddress } from '../../../src/runtime/ports/routes.ts';
 import { freePort } from '../../free-port.ts';
 import { has } from '../../needs.ts';
 

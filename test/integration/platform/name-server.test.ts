@@ -11,10 +11,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DecodedPacket, decode, encode, type Packet } from 'dns-packet';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type {
+  NameAnswer,
+  NameRecord,
+  NameServerEvent,
+  Question,
+} from '../../../src/kubernetes/ports/name-server-port.ts';
 import { connectionsMax } from '../../../src/platform/io/names/limits.ts';
 import { nameServerWith } from '../../../src/platform/io/names/name-server.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { NameAnswer, NameRecord, NameServerEvent, Question } from '../../../src/runtime/ports/name-server-port.ts';
 
 const host = '127.0.0.1';
 const closers: (() => void)[] = [];

@@ -12,9 +12,9 @@ import { connect } from 'node:tls';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { utf8Text } from '../../../src/base/bytes.ts';
+import { builtInImages } from '../../../src/kubernetes/ports/built-in-images.ts';
 import { builtIns } from '../../../src/programs/stand-ins/built-ins.ts';
 import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
-import { builtInImages } from '../../../src/runtime/ports/built-in-images.ts';
 import { otherAddresses, portFreeEverywhere, reach } from './addresses.ts';
 import { containerConfig, RuntimeHarness } from './runtime-harness.ts';
 

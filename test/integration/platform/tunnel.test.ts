@@ -6,6 +6,9 @@ import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ClusterCertificates } from '../../../src/cluster/topology/identity.ts';
+import type { ForwardEvent } from '../../../src/kubernetes/ports/forward-port.ts';
+import type { SocketAddress } from '../../../src/kubernetes/ports/routes.ts';
+import type { TunnelCommand, TunnelEvent } from '../../../src/kubernetes/ports/tunnel-port.ts';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
 import { makeCertificates, makeClientCertificate } from '../../../src/platform/data-directory/certificates.ts';
 import { DatagramRelay } from '../../../src/platform/io/forwarding/datagram-relay.ts';
@@ -13,10 +16,7 @@ import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts'
 import { openTunnel } from '../../../src/platform/io/forwarding/tunnel.ts';
 import { WorkerConnections } from '../../../src/platform/io/programs/worker-connections.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { ForwardEvent } from '../../../src/runtime/ports/forward-port.ts';
 import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
-import type { SocketAddress } from '../../../src/runtime/ports/routes.ts';
-import type { TunnelCommand, TunnelEvent } from '../../../src/runtime/ports/tunnel-port.ts';
 import { freePort } from '../../free-port.ts';
 import { has } from '../../needs.ts';
 

@@ -6,11 +6,11 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
+import type { ProgramsCommand, ProgramsEvent } from '../../../src/kubernetes/ports/programs-port.ts';
 import type { RuntimeContainer } from '../../../src/kubernetes/protocol/runtime.ts';
 import { ProgramRuntime } from '../../../src/node/containers/real/program-runtime.ts';
 import type { RuntimeInput } from '../../../src/node/kubelet/container-runtime.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
-import type { ProgramsCommand, ProgramsEvent } from '../../../src/runtime/ports/programs-port.ts';
 import { containerConfig } from '../../integration/platform/runtime-harness.ts';
 
 const step = fc.record({

@@ -10,8 +10,8 @@ import type {
   NetworkPolicyPort,
 } from '../../../src/kubernetes/kinds/networkpolicy/strategy.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
+import { isPermitted } from '../../../src/kubernetes/ports/connection-rules.ts';
 import { limitsOf } from '../../../src/node/network/policy/node-limits.ts';
-import { isPermitted } from '../../../src/runtime/ports/connection-rules.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -6,12 +6,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { equalJson } from '../../../src/kubernetes/api/json/json.ts';
+import { routeKey } from '../../../src/kubernetes/ports/routes.ts';
 import { RouteFeed } from '../../../src/node/network/route-feed.ts';
 import { RouteTable } from '../../../src/node/network/route-table.ts';
 import type { ServiceEndpoint } from '../../../src/node/network/service-endpoint.ts';
 import { podRoutes, type ServiceRoute } from '../../../src/node/network/service-routes.ts';
 import { type ServiceState, ServiceTable } from '../../../src/node/network/service-table.ts';
-import { routeKey } from '../../../src/runtime/ports/routes.ts';
 import { service, slice } from '../../unit/network/services.ts';
 
 const place = { nodeName: 'n0', zone: 'z0' };

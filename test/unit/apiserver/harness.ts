@@ -4,6 +4,8 @@ import { apiServerMachine } from '../../../actors/apiserver/step-machine.ts';
 import { concatBytes, ownBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import type { ApiServerSettings } from '../../../src/control-plane/apiserver/objects/settings.ts';
 import type { OutputForm, PatchType, Verb } from '../../../src/kubernetes/api/request.ts';
+import type { AuditCommand } from '../../../src/kubernetes/ports/audit-port.ts';
+import { openNoDocuments } from '../../../src/kubernetes/ports/document-port.ts';
 import type {
   ApiRequest,
   ApiResponse,
@@ -13,15 +15,19 @@ import type {
   ResourceRequest,
 } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { KubeletLogsItem, UsageSummary } from '../../../src/kubernetes/protocol/kubelet.ts';
+import { openSimulatedCrypto, simulatedTokenKey } from '../../../src/kubernetes/simulated-ports/simulated-crypto.ts';
+import {
+  openSimulatedExtensions,
+  type SimulatedExtensions,
+} from '../../../src/kubernetes/simulated-ports/simulated-extensions.ts';
+import {
+  openSimulatedWebhooks,
+  type SimulatedWebhook,
+} from '../../../src/kubernetes/simulated-ports/simulated-webhooks.ts';
 import type { StepMachine } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
-import type { AuditCommand } from '../../../src/runtime/ports/audit-port.ts';
-import { openNoDocuments } from '../../../src/runtime/ports/document-port.ts';
-import { openSimulatedCrypto, simulatedTokenKey } from '../../../src/runtime/sim/simulated-crypto.ts';
-import { openSimulatedExtensions, type SimulatedExtensions } from '../../../src/runtime/sim/simulated-extensions.ts';
-import { openSimulatedWebhooks, type SimulatedWebhook } from '../../../src/runtime/sim/simulated-webhooks.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 import { type MemoryStore, makeMemoryStore, memoryStoreRole } from './memory-store.ts';
 

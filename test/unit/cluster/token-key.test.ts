@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { keySet } from '../../../src/control-plane/apiserver/access/tokens/issuer.ts';
+import type { CryptoCommand, CryptoEvent } from '../../../src/kubernetes/ports/crypto-port.ts';
 import { loadIdentity, makeIdentity, saveIdentity } from '../../../src/platform/data-directory/identity.ts';
 import { readAcceptedKeys, readTokenKey } from '../../../src/platform/data-directory/token-keys.ts';
 import { openTokenCrypto } from '../../../src/platform/io/crypto/token-crypto.ts';
-import type { CryptoCommand, CryptoEvent } from '../../../src/runtime/ports/crypto-port.ts';
 
 const bytes = new TextEncoder().encode('header.claims');
 

@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { Connections } from '../../../actors/gateway/connections.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { translateForward } from '../../../src/control-plane/apiserver/requests/gateway/translate-forward.ts';
+import type { HttpRequest } from '../../../src/kubernetes/ports/listener-port.ts';
 import type { ApiSessionItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../../src/runtime/actor/exchanges.ts';
-import type { HttpRequest } from '../../../src/runtime/ports/listener-port.ts';
 
 const exchange = 7;
 const exchanges = new Exchanges();

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { asYaml } from '../../../src/kubernetes/http/yaml-response.ts';
-import type { HttpRequest } from '../../../src/runtime/ports/listener-port.ts';
+import type { HttpRequest } from '../../../src/kubernetes/ports/listener-port.ts';
 
 const jane = { user: 'jane', groups: ['dev'] };
 

@@ -9,9 +9,9 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
+import type { ListenerCommand, ListenerEvent } from '../../../src/kubernetes/ports/listener-port.ts';
 import { ForwardedExchange } from '../../../src/platform/io/http/forwarded-exchange.ts';
 import { ForwardedUpgrade } from '../../../src/platform/io/http/forwarded-upgrade.ts';
-import type { ListenerCommand, ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 
 type Forward = ForwardedExchange | ForwardedUpgrade;
 

@@ -7,8 +7,8 @@ import type { AddressInfo, Socket } from 'node:net';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { SpdyForwardWire } from '../../../src/kubernetes/http/spdy-wire.ts';
+import type { ListenerEvent } from '../../../src/kubernetes/ports/listener-port.ts';
 import { UpgradedConnection } from '../../../src/platform/io/http/upgraded-connection.ts';
-import type { ListenerEvent } from '../../../src/runtime/ports/listener-port.ts';
 import { SpdyClient } from './spdy-client.ts';
 
 test('one client of port-forward has a thousand connections open at once', () => {

@@ -9,10 +9,10 @@ import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { utf8Text } from '../../../src/base/bytes.ts';
+import type { ExtensionEvent, ExtensionRequest } from '../../../src/kubernetes/ports/extensions-port.ts';
 import { openExtensionClient } from '../../../src/platform/io/http/extension-client.ts';
 import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { ExtensionEvent, ExtensionRequest } from '../../../src/runtime/ports/extensions-port.ts';
 
 const identity = selfSigned({ hostname: 'api.default.svc', address: '127.0.0.1' });
 const closing: (() => void)[] = [];

@@ -8,10 +8,10 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
+import type { WebhookCommand, WebhookEvent } from '../../../src/kubernetes/ports/webhooks-port.ts';
 import { openWebhookClient } from '../../../src/platform/io/http/webhook-client.ts';
 import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import type { WebhookCommand, WebhookEvent } from '../../../src/runtime/ports/webhooks-port.ts';
 
 const identity = selfSigned({ hostname: 'hook.default.svc', address: '127.0.0.1' });
 const closing: (() => void)[] = [];

@@ -4,12 +4,12 @@ import { type NodeRuntimeState, nodeRuntimeMachine } from '../../../actors/kubel
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
+import type { ProgramsCommand, ProgramsEvent } from '../../../src/kubernetes/ports/programs-port.ts';
 import type { DialItem, RuntimeContainer, RuntimeProtocol } from '../../../src/kubernetes/protocol/runtime.ts';
 import type { RuntimeInput } from '../../../src/node/kubelet/container-runtime.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
 import type { RequestOf } from '../../../src/runtime/actor/protocol.ts';
-import type { ProgramsCommand, ProgramsEvent } from '../../../src/runtime/ports/programs-port.ts';
 import { containerConfig } from '../../integration/platform/runtime-harness.ts';
 
 type Asks = RuntimeProtocol['asks'];

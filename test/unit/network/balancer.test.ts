@@ -5,6 +5,7 @@
 import { type Observable, of } from 'rxjs';
 import { expect, test } from 'vitest';
 import { balancerActor } from '../../../actors/balancer/balancer.ts';
+import type { RelayCommand, RelayEvent } from '../../../src/kubernetes/ports/relay-port.ts';
 import type { ApiServerProtocol } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { BalancerArgs } from '../../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayProtocol } from '../../../src/kubernetes/protocol/gateway.ts';
@@ -12,7 +13,6 @@ import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../src/runtime/actor/port.ts';
 import { defineRole } from '../../../src/runtime/actor/role.ts';
 import { replies } from '../../../src/runtime/actor/serving.ts';
-import type { RelayCommand, RelayEvent } from '../../../src/runtime/ports/relay-port.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 
 interface Master {

@@ -1,6 +1,6 @@
 /** Blocks of addresses, and the different notations of a pod's address. */
 import { expect, test } from 'vitest';
-import { inUsualNotation, isPermitted, isWithin } from '../../../src/runtime/ports/connection-rules.ts';
+import { inUsualNotation, isPermitted, isWithin } from '../../../src/kubernetes/ports/connection-rules.ts';
 
 test.each([
   ['10.1.2.3', '10.0.0.0/8', true],

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod, PodSpec, PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';
+import { tunnelTo, tunnelToPod } from '../../../src/kubernetes/ports/routes.ts';
 import { declaredRoutes, endpointRoutes, tunnelsOf, withTunnels } from '../../../src/node/network/distant-pods.ts';
 import { machineRoutes } from '../../../src/node/network/service-routes.ts';
-import { tunnelTo, tunnelToPod } from '../../../src/runtime/ports/routes.ts';
 import { service, slice, state } from './services.ts';
 
 const via = { host: '10.0.0.2', port: 9 };

@@ -1,7 +1,7 @@
 /** The addresses at which a node listens for the host ports of a pod. */
 import { expect, test } from 'vitest';
+import type { PortMapping } from '../../../src/kubernetes/ports/programs-port.ts';
 import { hostPortPlaces, hostPortRefusal } from '../../../src/node/network/host-ports.ts';
-import type { PortMapping } from '../../../src/runtime/ports/programs-port.ts';
 
 const node = '127.9.0.1';
 const pod = '127.70.0.2';

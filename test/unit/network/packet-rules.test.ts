@@ -1,9 +1,9 @@
 /** The rules of nftables for Linux containers: which endpoint a connection gets, and which connections are dropped. */
 import { describe, expect, test } from 'vitest';
+import type { AllowedPeer, ConnectionRules } from '../../../src/kubernetes/ports/connection-rules.ts';
+import { noTunnels, type Route } from '../../../src/kubernetes/ports/routes.ts';
 import { type PacketRulesInput, packetRules } from '../../../src/node/network/packet-rules.ts';
 import { RefusedRules } from '../../../src/node/network/refused-rules.ts';
-import type { AllowedPeer, ConnectionRules } from '../../../src/runtime/ports/connection-rules.ts';
-import { noTunnels, type Route } from '../../../src/runtime/ports/routes.ts';
 
 const own = '127.70.0.2';
 const [one, two] = ['127.70.0.3', '127.70.0.4'].map((host) => ({ host, port: 8080 }));

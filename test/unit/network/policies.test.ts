@@ -1,8 +1,8 @@
 /** The connections that NetworkPolicies allow to a pod. */
 import { expect, test } from 'vitest';
+import { isPermitted } from '../../../src/kubernetes/ports/connection-rules.ts';
 import { limitsOf } from '../../../src/node/network/policy/node-limits.ts';
 import { Policies } from '../../../src/node/network/policy/policies.ts';
-import { isPermitted } from '../../../src/runtime/ports/connection-rules.ts';
 
 const address = { web: '127.64.0.1', db: '127.64.0.2', other: '127.64.1.3', host: '127.64.0.9' };
 const namespaces = { shop: { team: 'a' }, lab: { team: 'b' } };

@@ -1,8 +1,8 @@
 /** The endpoint of the next connection. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
+import type { Route } from '../../../src/kubernetes/ports/routes.ts';
 import { RouteTable } from '../../../src/node/network/route-table.ts';
-import type { Route } from '../../../src/runtime/ports/routes.ts';
 
 const key = 'tcp 127.200.0.9:80';
 

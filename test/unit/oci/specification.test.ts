@@ -1,10 +1,10 @@
 /** The specification of a Linux container: what runc gets for the settings of a pod. */
 import { describe, expect, test } from 'vitest';
+import type { ContainerPrivileges } from '../../../src/kubernetes/ports/programs-port.ts';
 import { findAppArmor } from '../../../src/node/oci/apparmor.ts';
 import { capabilitiesIn } from '../../../src/node/oci/capabilities.ts';
 import { parseSeccomp, type Seccomp } from '../../../src/node/oci/seccomp.ts';
 import { type ContainerPlan, specificationOf } from '../../../src/node/oci/specification.ts';
-import type { ContainerPrivileges } from '../../../src/runtime/ports/programs-port.ts';
 
 const capabilities = capabilitiesIn('CapInh:\t0000000000000000\nCapBnd:\t000001ffffffffff\n', 'CapBnd');
 

@@ -4,6 +4,7 @@ import { hasShortcut } from '../../../base/shortcuts.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
 import { badRequest } from '../../../kubernetes/api/status-errors.ts';
 import { isRead } from '../../../kubernetes/client/retry.ts';
+import type { ExtensionStreamEvent } from '../../../kubernetes/ports/extensions-port.ts';
 import type {
   ApiRequest,
   ApiResponse,
@@ -22,7 +23,6 @@ import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../runtime/actor/flow.ts';
 import type { FlowEnd, FlowRunner } from '../../../runtime/actor/flow-runner.ts';
 import type { RequestId, StreamId } from '../../../runtime/actor/input.ts';
-import type { ExtensionStreamEvent } from '../../../runtime/ports/extensions-port.ts';
 import { authorizePath, isOpenPath } from '../access/authorization.ts';
 import { identify } from '../access/impersonation.ts';
 import { isInternal, isSystemComponent } from '../access/internal.ts';

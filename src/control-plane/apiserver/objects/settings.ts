@@ -1,10 +1,10 @@
 /** The settings of an API server. They are plain data. */
 
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
+import type { CryptoArgs, TokenKey } from '../../../kubernetes/ports/crypto-port.ts';
+import type { ClientCertificate } from '../../../kubernetes/ports/extensions-port.ts';
 import type { ApiServerRef } from '../../../kubernetes/protocol/apiserver.ts';
 import type { BalancerRef } from '../../../kubernetes/protocol/balancer.ts';
-import type { CryptoArgs, TokenKey } from '../../../runtime/ports/crypto-port.ts';
-import type { ClientCertificate } from '../../../runtime/ports/extensions-port.ts';
 import type { StoreRef } from '../../../store/protocol/store.ts';
 import type { FlagSettings } from './flag-settings.ts';
 

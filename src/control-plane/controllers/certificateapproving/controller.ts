@@ -10,7 +10,7 @@ import { timestampSeconds } from '../../../base/time.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
-import type { CertificateOrder } from '../../../runtime/ports/certificate-port.ts';
+import type { CertificateOrder } from '../../../kubernetes/ports/certificate-port.ts';
 import { keyRetryMs, orderFor } from '../certificatesigning/reconcile.ts';
 import { machineSigner, problemOf } from '../certificatesigning/signers.ts';
 import { type Controller, type ReconcileContext, sidesOf } from '../controller.ts';

@@ -7,7 +7,7 @@ import { utf8, utf8Text } from '../../../base/bytes.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import type { CertificateSigningRequest } from '../../../kubernetes/kinds/certificatesigningrequest/types.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
-import type { CertificateOrder } from '../../../runtime/ports/certificate-port.ts';
+import type { CertificateOrder } from '../../../kubernetes/ports/certificate-port.ts';
 import type { ReconcileContext } from '../controller.ts';
 import { nothingToDo, type Plan, plan, update } from '../plan.ts';
 import { signingRequestResource } from '../resources.ts';

@@ -2,7 +2,7 @@
  * The rules of the cluster's own signers.
  * Models kubernetes pkg/controller/certificates/signer and pkg/apis/certificates/helpers.go.
  */
-import type { CertificateSubject } from '../../../runtime/ports/certificate-port.ts';
+import type { CertificateSubject } from '../../../kubernetes/ports/certificate-port.ts';
 
 type Judge = (subject: CertificateSubject, usages: ReadonlySet<string>) => string | null;
 

@@ -3,10 +3,10 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
 import type { ActorPath, Protocol } from '../../../runtime/actor/protocol.ts';
-import type { Authority, CertificateArgs } from '../../../runtime/ports/certificate-port.ts';
 import type { StoreRef } from '../../../store/protocol/store.ts';
 import type { DeathWatchProtocol } from '../../election/death-watch.ts';
 import type { LeaderSettings } from '../../election/leader-settings.ts';
+import type { Authority, CertificateArgs } from '../../ports/certificate-port.ts';
 import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
 
 export interface ControllersArgs extends LeaderSettings {

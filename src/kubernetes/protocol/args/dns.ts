@@ -1,6 +1,6 @@
 /** The arguments of the name server. */
 
-import type { NameServerPlace } from '../../../runtime/ports/programs-port.ts';
+import type { NameServerPlace } from '../../ports/programs-port.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { BalancerRef } from '../balancer.ts';
 

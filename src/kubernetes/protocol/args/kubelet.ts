@@ -5,7 +5,7 @@ import type { ImageProfiles } from '../../../node/containers/simulated/container
 import type { NodeResolver } from '../../../node/kubelet/context/pod-resolver.ts';
 import type { KubeletLimits } from '../../../node/kubelet/limits.ts';
 import type { NodeDescription } from '../../../node/kubelet/node/node-object.ts';
-import type { ProgramsArgs } from '../../../runtime/ports/programs-port.ts';
+import type { ProgramsArgs } from '../../ports/programs-port.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { RuntimeRef } from '../runtime.ts';
 import type { RuntimeHandler } from '../runtime-handlers.ts';

@@ -5,7 +5,7 @@
 
 import { Subscription } from 'rxjs';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
-import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
+import type { HttpHeaders } from '../../../kubernetes/ports/listener-port.ts';
 import { exchange, type Query, type ResponseSink } from './exchange.ts';
 
 interface FetchRequest extends Pick<Query, 'method' | 'body'> {

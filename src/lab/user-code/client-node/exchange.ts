@@ -8,8 +8,8 @@ import { responseHeaders } from '../../../control-plane/apiserver/requests/gatew
 import { type Translation, translateRequest } from '../../../control-plane/apiserver/requests/gateway/translate.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../kubernetes/api/status-errors.ts';
+import type { HttpHeaders, HttpRequest } from '../../../kubernetes/ports/listener-port.ts';
 import type { ApiResponse, ApiStreamItem } from '../../../kubernetes/protocol/apiserver.ts';
-import type { HttpHeaders, HttpRequest } from '../../../runtime/ports/listener-port.ts';
 
 /** A request whose body may still be on its way. */
 export interface Query extends Pick<HttpRequest, 'method' | 'target' | 'headers'> {

@@ -2,13 +2,13 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type {
   ContainerConfig,
   ContainerState,
   RuntimeContainer,
   SandboxConfig,
 } from '../../../kubernetes/protocol/runtime.ts';
-import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../runtime/ports/programs-port.ts';
 import { userOf } from '../user.ts';
 import { LineLog } from './line-log.ts';
 

@@ -8,6 +8,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,
@@ -18,7 +19,6 @@ import type {
 } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { RequestOf } from '../../../runtime/actor/protocol.ts';
-import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../runtime/ports/programs-port.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { containerFilesOf } from '../../kubelet/pod/pod-files.ts';
 import { type Completion, type PortCalls, toPort } from './port-calls.ts';

@@ -1,6 +1,7 @@
 /** Runs commands in containers for exec, hooks and probes, and connects to ports of pods. */
 
 import { concatBytes, ownBytes } from '../../../base/bytes.ts';
+import type { ProgramSpec, ProgramsEvent } from '../../../kubernetes/ports/programs-port.ts';
 import type {
   AttachRequest,
   ConnectRequest,
@@ -11,7 +12,6 @@ import type {
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../runtime/actor/input.ts';
 import type { RequestOf } from '../../../runtime/actor/protocol.ts';
-import type { ProgramSpec, ProgramsEvent } from '../../../runtime/ports/programs-port.ts';
 import { execOutputBytesMax } from '../../kubelet/limits.ts';
 import { type Completion, type PortCalls, toPort } from './port-calls.ts';
 import type { ProgramContainer } from './program-container.ts';

@@ -1,10 +1,10 @@
 /** The pulled images for real programs. The Programs port pulls them and stores their files. */
 
 import { normalizeImageName } from '../../../kubernetes/kinds/pod/image-name.ts';
+import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type { RuntimeImage, RuntimeProtocol } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/actor/protocol.ts';
-import type { ProgramType } from '../../../runtime/ports/programs-port.ts';
 import type { Completion, PortCalls } from './port-calls.ts';
 
 type Asks = RuntimeProtocol['asks'];

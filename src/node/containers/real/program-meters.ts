@@ -5,8 +5,8 @@
  */
 
 import type { WallMs } from '../../../base/brand.ts';
+import type { ProgramReading } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerUsage, RuntimeOutcome, RuntimeUsage } from '../../../kubernetes/protocol/runtime.ts';
-import type { ProgramReading } from '../../../runtime/ports/programs-port.ts';
 import { measurableAfterMs, usageRoundsApartMs, usageWindowMinMs } from '../../kubelet/limits.ts';
 
 /** A running container. `programs` contains its own program first, then the commands that run in it. */

@@ -2,12 +2,13 @@
  * Connects the real programs of a node with Services. When the first program starts, the node's proxy is informed, and
  * it sends the routes.
  */
+
+import type { ProgramsCommand } from '../../../kubernetes/ports/programs-port.ts';
+import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import type { ProxyProtocol } from '../../../kubernetes/protocol/proxy.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import { tell } from '../../../runtime/actor/messages.ts';
 import { actorAt } from '../../../runtime/actor/protocol.ts';
-import type { ProgramsCommand } from '../../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { toPort } from './port-calls.ts';
 
 export class ProgramRoutes {

@@ -7,6 +7,7 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import type { ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type {
   RuntimeContainer,
   RuntimeImage,
@@ -17,7 +18,6 @@ import type {
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { Ask } from '../../../runtime/actor/protocol.ts';
-import type { ProgramsEvent, ProgramType } from '../../../runtime/ports/programs-port.ts';
 import type { ContainerRuntime, RuntimeInput, RuntimeResult } from '../../kubelet/container-runtime.ts';
 import { LogReaders } from './log-readers.ts';
 import { type Completion, PortCalls, toPort } from './port-calls.ts';

@@ -1,10 +1,10 @@
 /** The sandboxes of pods with real programs. A sandbox is ready when the volumes of its pod are created. */
 
 import type { WallMs } from '../../../base/brand.ts';
+import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type { RuntimeProtocol, SandboxConfig, SandboxStatus } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/actor/protocol.ts';
-import type { ProgramType } from '../../../runtime/ports/programs-port.ts';
 import { DeferredVolumes } from './deferred-volumes.ts';
 import type { Completion, PortCalls } from './port-calls.ts';
 

@@ -4,8 +4,8 @@
  * says.
  */
 
+import type { ContainerFile } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerConfig, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
-import type { ContainerFile } from '../../../runtime/ports/programs-port.ts';
 import { formatResolverFile } from '../../names/resolver-file.ts';
 
 const standardHosts = `127.0.0.1\tlocalhost

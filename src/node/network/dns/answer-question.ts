@@ -8,7 +8,12 @@
 import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import { clusterDomain } from '../../../kubernetes/kinds/service/domain.ts';
-import type { NameAnswer, NameRecord, NameServerCommand, Question } from '../../../runtime/ports/name-server-port.ts';
+import type {
+  NameAnswer,
+  NameRecord,
+  NameServerCommand,
+  Question,
+} from '../../../kubernetes/ports/name-server-port.ts';
 import { type Directory, endpointsOf, serviceOf } from './directory.ts';
 import { aliasesMax, answerTtlSeconds as ttl } from './limits.ts';
 import { addressOfReverseName } from './reverse-name.ts';

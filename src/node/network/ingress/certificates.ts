@@ -5,7 +5,7 @@ import { utf8Text } from '../../../base/bytes.ts';
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
-import type { HostCertificate } from '../../../runtime/ports/ingress-port.ts';
+import type { HostCertificate } from '../../../kubernetes/ports/ingress-port.ts';
 
 /**
  * Returns the certificates with their hosts. Without hosts, a certificate is for the hosts in the rules of its Ingress.

@@ -1,6 +1,6 @@
 /** The requests to an ingress that are not answered yet, and the next endpoint for each. */
-import type { IngressCommand, IngressEvent } from '../../../runtime/ports/ingress-port.ts';
-import { routeKey, type SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { IngressCommand, IngressEvent } from '../../../kubernetes/ports/ingress-port.ts';
+import { routeKey, type SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { RouteTable } from '../route-table.ts';
 import type { ServiceState } from '../service-table.ts';
 import { portNumberOf } from './backends.ts';

@@ -3,7 +3,7 @@
 import { type KubeObject, labelsOf, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { NetworkPolicy } from '../../../kubernetes/kinds/networkpolicy/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { ConnectionLimits } from '../../../runtime/ports/routes.ts';
+import type { ConnectionLimits } from '../../../kubernetes/ports/routes.ts';
 import { ownsAddress, Policies } from './policies.ts';
 
 export interface PolicyState {

@@ -19,7 +19,12 @@ import type {
 } from '../../../kubernetes/kinds/networkpolicy/strategy.ts';
 import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { AllowedPeer, AllowedPorts, ConnectionRules, PortRange } from '../../../runtime/ports/connection-rules.ts';
+import type {
+  AllowedPeer,
+  AllowedPorts,
+  ConnectionRules,
+  PortRange,
+} from '../../../kubernetes/ports/connection-rules.ts';
 
 const everywhere = ['0.0.0.0/0', '::/0'];
 const portMax = 65_535;

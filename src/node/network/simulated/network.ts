@@ -1,8 +1,8 @@
 /** The network between simulated pods: who has which address and port, and when a packet arrives. */
 import type { Random } from '../../../base/random.ts';
-import type { NameAnswer, Question } from '../../../runtime/ports/name-server-port.ts';
+import type { NameAnswer, Question } from '../../../kubernetes/ports/name-server-port.ts';
+import { type RouteProtocol, routeKey, type SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { healthyLink, type Link, linkBetween, type PacketRule } from '../../../runtime/ports/pod-faults.ts';
-import { type RouteProtocol, routeKey, type SocketAddress } from '../../../runtime/ports/routes.ts';
 import { datagramDelayMs, segmentDelayMs } from '../packet-times.ts';
 
 /** One owner of an address: a pod, a gateway, a kubelet or a client of a test. */

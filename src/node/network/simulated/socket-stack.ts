@@ -1,7 +1,8 @@
 /** The sockets of one simulated process, as its kernel has them. They work while the process is paused. */
+
+import type { RouteProtocol, SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
 import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
-import type { RouteProtocol, SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { SocketCommand, SocketEvent } from '../../../runtime/ports/simulated-pods.ts';
 import type { Network, Station } from './network.ts';
 import { TcpEnd } from './tcp-end.ts';
 

@@ -4,8 +4,8 @@
  */
 import { assert, must } from '../../../base/assert.ts';
 import { concatBytes } from '../../../base/bytes.ts';
+import type { SocketEventBody } from '../../../kubernetes/ports/simulated-pods.ts';
 import { isBroken } from '../../../runtime/ports/pod-faults.ts';
-import type { SocketEventBody } from '../../../runtime/ports/simulated-pods.ts';
 import { keepAlive } from '../packet-times.ts';
 import type { Network, Station, TrafficObserver } from './network.ts';
 

@@ -13,7 +13,7 @@ import type { CheckedOptions } from '../../../cluster/options/options.ts';
 import type { ProfileName } from '../../../cluster/options/timing.ts';
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
 import { formatKubeconfig, kubeconfig } from '../../../kubernetes/http/kubeconfig.ts';
-import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
+import { authoritySecret } from '../../../kubernetes/ports/certificate-port.ts';
 import type { SharedIdentity } from '../../data-directory/identity.ts';
 import { seal } from '../../io/crypto/sealed-text.ts';
 import type { JoinToken } from './join-token.ts';

@@ -2,7 +2,7 @@
 
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { ClusterCertificates, ClusterIdentity } from '../../../cluster/topology/identity.ts';
-import { authoritySecret } from '../../../runtime/ports/certificate-port.ts';
+import { authoritySecret } from '../../../kubernetes/ports/certificate-port.ts';
 import { certificateKeyOf } from '../../data-directory/identity.ts';
 import { unseal } from '../../io/crypto/sealed-text.ts';
 

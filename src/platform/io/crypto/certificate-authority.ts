@@ -2,14 +2,14 @@
  * The Certificates port with real keys. Its thread starts with the first request, because most clusters never need it.
  */
 
-import type { Port } from '../../../runtime/actor/port.ts';
 import type {
   Authority,
   CertificateArgs,
   CertificateCommand,
   CertificateEvent,
   IssuedCertificate,
-} from '../../../runtime/ports/certificate-port.ts';
+} from '../../../kubernetes/ports/certificate-port.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import { WorkerPool } from '../pools/worker-pool.ts';
 import type { IssueTask } from './certificate-work.ts';
 import { unseal } from './sealed-text.ts';

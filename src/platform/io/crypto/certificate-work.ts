@@ -18,7 +18,7 @@ import type {
   CertificateOrder,
   CertificateSubject,
   IssuedCertificate,
-} from '../../../runtime/ports/certificate-port.ts';
+} from '../../../kubernetes/ports/certificate-port.ts';
 import { keyIdentifiers } from './key-identifiers.ts';
 
 export interface IssueTask {

@@ -3,9 +3,14 @@
  * tenth of a millisecond.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
+import type {
+  CryptoArgs,
+  CryptoCommand,
+  CryptoEvent,
+  SignatureAlgorithm,
+} from '../../../kubernetes/ports/crypto-port.ts';
 import type { Address } from '../../../runtime/actor/address.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { CryptoArgs, CryptoCommand, CryptoEvent, SignatureAlgorithm } from '../../../runtime/ports/crypto-port.ts';
 
 const dsaEncoding = 'ieee-p1363';
 const hashes: Readonly<Record<SignatureAlgorithm, string>> = {

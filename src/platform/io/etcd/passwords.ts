@@ -1,8 +1,8 @@
 /** The Passwords port on scrypt (RFC 7914). A hash has the form `scrypt$SALT$KEY`, both as base64url. */
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
+import type { PasswordCommand, PasswordEvent } from '../../../kubernetes/ports/password-port.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { PasswordCommand, PasswordEvent } from '../../../runtime/ports/password-port.ts';
 
 const derive: (password: string, salt: Buffer, bytes: number) => Promise<unknown> = promisify(scrypt);
 const keyBytes = 32;

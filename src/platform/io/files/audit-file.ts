@@ -3,8 +3,8 @@
  * test can empty or remove it.
  */
 import { appendFileSync } from 'node:fs';
+import type { AuditCommand, AuditEvent } from '../../../kubernetes/ports/audit-port.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { AuditCommand, AuditEvent } from '../../../runtime/ports/audit-port.ts';
 
 export function openAuditFile(emit: (event: AuditEvent) => void): Port<AuditCommand> {
   return {

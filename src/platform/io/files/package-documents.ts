@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
+import type { DocumentCommand, DocumentEvent } from '../../../kubernetes/ports/document-port.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { DocumentCommand, DocumentEvent } from '../../../runtime/ports/document-port.ts';
 
 /** Opens the port. The documents are in the parent folder of the thread bundles. */
 export function openPackageDocuments(emit: (event: DocumentEvent) => void): Port<DocumentCommand> {

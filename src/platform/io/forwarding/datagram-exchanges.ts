@@ -4,8 +4,8 @@
  * tried.
  */
 
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { type DatagramLink, linkDatagrams } from './datagram-link.ts';
 import { associationSilenceMs, associationsMax, waitingDatagramsMax } from './limits.ts';
 

@@ -5,9 +5,9 @@
 import { createSocket } from 'node:dgram';
 import { request } from 'node:https';
 import type { Socket } from 'node:net';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { CapsuleReader, datagramCapsule } from '../../../node/network/datagram-capsules.ts';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { optionsOfTunnel } from './endpoint-connection.ts';
 import { waitingBytesMax } from './limits.ts';
 

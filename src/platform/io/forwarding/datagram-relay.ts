@@ -3,9 +3,9 @@
  * datagram names its pod (`src/node/network/relayed-datagram.ts`), so all programs of a node share one relay.
  */
 import { createSocket } from 'node:dgram';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { readRelayedDatagram, relayHeader } from '../../../node/network/relayed-datagram.ts';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { DatagramExchanges } from './datagram-exchanges.ts';
 
 export interface RelayOptions {

@@ -5,8 +5,8 @@
 import { type ClientRequest, request as plainRequest } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import { type SocketAddress, waysTo } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import { type SocketAddress, waysTo } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { dialerHost, endpointConnectMs } from './limits.ts';
 

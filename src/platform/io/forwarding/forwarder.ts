@@ -3,17 +3,17 @@ import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { Random } from '../../../base/random.ts';
-import { RouteTable } from '../../../node/network/route-table.ts';
-import type { Address } from '../../../runtime/actor/address.ts';
-import type { Port } from '../../../runtime/actor/port.ts';
 import {
   type ForwardCommand,
   type ForwardEvent,
   type HealthCheck,
   healthAddress,
-} from '../../../runtime/ports/forward-port.ts';
-import { type Route, type RouteChanges, routeKey } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+} from '../../../kubernetes/ports/forward-port.ts';
+import { type Route, type RouteChanges, routeKey } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
+import { RouteTable } from '../../../node/network/route-table.ts';
+import type { Address } from '../../../runtime/actor/address.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { HealthListener } from './health-listener.ts';
 import { listenersMax } from './limits.ts';

@@ -3,7 +3,7 @@
  * Models kubernetes pkg/proxy/healthcheck/service_health.go.
  */
 import { createServer, type Server } from 'node:http';
-import type { HealthCheck } from '../../../runtime/ports/forward-port.ts';
+import type { HealthCheck } from '../../../kubernetes/ports/forward-port.ts';
 
 export class HealthListener {
   readonly #server: Server;

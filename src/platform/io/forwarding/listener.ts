@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Route, SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
+import type { Route, SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 
 export interface ListenerOptions extends SocketAddress {
   /**

@@ -4,7 +4,7 @@
  * costs as much as a connection.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { joinSockets } from './joined-sockets.ts';

@@ -1,6 +1,6 @@
 /** Listens at one address of a Service and connects each client to an endpoint. */
 import { createServer, type Server, type Socket } from 'node:net';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';

@@ -1,6 +1,6 @@
 /** Listens at one address of a Service and forwards the datagrams of each client to an endpoint. */
 import { createSocket } from 'node:dgram';
-import type { Route } from '../../../runtime/ports/routes.ts';
+import type { Route } from '../../../kubernetes/ports/routes.ts';
 import { DatagramExchanges } from './datagram-exchanges.ts';
 import type { Listener, ListenerOptions } from './listener.ts';
 

@@ -3,14 +3,14 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';
-import type { Port } from '../../../runtime/actor/port.ts';
 import type {
   ExtensionCommand,
   ExtensionEvent,
   ExtensionRequest,
   ProxyRequest,
-} from '../../../runtime/ports/extensions-port.ts';
-import { deadlineMessage } from '../../../runtime/ports/webhooks-port.ts';
+} from '../../../kubernetes/ports/extensions-port.ts';
+import { deadlineMessage } from '../../../kubernetes/ports/webhooks-port.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import { Deadline } from './deadline.ts';
 import { headersOf } from './incoming-request.ts';
 import { keepingAgent, type ServerOrder, ServerRequest } from './server-request.ts';

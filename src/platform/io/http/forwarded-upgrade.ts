@@ -2,8 +2,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { returnedHeaders } from '../../../kubernetes/http/forwarding.ts';
-import type { ProxyRequest } from '../../../runtime/ports/extensions-port.ts';
-import type { HttpHeaders, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
+import type { ProxyRequest } from '../../../kubernetes/ports/extensions-port.ts';
+import type { HttpHeaders, ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 import { PassedUpgrade } from './passed-upgrade.ts';
 import { type ForwardCommand, PortRequest } from './port-request.ts';
 import type { PortSocket } from './port-socket.ts';

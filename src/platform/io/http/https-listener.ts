@@ -12,8 +12,13 @@ import { emptyBytes } from '../../../base/bytes.ts';
 import { forwardTargetOf } from '../../../kubernetes/http/forwarding.ts';
 import { parseTarget } from '../../../kubernetes/http/path.ts';
 import { bearerHeaders } from '../../../kubernetes/http/upgrade.ts';
+import type {
+  HttpHeaders,
+  HttpRequest,
+  ListenerCommand,
+  ListenerEvent,
+} from '../../../kubernetes/ports/listener-port.ts';
 import type { Port, PortFaults } from '../../../runtime/actor/port.ts';
-import type { HttpHeaders, HttpRequest, ListenerCommand, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
 import { organizationsOf } from '../crypto/organizations.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { ForwardedExchange } from './forwarded-exchange.ts';

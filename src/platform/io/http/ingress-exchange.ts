@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
 import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.ts';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
 import { breakOff } from './break-off.ts';
 import { PassedUpgrade } from './passed-upgrade.ts';

@@ -6,8 +6,8 @@ import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, Server as TlsServer } from 'node:tls';
 import { unreachable } from '../../../base/assert.ts';
 import { switchedProtocols } from '../../../kubernetes/http/switched-protocols.ts';
+import type { HostCertificate, IngressCommand, IngressEvent } from '../../../kubernetes/ports/ingress-port.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import type { HostCertificate, IngressCommand, IngressEvent } from '../../../runtime/ports/ingress-port.ts';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { OpenSockets } from '../sockets/listening.ts';
 import {

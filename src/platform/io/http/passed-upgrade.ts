@@ -6,7 +6,7 @@ import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:h
 import type { Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import { switchedHeaders } from '../../../kubernetes/http/forwarding.ts';
-import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
+import type { HttpHeaders } from '../../../kubernetes/ports/listener-port.ts';
 import { writeRawHead, writeRawResponse } from './raw-response.ts';
 
 const noBytes = Buffer.alloc(0);

@@ -3,7 +3,7 @@
  * reported as `unreached`.
  */
 import { type ClientRequest, type OutgoingHttpHeaders, request as openRequest } from 'node:http';
-import type { ListenerCommand, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
+import type { ListenerCommand, ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 import { PortSocket } from './port-socket.ts';
 
 export type ForwardCommand = Extract<ListenerCommand, { readonly to: 'port' }>;

@@ -4,7 +4,7 @@
  */
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import type { ListenerEvent } from '../../../runtime/ports/listener-port.ts';
+import type { ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 
 export class PortSocket extends Duplex {
   readonly #exchange: number;

@@ -2,7 +2,7 @@
  * Writes responses to upgrade requests. Node.js gives their socket away, so the HTTP response must be written by hand.
  */
 import type { Socket } from 'node:net';
-import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
+import type { HttpHeaders } from '../../../kubernetes/ports/listener-port.ts';
 
 export function writeRawHead(socket: Socket, status: number, headers: HttpHeaders): void {
   const lines = Object.entries(headers).flatMap(([name, values]) =>

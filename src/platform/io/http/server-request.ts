@@ -5,7 +5,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import { isIP } from 'node:net';
-import type { WebhookEndpoint } from '../../../runtime/ports/webhooks-port.ts';
+import type { WebhookEndpoint } from '../../../kubernetes/ports/webhooks-port.ts';
 import { boundAddress } from '../sockets/addresses.ts';
 import { checkCertificate, failureText } from './webhook-failures.ts';
 

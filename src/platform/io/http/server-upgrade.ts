@@ -2,9 +2,9 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { endToEndHeaders } from '../../../kubernetes/http/forwarding.ts';
-import type { ProxyRequest } from '../../../runtime/ports/extensions-port.ts';
-import type { HttpHeaders } from '../../../runtime/ports/listener-port.ts';
-import { deadlineMessage } from '../../../runtime/ports/webhooks-port.ts';
+import type { ProxyRequest } from '../../../kubernetes/ports/extensions-port.ts';
+import type { HttpHeaders } from '../../../kubernetes/ports/listener-port.ts';
+import { deadlineMessage } from '../../../kubernetes/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
 import { orderOf } from './extension-client.ts';
 import { PassedUpgrade } from './passed-upgrade.ts';

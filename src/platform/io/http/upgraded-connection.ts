@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
-import type { HttpHeaders, ListenerCommand, ListenerEvent } from '../../../runtime/ports/listener-port.ts';
+import type { HttpHeaders, ListenerCommand, ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 import { writeRawHead, writeRawResponse } from './raw-response.ts';
 import { ServerUpgrade } from './server-upgrade.ts';
 

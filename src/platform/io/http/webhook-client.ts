@@ -1,8 +1,8 @@
 /** The Webhooks port, with the HTTPS client of Node.js. Connections are kept for later requests to the same server. */
 import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';
+import { deadlineMessage, type WebhookCommand, type WebhookEvent } from '../../../kubernetes/ports/webhooks-port.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
-import { deadlineMessage, type WebhookCommand, type WebhookEvent } from '../../../runtime/ports/webhooks-port.ts';
 import { Deadline } from './deadline.ts';
 import { keepingAgent, type ServerOrder, ServerRequest } from './server-request.ts';
 import { readWhole } from './whole-response.ts';

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import type { ContainerFile, Mount } from '../../../kubernetes/ports/programs-port.ts';
 import type { RunStep } from '../../../node/images/build-plan.ts';
 import type { RunNetwork } from '../../../node/images/build-run.ts';
 import { whiteoutOf } from '../../../node/images/layer-changes.ts';
-import type { ContainerFile, Mount } from '../../../runtime/ports/programs-port.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import { LinuxContainers } from '../linux/linux-containers.ts';
 import { blockerOfContainers } from '../linux/node-namespaces.ts';

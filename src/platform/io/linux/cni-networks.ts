@@ -10,6 +10,7 @@ import { accessSync, constants, mkdtempSync, readdirSync, readFileSync, writeFil
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { CniSettings, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import {
   addressIn,
   type CniNetwork,
@@ -21,7 +22,6 @@ import {
   pluginError,
   pluginInput,
 } from '../../../node/network/cni.ts';
-import type { CniSettings, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import { type NodeNamespaces, quoted, textOf } from './node-namespaces.ts';
 
 /** Where packages install the plugins. */

@@ -9,8 +9,8 @@
  */
 import { chmodSync, lstatSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join, normalize } from 'node:path';
+import type { ContainerFile } from '../../../kubernetes/ports/programs-port.ts';
 import type { BindMount, Device } from '../../../node/oci/specification.ts';
-import type { ContainerFile } from '../../../runtime/ports/programs-port.ts';
 import type { Volume } from '../programs/folders.ts';
 import { writeRootFiles } from '../programs/root-files.ts';
 import { isInUserNamespace, type NodeNamespaces } from './node-namespaces.ts';

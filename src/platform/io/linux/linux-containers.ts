@@ -2,6 +2,13 @@
 
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
+import type {
+  CniSettings,
+  ContainerPrivileges,
+  ProgramSpec,
+  SandboxSpec,
+} from '../../../kubernetes/ports/programs-port.ts';
+import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import { commandLineOf } from '../../../node/images/launch.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference, withRegistry } from '../../../node/images/reference.ts';
@@ -21,13 +28,6 @@ import {
 import { type BindMount, type ProcessPlan, processOf, specificationOf } from '../../../node/oci/specification.ts';
 import { findUser, type ProcessUser } from '../../../node/oci/users.ts';
 import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
-import type {
-  CniSettings,
-  ContainerPrivileges,
-  ProgramSpec,
-  SandboxSpec,
-} from '../../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../../runtime/ports/routes.ts';
 import { HostPorts } from '../forwarding/host-ports.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import type { ProgramFolders } from '../programs/folders.ts';

@@ -15,8 +15,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
+import type { SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { sysctlFile } from '../../../node/oci/sysctls.ts';
-import type { SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import type { NodeNamespaces } from './node-namespaces.ts';
 
 /** The paths of a pod's namespaces. Null means that the pod uses that of the machine. */

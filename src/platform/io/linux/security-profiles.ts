@@ -1,10 +1,10 @@
 /** Reads the security profiles of the machine that containers name. */
 import { readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
+import type { ContainerPrivileges } from '../../../kubernetes/ports/programs-port.ts';
 import { findAppArmor } from '../../../node/oci/apparmor.ts';
 import { parseSeccomp, type Seccomp } from '../../../node/oci/seccomp.ts';
 import type { SecurityPlan } from '../../../node/oci/specification.ts';
-import type { ContainerPrivileges } from '../../../runtime/ports/programs-port.ts';
 import { ownArchitecture } from '../images/architecture.ts';
 import { textOf } from './node-namespaces.ts';
 

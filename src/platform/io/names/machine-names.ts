@@ -2,8 +2,8 @@
 import type { SoaRecord } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync, statSync } from 'node:fs';
+import type { AnswerCode, NameAnswer, NameRecord, Question } from '../../../kubernetes/ports/name-server-port.ts';
 import { HostsFile } from '../../../node/names/hosts-file.ts';
-import type { AnswerCode, NameAnswer, NameRecord, Question } from '../../../runtime/ports/name-server-port.ts';
 import { forwardAttempts, forwardedMax, forwardTimeoutMs } from './limits.ts';
 
 export interface MachineNamesOptions {

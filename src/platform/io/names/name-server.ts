@@ -3,13 +3,13 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import type { Port } from '../../../runtime/actor/port.ts';
 import {
   type NameAnswer,
   type NameServerCommand,
   type NameServerEvent,
   serverFailure,
-} from '../../../runtime/ports/name-server-port.ts';
+} from '../../../kubernetes/ports/name-server-port.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import { system } from '../../system/system.ts';
 import { messageBytesMax, questionsMax } from './limits.ts';
 import { MachineNames, type MachineNamesOptions } from './machine-names.ts';

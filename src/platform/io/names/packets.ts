@@ -3,7 +3,7 @@
  * larger than the client accepts.
  */
 import { type Answer, type DecodedPacket, decode, encode, type OptAnswer } from 'dns-packet';
-import type { NameAnswer, NameRecord, Question } from '../../../runtime/ports/name-server-port.ts';
+import type { NameAnswer, NameRecord, Question } from '../../../kubernetes/ports/name-server-port.ts';
 import { datagramBytesMax, datagramBytesMin } from './limits.ts';
 
 export interface Query {

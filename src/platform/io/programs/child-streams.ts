@@ -1,6 +1,6 @@
 /** The standard streams of a child process that is a program. A program that writes too fast is slowed down. */
 import type { ChildProcess } from 'node:child_process';
-import { outputWindowBytes } from '../../../runtime/ports/programs-port.ts';
+import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
 
 /** After the exit of a program, its output ends with a pause of this length, or after the longer time. */
 const lastOutputMs = 1_000;

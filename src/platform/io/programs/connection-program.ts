@@ -3,7 +3,7 @@
  * the end of the connection is its exit.
  */
 import { connect, type Socket } from 'node:net';
-import { outputWindowBytes } from '../../../runtime/ports/programs-port.ts';
+import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
 import type { Program, ProgramListener } from './program.ts';
 
 export class ConnectionProgram implements Program {

@@ -1,5 +1,5 @@
 /** The variables of programs that are no Linux containers. */
-import type { ProgramSpec } from '../../../runtime/ports/programs-port.ts';
+import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 
 /** The default PATH of a container, if neither its image nor its pod sets one. */
 export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

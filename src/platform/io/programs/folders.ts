@@ -11,7 +11,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
-import type { ContainerFile, Mount, MountedImage, VolumeContent } from '../../../runtime/ports/programs-port.ts';
+import type { ContainerFile, Mount, MountedImage, VolumeContent } from '../../../kubernetes/ports/programs-port.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { nameOnMachine } from '../../system/file-names.ts';

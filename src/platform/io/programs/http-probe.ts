@@ -4,7 +4,7 @@
  */
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { ProbeAction } from '../../../runtime/ports/programs-port.ts';
+import type { ProbeAction } from '../../../kubernetes/ports/programs-port.ts';
 import { Deadline } from '../http/deadline.ts';
 
 export interface ProbeVerdict {

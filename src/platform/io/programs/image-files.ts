@@ -1,7 +1,7 @@
 /** The initial files of containers with built-in images, which users can read, change and replace. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import type { BuiltInImage } from '../../../runtime/ports/built-in-images.ts';
+import type { BuiltInImage } from '../../../kubernetes/ports/built-in-images.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 

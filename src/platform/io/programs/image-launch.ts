@@ -3,10 +3,10 @@
 import { closeSync, existsSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import { declaredVolumes } from '../../../node/images/declared-volumes.ts';
 import { type Launch, launchOf, launchOfScript, noBinaries, planLaunch } from '../../../node/images/launch.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
-import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt, withPathAsText } from '../../system/container-path.ts';
 import type { PlacedMount } from './folders.ts';

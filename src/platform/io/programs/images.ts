@@ -7,7 +7,7 @@ import {
   ownImages,
   petImages,
   singleCommands,
-} from '../../../runtime/ports/built-in-images.ts';
+} from '../../../kubernetes/ports/built-in-images.ts';
 
 /** The images of `library` on Docker Hub, which other registries copy. */
 const library: Readonly<Record<string, BuiltInImage>> = {

@@ -2,7 +2,7 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
-import type { ProbeAction } from '../../../runtime/ports/programs-port.ts';
+import type { ProbeAction } from '../../../kubernetes/ports/programs-port.ts';
 import { Deadline } from '../http/deadline.ts';
 import { boundAddress } from '../sockets/addresses.ts';
 import { type ProbeVerdict, probeHttp } from './http-probe.ts';

@@ -1,6 +1,7 @@
 /** The sandboxes of pods whose programs run on this machine: they only have host ports. */
+
+import type { SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { hostPortPlaces } from '../../../node/network/host-ports.ts';
-import type { SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import { HostPorts } from '../forwarding/host-ports.ts';
 
 export class PodPorts {

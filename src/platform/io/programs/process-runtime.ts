@@ -4,7 +4,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { defaultServiceNetwork } from '../../../base/service-network.ts';
-import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
+import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { isMapped, portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { ContainerPath } from '../../system/container-path.ts';
 import { searchPath, systemVariables } from '../../system/processes.ts';

@@ -2,15 +2,16 @@
  * The interface between the port and a way to run the programs of containers. A new way needs a file with a class like
  * this, and a line in `program-runtimes.ts`.
  */
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
+
 import type {
   ProgramSpec,
   ProgramsCommand,
   ProgramsEvent,
   ProgramsSettings,
   SandboxSpec,
-} from '../../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+} from '../../../kubernetes/ports/programs-port.ts';
+import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
+import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import type { ProgramFolders } from './folders.ts';
 import type { Guard } from './guard.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import type { ContainerFile } from '../../../runtime/ports/programs-port.ts';
+import type { ContainerFile } from '../../../kubernetes/ports/programs-port.ts';
 import { ContainerPath, type MountPoint, mountAt } from '../../system/container-path.ts';
 import { linksMax } from './limits.ts';
 import { resolvedWithin } from './resolved-within.ts';

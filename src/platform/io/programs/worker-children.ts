@@ -1,5 +1,5 @@
 /** The processes and threads that the module of a `worker` container has started. */
-import type { ContainerStartup, FromContainer } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
 import type { PartialMisses } from '../../../runtime/ports/pod-faults.ts';
 import { signalGroup } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';

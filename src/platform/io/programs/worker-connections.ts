@@ -10,10 +10,10 @@ import {
   type Dial,
   type NetworkNotice,
   type ProbeReply,
-} from '../../../runtime/ports/container-thread.ts';
+} from '../../../kubernetes/ports/container-thread.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { isBroken, type Link, type PodFaults, PodLinks, type PodPlace } from '../../../runtime/ports/pod-faults.ts';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { followPodFaults } from '../../pod-fault-board.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';

@@ -11,9 +11,9 @@ import {
   type FromContainer,
   runStates,
   type ToContainer,
-} from '../../../runtime/ports/container-thread.ts';
+} from '../../../kubernetes/ports/container-thread.ts';
+import type { RouteChanges, SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
-import type { RouteChanges, SocketAddress } from '../../../runtime/ports/routes.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { endpointConnectMs } from '../forwarding/limits.ts';
 import { faultWaitMs, firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';

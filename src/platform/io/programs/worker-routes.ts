@@ -5,9 +5,9 @@
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { Random } from '../../../base/random.ts';
+import { noTunnels, type RouteChanges, type SocketAddress, tunnelTo } from '../../../kubernetes/ports/routes.ts';
+import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { RouteTable } from '../../../node/network/route-table.ts';
-import { noTunnels, type RouteChanges, type SocketAddress, tunnelTo } from '../../../runtime/ports/routes.ts';
-import type { TunnelCredentials } from '../../../runtime/ports/tunnel-port.ts';
 import { DatagramRelay } from '../forwarding/datagram-relay.ts';
 
 export interface WorkerRoutesOptions {

@@ -2,10 +2,10 @@
 
 import { mkdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
+import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
-import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
-import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../runtime/ports/programs-port.ts';
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import { environmentOf, imagePath } from './environment.ts';

@@ -1,5 +1,5 @@
 /** The ways to run the programs of containers, by the type that a command names. */
-import type { ProgramType } from '../../../runtime/ports/programs-port.ts';
+import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import { ownArchitecture } from '../images/architecture.ts';
 import { LinuxContainers } from '../linux/linux-containers.ts';
 import { ProcessRuntime } from '../programs/process-runtime.ts';

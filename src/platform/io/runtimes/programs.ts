@@ -1,7 +1,5 @@
 /** The Programs port, with worker threads, processes, Linux containers, folders and sockets of this machine. */
 
-import { type Address, memberOf } from '../../../runtime/actor/address.ts';
-import type { Port } from '../../../runtime/actor/port.ts';
 import {
   messageBytesMax,
   type ProgramReading,
@@ -11,8 +9,10 @@ import {
   type ProgramsEvent,
   type ProgramsSettings,
   type ProgramType,
-} from '../../../runtime/ports/programs-port.ts';
-import type { RouteChanges } from '../../../runtime/ports/routes.ts';
+} from '../../../kubernetes/ports/programs-port.ts';
+import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
+import { type Address, memberOf } from '../../../runtime/actor/address.ts';
+import type { Port } from '../../../runtime/actor/port.ts';
 import { currentPodFaults } from '../../pod-fault-board.ts';
 import { ImageStore } from '../images/image-store.ts';
 import { ConnectionProgram } from '../programs/connection-program.ts';

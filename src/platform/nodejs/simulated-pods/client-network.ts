@@ -1,6 +1,6 @@
 /** The network of a test's client. Its calls enter the simulation from outside, past the faults of that client. */
 import { AsyncResource } from 'node:async_hooks';
-import type { ClientSockets } from '../../../runtime/ports/simulated-pods.ts';
+import type { ClientSockets } from '../../../kubernetes/ports/simulated-pods.ts';
 import { awaitImmediate } from '../scopes/finite-work.ts';
 import { deliverAfter } from '../scopes/real-work.ts';
 import { currentSimulation } from '../scopes/scope.ts';

@@ -1,7 +1,7 @@
 /** The argument of a module's default export in simulation. See src/programs/container/container.ts. */
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import type { ProgramSpec } from '../../../runtime/ports/programs-port.ts';
+import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { notSimulated } from './not-simulated.ts';
 
 /** Must be called in the container's process. */

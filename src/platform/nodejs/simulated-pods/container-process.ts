@@ -1,8 +1,8 @@
 /** The process of a simulated container, from the loading of its main module to its exit code. */
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
-import type { ProgramSpec } from '../../../runtime/ports/programs-port.ts';
 import { environmentOf, imagePath } from '../../io/programs/environment.ts';
 import { compileModule } from '../../io/user-modules/compile.ts';
 import { instantiateModule } from '../../io/user-modules/instantiate.ts';

@@ -1,11 +1,11 @@
 /** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
 import type { Random } from '../../../base/random.ts';
+import type { SocketCommand } from '../../../kubernetes/ports/simulated-pods.ts';
 import type { Network, Station } from '../../../node/network/simulated/network.ts';
 import { type Binding, type Router, SocketStack } from '../../../node/network/simulated/socket-stack.ts';
 import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
-import type { SocketCommand } from '../../../runtime/ports/simulated-pods.ts';
 import { busyClock } from '../scopes/busy-clock.ts';
 import { Delays } from '../scopes/delays.ts';
 import { awaitImmediate } from '../scopes/finite-work.ts';

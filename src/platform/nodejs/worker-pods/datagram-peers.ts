@@ -2,7 +2,7 @@
  * Remembers who has sent datagrams to the sockets of this thread. NetworkPolicies always allow answers. The connection
  * tracking of Linux does the same for other containers, and forgets a peer after the same time.
  */
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 
 const rememberedMs = 30_000;
 /** The maximum number of peers of one socket. A new one replaces the oldest. */

@@ -4,8 +4,8 @@
  */
 import { Socket } from 'node:net';
 import { BroadcastChannel } from 'node:worker_threads';
+import { connectionKey, type NetworkNotice, type ProbeReply } from '../../../kubernetes/ports/container-thread.ts';
 import { keepAlive } from '../../../node/network/packet-times.ts';
-import { connectionKey, type NetworkNotice, type ProbeReply } from '../../../runtime/ports/container-thread.ts';
 import { handleBeneathTls, ownerOf } from '../internals.ts';
 import { replace } from '../patch.ts';
 import { errorNumber, type TcpHandle, tcpPrototype } from '../sockets/socket-handles.ts';

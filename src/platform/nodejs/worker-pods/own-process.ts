@@ -1,6 +1,6 @@
 /** Makes the thread of a module a process of its own, whose signals and children do not concern the cluster. */
 import threads, { type MessagePort } from 'node:worker_threads';
-import type { ContainerStartup, FromContainer } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
 import { system } from '../../system/system.ts';
 import { type InternalChildProcess, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import { dirname, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';

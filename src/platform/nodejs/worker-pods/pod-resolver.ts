@@ -7,10 +7,10 @@
 
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ContainerPaths } from '../../../programs/container/container-paths.ts';
 import { type AskServers, type Family, PodNames, readNameFile } from '../../../programs/container/pod-names.ts';
-import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { FaultyQueries } from './faulty-queries.ts';
 

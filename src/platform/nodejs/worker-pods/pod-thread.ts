@@ -1,10 +1,10 @@
 /** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
 import os from 'node:os';
 import type { MessagePort } from 'node:worker_threads';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import type { Container } from '../../../programs/container/container.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
-import type { ContainerStartup } from '../../../runtime/ports/container-thread.ts';
 import { PortTable } from '../../system/port-table.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';

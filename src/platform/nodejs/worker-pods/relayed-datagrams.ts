@@ -2,9 +2,10 @@
  * Lets the UDP sockets of this thread exchange datagrams with pods of other machines, through the relay of the node.
  * The program sees the addresses of the pods.
  */
+
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { readRelayedDatagram, relayHeader, relayHeaderBytes } from '../../../node/network/relayed-datagram.ts';
 import type { ServiceRoutes } from '../../../programs/container/service-routes.ts';
-import type { SocketAddress } from '../../../runtime/ports/routes.ts';
 import { replace } from '../patch.ts';
 import type { SendRequest, UdpHandle } from '../sockets/socket-handles.ts';
 

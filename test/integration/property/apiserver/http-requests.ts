@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { concatBytes, utf8 } from '../../../../src/base/bytes.ts';
 import { jsonText } from '../../../../src/kubernetes/api/json/json-text.ts';
-import type { HttpRequest } from '../../../../src/runtime/ports/listener-port.ts';
+import type { HttpRequest } from '../../../../src/kubernetes/ports/listener-port.ts';
 import { type Seed, seeds, spoilt } from '../../../property/apiserver/seeds.ts';
 
 const protobufPrefix = new Uint8Array([0x6b, 0x38, 0x73, 0]);

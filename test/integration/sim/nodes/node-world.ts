@@ -15,6 +15,7 @@ import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { PatchType } from '../../../../src/kubernetes/api/request.ts';
 import type { Event } from '../../../../src/kubernetes/kinds/event/types.ts';
 import type { Pod } from '../../../../src/kubernetes/kinds/pod/types.ts';
+import { openNoDocuments } from '../../../../src/kubernetes/ports/document-port.ts';
 import type {
   ApiResponse,
   ApiSessionItem,
@@ -26,6 +27,7 @@ import type { KubeletArgs, NodeRuntimeArgs } from '../../../../src/kubernetes/pr
 import type { SchedulerArgs } from '../../../../src/kubernetes/protocol/args/scheduler.ts';
 import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import type { SessionInputOutcome } from '../../../../src/kubernetes/protocol/session.ts';
+import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/kubernetes/simulated-ports/simulated-crypto.ts';
 import { fastKubeletLimits, type KubeletLimits } from '../../../../src/node/kubelet/limits.ts';
 import type { ActorContext, StepMachine } from '../../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../../src/runtime/actor/effect.ts';
@@ -33,8 +35,6 @@ import type { Input } from '../../../../src/runtime/actor/input.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';
 import type { Protocol } from '../../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
-import { openNoDocuments } from '../../../../src/runtime/ports/document-port.ts';
-import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/runtime/sim/simulated-crypto.ts';
 import { Universe } from '../../../../src/runtime/sim/universe.ts';
 import { membershipOf } from '../../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../../src/store/raft/message.ts';

@@ -8,10 +8,10 @@ import {
   podResource,
   serviceResource,
 } from '../../../../src/control-plane/controllers/resources.ts';
+import type { ForwardCommand, ForwardEvent } from '../../../../src/kubernetes/ports/forward-port.ts';
+import type { Route } from '../../../../src/kubernetes/ports/routes.ts';
 import type { ProxyArgs } from '../../../../src/kubernetes/protocol/args/proxy.ts';
 import { defineRole } from '../../../../src/runtime/actor/role.ts';
-import type { ForwardCommand, ForwardEvent } from '../../../../src/runtime/ports/forward-port.ts';
-import type { Route } from '../../../../src/runtime/ports/routes.ts';
 import { service, slice } from '../../../unit/network/services.ts';
 import { SimulatedCluster } from '../controllers/simulated-cluster.ts';
 

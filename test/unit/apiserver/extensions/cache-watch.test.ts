@@ -3,7 +3,10 @@
  * like that of the garbage collector.
  */
 import { expect, test } from 'vitest';
-import type { ForwardedAnswer, ForwardedRequest } from '../../../../src/runtime/sim/simulated-extensions.ts';
+import type {
+  ForwardedAnswer,
+  ForwardedRequest,
+} from '../../../../src/kubernetes/simulated-ports/simulated-extensions.ts';
 import { FlunderStore, flunder, flunderManifest, flunderOrigin, groupVersion } from '../../../flunders.ts';
 import { Harness, resourceRequest, type Tree, type WatchClient } from '../harness.ts';
 

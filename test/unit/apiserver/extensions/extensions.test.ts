@@ -5,7 +5,10 @@
 import { expect, test } from 'vitest';
 import { utf8Text } from '../../../../src/base/bytes.ts';
 import { unsupportedMediaType } from '../../../../src/kubernetes/api/status-errors.ts';
-import type { ForwardedAnswer, ForwardedRequest } from '../../../../src/runtime/sim/simulated-extensions.ts';
+import type {
+  ForwardedAnswer,
+  ForwardedRequest,
+} from '../../../../src/kubernetes/simulated-ports/simulated-extensions.ts';
 import { Harness, resourceRequest, type Tree } from '../harness.ts';
 
 const group = 'wardle.example.com';

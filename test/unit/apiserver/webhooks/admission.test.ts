@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { encodeBase64 } from '../../../../src/base/base64.ts';
 import { utf8 } from '../../../../src/base/bytes.ts';
-import type { SimulatedWebhook } from '../../../../src/runtime/sim/simulated-webhooks.ts';
+import type { SimulatedWebhook } from '../../../../src/kubernetes/simulated-ports/simulated-webhooks.ts';
 import { type Answer, configMap, Harness, pod, type Tree } from '../harness.ts';
 
 const url = 'https://127.0.0.1:9443/hook';

@@ -3,7 +3,7 @@
  * is a function.
  */
 import { expect, test } from 'vitest';
-import type { SimulatedWebhook } from '../../../../src/runtime/sim/simulated-webhooks.ts';
+import type { SimulatedWebhook } from '../../../../src/kubernetes/simulated-ports/simulated-webhooks.ts';
 import { Harness, resourceRequest, type Tree } from '../harness.ts';
 
 const url = 'https://127.0.0.1:9443/convert';

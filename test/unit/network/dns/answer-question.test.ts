@@ -1,6 +1,6 @@
 /** The answers for all names of the cluster. The expected ones are those of CoreDNS, sorted, in the format of `dig`. */
 import { expect, test } from 'vitest';
-import type { NameRecord } from '../../../../src/runtime/ports/name-server-port.ts';
+import type { NameRecord } from '../../../../src/kubernetes/ports/name-server-port.ts';
 import { ask, directoryOf, service, slice } from './directory-builder.ts';
 
 const directory = directoryOf({

@@ -5,9 +5,9 @@ import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
 import type { Endpoint, EndpointSlice } from '../../../../src/kubernetes/kinds/endpointslice/types.ts';
 import type { Service, ServiceSpec } from '../../../../src/kubernetes/kinds/service/types.ts';
+import type { Question } from '../../../../src/kubernetes/ports/name-server-port.ts';
 import { answerQuestion, type NameDecision } from '../../../../src/node/network/dns/answer-question.ts';
 import { Directory, directoryIndexes } from '../../../../src/node/network/dns/directory.ts';
-import type { Question } from '../../../../src/runtime/ports/name-server-port.ts';
 
 export interface Known {
   readonly namespaces?: readonly string[];

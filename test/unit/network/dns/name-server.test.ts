@@ -6,6 +6,7 @@ import { concat, defer, merge, NEVER, of } from 'rxjs';
 import { expect, test } from 'vitest';
 import { dnsActor } from '../../../../actors/dns/dns.ts';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
+import type { NameServerCommand, NameServerEvent } from '../../../../src/kubernetes/ports/name-server-port.ts';
 import type { ApiServerProtocol, ResourceRequest } from '../../../../src/kubernetes/protocol/apiserver.ts';
 import type { DnsArgs } from '../../../../src/kubernetes/protocol/args/dns.ts';
 import type { BalancerProtocol } from '../../../../src/kubernetes/protocol/balancer.ts';
@@ -13,7 +14,6 @@ import type { Actor } from '../../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';
 import { defineRole } from '../../../../src/runtime/actor/role.ts';
 import { publishes, replies } from '../../../../src/runtime/actor/serving.ts';
-import type { NameServerCommand, NameServerEvent } from '../../../../src/runtime/ports/name-server-port.ts';
 import { Universe } from '../../../../src/runtime/sim/universe.ts';
 import { service } from './directory-builder.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import { parseTimestamp } from '../../../../base/time.ts';
+import { signatureAlgorithms } from '../../../../kubernetes/ports/crypto-port.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { signatureAlgorithms } from '../../../../runtime/ports/crypto-port.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { awaitBarrier, waitForCache } from '../../objects/storage/store-client.ts';

@@ -2,7 +2,7 @@
  * The documents with which other programs can verify tokens: OpenID Connect Discovery 1.0 and a JSON Web Key Set (RFC
  * 7517, 7518). Models kubernetes pkg/serviceaccount/openidmetadata.go.
  */
-import type { TokenKey } from '../../../../runtime/ports/crypto-port.ts';
+import type { TokenKey } from '../../../../kubernetes/ports/crypto-port.ts';
 import type { ApiServerSettings } from '../../objects/settings.ts';
 import { issuerOf } from './claims.ts';
 

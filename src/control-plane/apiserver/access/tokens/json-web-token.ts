@@ -6,7 +6,7 @@
 import { decodeBase64UrlBytes, encodeBase64Url } from '../../../../base/base64-url.ts';
 import { utf8, utf8TextStrict } from '../../../../base/bytes.ts';
 import { isJsonObject, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
-import type { TokenKey } from '../../../../runtime/ports/crypto-port.ts';
+import type { TokenKey } from '../../../../kubernetes/ports/crypto-port.ts';
 
 export interface ParsedToken {
   readonly header: JsonObject;

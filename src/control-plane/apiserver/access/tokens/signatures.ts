@@ -1,10 +1,10 @@
 /** Creates and verifies signatures for flows, with the Crypto port. */
 
 import { assert } from '../../../../base/assert.ts';
+import type { CryptoCommand, CryptoEvent, SignatureAlgorithm } from '../../../../kubernetes/ports/crypto-port.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
-import type { CryptoCommand, CryptoEvent, SignatureAlgorithm } from '../../../../runtime/ports/crypto-port.ts';
 
 export class Signatures {
   readonly #requests = new PortRequests<CryptoCommand, CryptoEvent>('crypto');

@@ -7,9 +7,9 @@ import type { Random } from '../../../../base/random.ts';
 import { timestampMicros } from '../../../../base/time.ts';
 import { cloneJson, type Json } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
+import type { AuditCommand } from '../../../../kubernetes/ports/audit-port.ts';
 import type { ApiRequest, ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
-import type { AuditCommand } from '../../../../runtime/ports/audit-port.ts';
 import type { User } from '../calls/user.ts';
 import { newUid } from '../identity.ts';
 import {

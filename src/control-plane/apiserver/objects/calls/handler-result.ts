@@ -6,12 +6,12 @@ import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import { type Status, StatusError } from '../../../../kubernetes/api/status.ts';
 import { internalError, timeout } from '../../../../kubernetes/api/status-errors.ts';
 import { statusHeaders } from '../../../../kubernetes/http/status-code.ts';
+import type { ProxyRequest } from '../../../../kubernetes/ports/extensions-port.ts';
 import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { KubeletLogsRequest, KubeletProtocol } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
 import type { FlowEnd } from '../../../../runtime/actor/flow-runner.ts';
 import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
-import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { Selection } from '../cache/selection.ts';
 import type { Form } from './form.ts';
 

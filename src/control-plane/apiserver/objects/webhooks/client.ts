@@ -2,10 +2,10 @@
 import { decodeBase64 } from '../../../../base/base64.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { WebhookClientConfig } from '../../../../kubernetes/kinds/webhookconfiguration/types.ts';
+import type { WebhookCommand, WebhookEvent } from '../../../../kubernetes/ports/webhooks-port.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
-import type { WebhookCommand, WebhookEvent } from '../../../../runtime/ports/webhooks-port.ts';
 
 export type WebhookOrder = Omit<WebhookCommand, 'type' | 'id'>;
 

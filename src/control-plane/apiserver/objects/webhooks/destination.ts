@@ -10,9 +10,9 @@ import type {
   WebhookClientConfig,
   WebhookServiceReference,
 } from '../../../../kubernetes/kinds/webhookconfiguration/types.ts';
+import type { WebhookEndpoint } from '../../../../kubernetes/ports/webhooks-port.ts';
 import { chooseOnce } from '../../../../node/network/route-table.ts';
 import { anywhere, clusterEndpoints, endpointsOf } from '../../../../node/network/service-endpoint.ts';
-import type { WebhookEndpoint } from '../../../../runtime/ports/webhooks-port.ts';
 import { slicesOf } from '../cache/service-slices.ts';
 import type { ObjectEnvironment } from '../environment.ts';
 

@@ -15,7 +15,7 @@ import {
   quoted,
 } from '../../../../kubernetes/api/json/json.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
-import type { WebhookEvent } from '../../../../runtime/ports/webhooks-port.ts';
+import type { WebhookEvent } from '../../../../kubernetes/ports/webhooks-port.ts';
 import { shownResponseBytesMax } from './limits.ts';
 
 export type WebhookReply =

@@ -11,8 +11,12 @@ import { isNotFound } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strategy.ts';
 import { withCondition } from '../../../../kubernetes/kinds/condition.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
+import type {
+  ExtensionFailure,
+  ExtensionResponse,
+  ProxyRequest,
+} from '../../../../kubernetes/ports/extensions-port.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { slicesOf } from '../../objects/cache/service-slices.ts';
 import type { User } from '../../objects/calls/user.ts';
 import { registrationResource } from '../../objects/catalog/group-priorities.ts';

@@ -7,7 +7,7 @@ import type { ApiService } from '../../../../kubernetes/kinds/apiservice/strateg
 import { type Condition, findCondition } from '../../../../kubernetes/kinds/condition.ts';
 import type { EndpointSlice } from '../../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
-import type { ExtensionFailure, ExtensionResponse } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse } from '../../../../kubernetes/ports/extensions-port.ts';
 import type { Extension } from './registered-extensions.ts';
 
 export type Availability = Required<Pick<Condition, 'status' | 'reason' | 'message'>>;

@@ -1,15 +1,16 @@
 /**
  * Sends requests to extension API servers. Failures are return values, so that each caller can decide what they mean.
  */
-import type { Effect } from '../../../../runtime/actor/effect.ts';
-import type { Flow } from '../../../../runtime/actor/flow.ts';
-import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
+
 import type {
   ExtensionFailure,
   ExtensionRequest,
   ExtensionResponse,
   ProxyRequest,
-} from '../../../../runtime/ports/extensions-port.ts';
+} from '../../../../kubernetes/ports/extensions-port.ts';
+import type { Effect } from '../../../../runtime/actor/effect.ts';
+import type { Flow } from '../../../../runtime/actor/flow.ts';
+import { PortRequests } from '../../../../runtime/actor/port-requests.ts';
 
 export class ExtensionClient {
   readonly #requests = new PortRequests<ExtensionRequest, ExtensionResponse | ExtensionFailure>('extensions');

@@ -3,8 +3,12 @@
  * kube-aggregator pkg/controllers/openapi.
  */
 import { emptyBytes } from '../../../../base/bytes.ts';
+import type {
+  ExtensionFailure,
+  ExtensionResponse,
+  ProxyRequest,
+} from '../../../../kubernetes/ports/extensions-port.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { aggregatorUser } from './availability-check.ts';
 import { type ForwardedRequest, userHeaders } from './forwarded-request.ts';

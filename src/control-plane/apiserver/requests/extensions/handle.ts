@@ -9,9 +9,13 @@ import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import { isMetadataForm } from '../../../../kubernetes/api/request.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
+import type {
+  ExtensionFailure,
+  ExtensionResponse,
+  ProxyRequest,
+} from '../../../../kubernetes/ports/extensions-port.ts';
 import type { ApiRequest, NonResourceRequest, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';
-import type { ExtensionFailure, ExtensionResponse, ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
 import { identify } from '../../access/impersonation.ts';
 import { completeJson, errorResponse, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import type { User } from '../../objects/calls/user.ts';

@@ -1,5 +1,5 @@
 /** Prepares a request to an extension API server: finds its address, and decides how to trust it. */
-import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../../kubernetes/ports/extensions-port.ts';
 import { destinationOf } from '../../objects/webhooks/destination.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedRequest } from './forwarded-request.ts';

@@ -9,7 +9,7 @@ import { emptyBytes, equalBytes } from '../../../../base/bytes.ts';
 import { apiVersionOf } from '../../../../kubernetes/api/group-version.ts';
 import { entriesOf, isJsonObject, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { mergedOpenapiV2 } from '../../../../kubernetes/kinds/openapi/openapi-v2-merge.ts';
-import type { ExtensionFailure, ExtensionResponse } from '../../../../runtime/ports/extensions-port.ts';
+import type { ExtensionFailure, ExtensionResponse } from '../../../../kubernetes/ports/extensions-port.ts';
 import { convertedOpenapi } from './converted-openapi.ts';
 import { jsonIn } from './discovered-resources.ts';
 import { extensionSchemasMs } from './limits.ts';

@@ -5,10 +5,10 @@
 
 import { concatBytes, emptyBytes, ownBytes } from '../../../../base/bytes.ts';
 import type { StatusError } from '../../../../kubernetes/api/status.ts';
+import type { ExtensionCommand, ExtensionStreamEvent } from '../../../../kubernetes/ports/extensions-port.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
-import type { ExtensionCommand, ExtensionStreamEvent } from '../../../../runtime/ports/extensions-port.ts';
 import { type ExtensionResponse, errorResponse } from '../../objects/calls/handler-result.ts';
 import { chunkBytesMax } from '../../objects/limits.ts';
 import { cleanEvents, heartbeat } from './cache-watch.ts';

@@ -1,8 +1,8 @@
 /** Reads the credentials and the impersonation headers of a request. The API server authenticates the credentials. */
 
 import { unauthorized } from '../../../../kubernetes/api/status-errors.ts';
+import type { HttpRequest } from '../../../../kubernetes/ports/listener-port.ts';
 import type { Credentials, Impersonation, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { HttpRequest } from '../../../../runtime/ports/listener-port.ts';
 
 export type Identity = Pick<ResourceRequest, 'credentials' | 'impersonation' | 'auditHeaders'>;
 

@@ -1,8 +1,8 @@
 /** Creates the HTTP headers of a response. */
 
 import { headerText, warningHeader } from '../../../../kubernetes/http/status-code.ts';
+import type { HttpHeaders } from '../../../../kubernetes/ports/listener-port.ts';
 import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { HttpHeaders } from '../../../../runtime/ports/listener-port.ts';
 
 /** If all warnings together have more characters than this, each is shortened to `warningLengthMax`. */
 const warningsLengthMax = 4_096;

@@ -6,8 +6,8 @@
 import { emptyBytes } from '../../../../base/bytes.ts';
 import { badRequest } from '../../../../kubernetes/api/status-errors.ts';
 import { type ForwardHandshake, forwardHandshake, forwardTargetOf } from '../../../../kubernetes/http/forwarding.ts';
+import type { HttpRequest } from '../../../../kubernetes/ports/listener-port.ts';
 import type { ApiResponse, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { HttpRequest } from '../../../../runtime/ports/listener-port.ts';
 import { bareRequest, orRefused, type Refused, readRequest } from './translate.ts';
 
 export type ForwardTranslation =

@@ -13,13 +13,13 @@ import {
   type StreamUpgrade,
   type Upgrade,
 } from '../../../../kubernetes/http/upgrade.ts';
+import type { HttpRequest } from '../../../../kubernetes/ports/listener-port.ts';
 import type {
   ApiRequest,
   ApiResponse,
   RequestBody,
   ResourceRequest,
 } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { HttpRequest } from '../../../../runtime/ports/listener-port.ts';
 import { statusResponse } from '../../objects/calls/handler-result.ts';
 import { isStreamed } from '../extensions/forwarded-request.ts';
 import { isExtensible } from '../extensions/registered-extensions.ts';

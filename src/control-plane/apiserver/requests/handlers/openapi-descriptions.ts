@@ -4,9 +4,9 @@
  */
 
 import { type Descriptions, noDescriptions } from '../../../../kubernetes/kinds/openapi/descriptions.ts';
+import type { DocumentCommand, DocumentEvent } from '../../../../kubernetes/ports/document-port.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import { type Flow, waitFor } from '../../../../runtime/actor/flow.ts';
-import type { DocumentCommand, DocumentEvent } from '../../../../runtime/ports/document-port.ts';
 
 /** The name of the file, which scripts/build.ts creates. */
 const documentName = 'descriptions.json';

@@ -1,7 +1,7 @@
 /** Requests to the API servers of other machines. */
 import { emptyBytes } from '../../../../base/bytes.ts';
 import { machineLabel } from '../../../../kubernetes/kinds/node/machine-label.ts';
-import type { ProxyRequest } from '../../../../runtime/ports/extensions-port.ts';
+import type { ProxyRequest } from '../../../../kubernetes/ports/extensions-port.ts';
 import type { MachineSettings } from '../../objects/settings.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import type { ForwardedRequest } from '../extensions/forwarded-request.ts';

@@ -1,8 +1,8 @@
 /** `node:dgram` of a simulated pod: the real class on a simulated handle. There is no multicast or broadcast. */
 import dgram from 'node:dgram';
 import dns from 'node:dns';
-import type { SocketAddress } from '../../../../runtime/ports/routes.ts';
-import type { SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
+import type { SocketAddress } from '../../../../kubernetes/ports/routes.ts';
+import type { SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import { setDatagramHandle } from '../../internals.ts';
 import { unscoped } from '../../scopes/scope.ts';
 import { errorNumber } from '../../sockets/socket-handles.ts';

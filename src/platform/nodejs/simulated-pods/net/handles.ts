@@ -1,6 +1,6 @@
 /** What the real `net.Socket` and `net.Server` of a simulated process have in place of their native handles. */
 import { AsyncResource } from 'node:async_hooks';
-import type { SocketEnds, SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
+import type { SocketEnds, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import { type InternalSocket, ownerOf } from '../../internals.ts';
 import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
 import type { ProcessNetwork, Receiver } from './process-network.ts';

@@ -1,8 +1,8 @@
 /** `node:dns` of a simulated process, which asks the name server of the cluster. */
 import dns from 'node:dns';
 import { callbackify } from 'node:util';
+import type { NameAnswer, NameRecord } from '../../../../kubernetes/ports/name-server-port.ts';
 import { PodNames } from '../../../../programs/container/pod-names.ts';
-import type { NameAnswer, NameRecord } from '../../../../runtime/ports/name-server-port.ts';
 import type { Restore } from '../../patch.ts';
 import { lookUp, lookUpLater } from '../../worker-pods/pod-resolver.ts';
 import type { ProcessNetwork } from './process-network.ts';

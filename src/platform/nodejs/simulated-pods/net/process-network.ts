@@ -1,7 +1,8 @@
 /** The network as one simulated process has it: a pod, or a client of a test. */
+
+import type { RouteProtocol } from '../../../../kubernetes/ports/routes.ts';
+import type { SocketCommand, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import type { PodNames } from '../../../../programs/container/pod-names.ts';
-import type { RouteProtocol } from '../../../../runtime/ports/routes.ts';
-import type { SocketCommand, SocketEvent } from '../../../../runtime/ports/simulated-pods.ts';
 import type { Http2StreamHandle } from '../../internals.ts';
 import { inNextTurn } from '../../scopes/real-work.ts';
 import type { SimulatedNetwork } from '../../scopes/scope.ts';

@@ -4,7 +4,7 @@
  * TLS client or server accepts it.
  */
 
-import type { Port } from '../actor/port.ts';
+import type { Port } from '../../runtime/actor/port.ts';
 import type { CertificateCommand, CertificateEvent, CertificateSubject } from '../ports/certificate-port.ts';
 
 const nobody: CertificateSubject = {

@@ -1,5 +1,5 @@
 /** The Audit port: the file to which an API server appends its audit events. */
-import type { Port } from '../actor/port.ts';
+import type { Port } from '../../runtime/actor/port.ts';
 
 export interface AuditCommand {
   readonly type: 'append';

@@ -5,7 +5,7 @@
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
-import type { OpenPort } from '../actor/port.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
 import type {
   ExtensionCommand,
   ExtensionEvent,

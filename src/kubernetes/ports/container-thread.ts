@@ -2,7 +2,7 @@
  * The messages between the thread of a container and the thread of its node, and the data with which a container
  * starts.
  */
-import type { PodFaults, PodPlace } from './pod-faults.ts';
+import type { PodFaults, PodPlace } from '../../runtime/ports/pod-faults.ts';
 import type { NameServerPlace, ProgramUser } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 

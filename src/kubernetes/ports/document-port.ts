@@ -1,5 +1,5 @@
 /** The Documents port: texts that are part of the package, but too large for the bundles of threads. */
-import type { Port } from '../actor/port.ts';
+import type { Port } from '../../runtime/actor/port.ts';
 
 export interface DocumentCommand {
   readonly type: 'read';

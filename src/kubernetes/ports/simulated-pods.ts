@@ -1,8 +1,8 @@
 /** What a simulation with the runtime `worker` has in place of the machine's threads, sockets and name server. */
-import type { OpenPort } from '../actor/port.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
+import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { ListenerEvent } from './listener-port.ts';
 import type { NameAnswer, NameServerEvent, Question } from './name-server-port.ts';
-import type { PodFaults, RealPod } from './pod-faults.ts';
 import type { ProgramsArgs, ProgramsEvent } from './programs-port.ts';
 import type { SocketAddress } from './routes.ts';
 

@@ -4,14 +4,14 @@
  * real time has no effect on a run.
  */
 
-import type { OpenPort } from '../actor/port.ts';
-import type { Role } from '../actor/role.ts';
-import type { ActorScopes, Leak, ScopeSimulation, TimerWatch } from '../ports/actor-scopes.ts';
-import type { ModulesArgs, ModulesEvent } from '../ports/modules-port.ts';
-import type { SimulatedPods } from '../ports/simulated-pods.ts';
-import type { OpenServices } from '../spawned/services.ts';
-import { spawnedRole } from '../spawned/spawned-role.ts';
-import type { FabricEnvironment } from './environment.ts';
+import type { SimulatedPods } from '../../kubernetes/ports/simulated-pods.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
+import type { ActorScopes, Leak, ScopeSimulation, TimerWatch } from '../../runtime/ports/actor-scopes.ts';
+import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { OpenServices } from '../../runtime/spawned/services.ts';
+import { spawnedRole } from '../../runtime/spawned/spawned-role.ts';
 
 interface VirtualTime {
   readonly nowMs: number;

@@ -1,12 +1,12 @@
 /** How a simulation gets the code of its actors. */
 
-import type { OpenPort } from '../actor/port.ts';
-import type { Role } from '../actor/role.ts';
-import type { ModulesArgs, ModulesEvent } from '../ports/modules-port.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
+import type { Role } from '../../runtime/actor/role.ts';
+import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import type { Universe } from '../../runtime/sim/universe.ts';
 import type { SimulatedPods } from '../ports/simulated-pods.ts';
 import type { SimulatedExtensions } from './simulated-extensions.ts';
 import type { SimulatedWebhooks } from './simulated-webhooks.ts';
-import type { Universe } from './universe.ts';
 
 /** Modules of user code that simulated actors run. */
 export interface SimulatedCode {

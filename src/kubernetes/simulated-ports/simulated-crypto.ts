@@ -5,8 +5,8 @@
 
 import { concatBytes, equalBytes, utf8 } from '../../base/bytes.ts';
 import { RunningHash } from '../../base/hash.ts';
-import type { Address } from '../actor/address.ts';
-import type { Port } from '../actor/port.ts';
+import type { Address } from '../../runtime/actor/address.ts';
+import type { Port } from '../../runtime/actor/port.ts';
 import type { CryptoArgs, CryptoCommand, CryptoEvent, TokenKey } from '../ports/crypto-port.ts';
 
 export const simulatedTokenKey: TokenKey = { id: 'simulated', privateKey: 'simulated', x: '', y: '' };

@@ -5,7 +5,7 @@
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
-import type { OpenPort } from '../actor/port.ts';
+import type { OpenPort } from '../../runtime/actor/port.ts';
 import { deadlineMessage, type WebhookCommand, type WebhookEvent } from '../ports/webhooks-port.ts';
 
 /** The request of an API server to a webhook: an AdmissionReview or a ConversionReview. */
