@@ -1,9 +1,12 @@
 /**
  * Numbers the definitions of modules that Node.js, tsx, Vitest or a browser evaluates. These do not say when an
- * evaluation begins or ends, so the stack has to tell.
+ * evaluation begins or ends, so the first definition of a module is the reference: the function that has made it is the
+ * top-level code, and a repeat of its call is a new evaluation. Stack frames are only compared with those of the same
+ * compiled code, so its layout does not matter. If the reference is wrong, the module has no top-level definition, and
+ * `findDefinition` refuses the number.
  */
 
-/** The place of a definition among those of its module. Both numbers count from 0. */
+/** The position of a definition among those of its module. Both numbers count from 0. */
 export interface Position {
   /** Counts from the last time that the call of the first definition ran, as it does in each new evaluation. */
   readonly index: number;
@@ -13,7 +16,7 @@ export interface Position {
 
 /** The evaluations of one module with the same compiled code. */
 interface History {
-  readonly firstCall: string;
+  readonly firstCall: Call;
   readonly definitions: unknown[];
   lastBeginning: number;
 }
@@ -21,7 +24,9 @@ interface History {
 interface Call {
   /** Differs for each compiled form of the module. */
   readonly script: string;
-  /** The calls that lead from its top-level code to `defineActor`. */
+  /** Stands for the module's outermost function on the stack. */
+  readonly root: number | null;
+  /** The calls that lead from that function to `defineActor`. */
   readonly path: string;
 }
 
@@ -30,26 +35,24 @@ interface Frame {
   getFileName(): string | null | undefined;
   getEnclosingLineNumber(): number | null;
   getEnclosingColumnNumber(): number | null;
-  getLineNumber(): number | null;
-  getColumnNumber(): number | null;
+  getFunctionName(): string | null;
+  getPosition(): number;
   getScriptHash?(): string;
 }
 
-const historiesKey = Symbol.for('threemaster.nativeDefinitions');
+const historiesKey = Symbol.for('threemaster.definitionHistories');
 const shared = globalThis as { [historiesKey]?: Map<string, Map<string, History>> };
-
-/** The function of a module begins at 1:1, or just after the `'use strict';` of a wrapper, and before any import. */
-const wrapperColumnMax = 24;
 
 /** Returns null if the top-level code of the definition's module is not running. */
 export function recordNativeDefinition(definition: { readonly module: string }): Position | null {
   const call = callFrom(definition.module);
   if (call === null) return null;
   const histories = historiesOf(definition.module);
-  const history = histories.get(call.script) ?? { firstCall: call.path, definitions: [], lastBeginning: 0 };
+  const history = histories.get(call.script) ?? { firstCall: call, definitions: [], lastBeginning: 0 };
+  if (call.root !== history.firstCall.root) return null;
   histories.set(call.script, history);
   const total = history.definitions.push(definition) - 1;
-  if (call.path !== '' && call.path === history.firstCall) history.lastBeginning = total;
+  if (call.path !== '' && call.path === history.firstCall.path) history.lastBeginning = total;
   return { index: total - history.lastBeginning, total };
 }
 
@@ -68,12 +71,13 @@ function historiesOf(module: string): Map<string, History> {
 function callFrom(module: string): Call | null {
   const frames = currentFrames();
   // Only V8 shows its frames. In other browsers each module is evaluated once, on the thread of its actors.
-  if (frames === null) return { script: '', path: '' };
+  if (frames === null) return { script: '', root: null, path: '' };
   const file = pathOf(module);
-  const depth = frames.findIndex((frame) => isTopLevel(frame) && pathOf(frame.getFileName() ?? '') === file);
-  if (depth < 0) return null;
-  const places = frames.slice(0, depth + 1).map((frame) => `${frame.getLineNumber()}:${frame.getColumnNumber()}`);
-  return { script: frames[depth]?.getScriptHash?.() ?? '', path: places.join() };
+  const depth = frames.findLastIndex((frame) => canBeTopLevel(frame) && pathOf(frame.getFileName() ?? '') === file);
+  const outermost = frames[depth];
+  if (outermost === undefined) return null;
+  const calls = frames.slice(0, depth + 1).map((frame) => frame.getPosition());
+  return { script: outermost.getScriptHash?.() ?? '', root: outermost.getEnclosingColumnNumber(), path: calls.join() };
 }
 
 function currentFrames(): readonly Frame[] | null {
@@ -86,8 +90,9 @@ function currentFrames(): readonly Frame[] | null {
   return Array.isArray(frames) ? frames : null;
 }
 
-function isTopLevel(frame: Frame): boolean {
-  return (frame.getEnclosingLineNumber() ?? 0) <= 1 && (frame.getEnclosingColumnNumber() ?? 0) <= wrapperColumnMax;
+/** Rules out most late calls before their module has to be loaded again. */
+function canBeTopLevel(frame: Frame): boolean {
+  return (frame.getEnclosingLineNumber() ?? 0) <= 1 && !/^[\w$]+$/.test(frame.getFunctionName() ?? '');
 }
 
 /** Returns the same string for the path and the URL of a file. */

@@ -6,11 +6,19 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { runInThisContext } from 'node:vm';
+import { type BuildOptions, build } from 'esbuild';
 import { describe, expect, test, vi } from 'vitest';
 import { compileModule } from '../../../../src/platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../../../src/platform/io/user-modules/instantiate.ts';
 import type { ActorDefinition } from '../../../../src/runtime/spawned/define-actor.ts';
-import { addressOf, type DefinitionAddress, findDefinition } from '../../../../src/runtime/spawned/definitions.ts';
+import {
+  addressOf,
+  type DefinitionAddress,
+  defineActor,
+  findDefinition,
+} from '../../../../src/runtime/spawned/definitions.ts';
+import { type Position } from '../../../../src/runtime/spawned/native-definitions.ts';
 import { type Files, linkPackages, temporaryProject } from './projects.ts';
 
 type Exported = Readonly<Record<string, unknown>> & { readonly all: () => ActorDefinition[] };
@@ -96,6 +104,55 @@ test.for(['module', 'commonjs'])('tsx evaluates a module of the type %s', async 
     cwd: new URL(urlOf('.')),
   });
   expect(JSON.parse(stdout)).toEqual([...[0, 1, 2].map((index) => ({ index, total: index })), null]);
+});
+
+const layouts: Readonly<Record<string, BuildOptions>> = {
+  bundled: {},
+  minified: { minify: true },
+  wrapped: { minify: true, lineLimit: 20 },
+  'with a banner': { banner: { js: '#!/usr/bin/env node\n// A licence.\n' } },
+};
+
+/** Returns the positions that Node.js gives the definitions of a module, and then that of a later call. */
+async function positionsIn(source: string) {
+  const urlOf = project({
+    'actors.mjs': source,
+    'main.mjs': `import { all, make } from './actors.mjs';
+      console.log(JSON.stringify([...all(), make('late')].map((each) => each[Symbol.for('threemaster.origin')].position)));`,
+  });
+  const { stdout } = await promisify(execFile)(process.execPath, ['main.mjs'], { cwd: new URL(urlOf('.')) });
+  const positions = JSON.parse(stdout) as (Position | null)[];
+  return positions.map((position) => position && { module: urlOf('actors.mjs'), position });
+}
+
+test.for(Object.entries(layouts))('a module that is %s keeps its definitions', async ([, options]) => {
+  for (const contents of Object.values(shapes)) {
+    const built = await build({
+      ...options,
+      stdin: { contents },
+      bundle: true,
+      format: 'esm',
+      packages: 'external',
+      write: false,
+    });
+    const addresses = await positionsIn(built.outputFiles[0]?.text ?? '');
+    expect(await Promise.all(addresses.map((address) => address && nameAt(address)))).toEqual(['a', 'b', 'c', null]);
+  }
+});
+
+test('a function at the very beginning of a module is not its top-level code', async () => {
+  const start = `export let[make]=[n=>defineActor(import.meta.url,()=>n)];import{defineActor}from'threemaster';`;
+  const addresses = await positionsIn(`${start}let made=['a','b'].map(make);export let all=()=>made`);
+  expect(await Promise.all(addresses.map((address) => address && nameAt(address)))).toEqual(['a', 'b', null]);
+
+  const [onlyLate] = await positionsIn(`${start}export let all=()=>[]`);
+  await expect(nameAt(onlyLate as DefinitionAddress)).rejects.toThrow(/top-level code of that module/);
+});
+
+test('a loader can wrap a module in any function', async () => {
+  const url = project({ 'actors.ts': shapes['a factory in a loop'] ?? '' })('actors.ts');
+  const code = `${' '.repeat(200)}(define, url) => ['a', 'b', 'c'].map((name) => define(url, () => name))`;
+  expect(await namesOf(runInThisContext(code, { filename: url })(defineActor, url))).toEqual(['a', 'b', 'c']);
 });
 
 test('a package has definitions', async () => {
