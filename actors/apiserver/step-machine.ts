@@ -59,11 +59,11 @@ export interface ApiServerState {
   readonly sessions: Sessions;
   readonly backoff: ReconnectBackoff | null;
   readonly liveness: Liveness | null;
-  /** The actor ends when it has answered its calls. */
+  /** The actor ends when it has replied to its calls. */
   isDraining: boolean;
 }
 
-/** How long an API server that is stopped may take to answer its calls. */
+/** How long an API server that is stopped may take to respond to its calls. */
 const drainMs = 500;
 
 export const apiServerMachine: StepMachine<ApiServerSettings, ApiServerState, ApiServerProtocol, ApiServerEvents> = {

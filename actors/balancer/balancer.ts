@@ -58,7 +58,7 @@ export const balancerActor: Actor<BalancerArgs, BalancerProtocol, BalancerEvents
   const replied$ = replies(inputs$, 'address', () =>
     listening$.pipe(switchMap((address) => ('failure' in address ? of(address) : whenReady$(address)))),
   );
-  // Gateways still answer open requests before they end. These replies pass through the balancer, so it waits for them.
+  // Gateways still finish open requests before they end. These replies pass through the balancer, so it waits for them.
   const draining$ = stop$.pipe(mergeMap(() => concat(loan.end$(), of(relay({ type: 'drain' })))));
   const drained$ = relayEvents$.pipe(
     mergeMap((event): readonly Effect[] => (event.type === 'drained' ? [{ type: 'stop' }] : [])),

@@ -59,7 +59,7 @@ export class CheckedMasters {
     return of(relay(address ? { type: 'join', connection, backend, ...address } : { type: 'refuse', connection }));
   }
 
-  /** Answers the library, whose requests need no socket. */
+  /** Responds to the library, whose requests need no socket. */
   replies$(inputs$: Observable<Input<BalancerProtocol>>): Observable<Effect> {
     return merge(
       replies(inputs$, 'route', () => of({ master: this.#backends.next() })),

@@ -35,7 +35,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { askRequest } from '../../src/runtime/actor/messages.ts';
 import { relay } from './relay.ts';
 
-/** Even on a busy machine, a gateway answers within this time. */
+/** Even on a busy machine, a gateway responds within this time. */
 const borrowTimeoutMs = 4_000;
 /** The time limit of a request for the port, and the pause before the next one. */
 const returnRetryMs = 250;
@@ -126,7 +126,7 @@ export class PortLoan {
     return merge(of(relisten), asked$, NEVER).pipe(takeUntil(back$));
   }
 
-  /** Emits whether the gateway has answered. */
+  /** Emits whether the gateway has replied. */
   #askBack$({ gateway }: Master): Observable<boolean> {
     return this.#context.ask$(askRequest(gateway, 'giveBack', null, returnRetryMs)).pipe(
       map(() => true),

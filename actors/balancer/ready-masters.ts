@@ -31,7 +31,7 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type AskRequest, askRequest } from '../../src/runtime/actor/messages.ts';
 import { relay } from './relay.ts';
 
-/** Even on a busy machine, an API server answers within this time. */
+/** Even on a busy machine, an API server responds within this time. */
 const lostAfterMs = 4_000;
 
 /**
@@ -50,7 +50,7 @@ const lastResort: BackendState = { isAtLeader: false, hasStore: false };
 export class ReadyMasters {
   readonly #backends = new Backends();
   /**
-   * The time at which each master was last ready and had a store that answers. Does not contain masters whose
+   * The time at which each master was last ready and had a store that responds. Does not contain masters whose
    * connections were reset.
    */
   readonly #servedAtMs = new Map<string, number>();

@@ -119,11 +119,11 @@ function* ask(group: readonly ApiCall[], writer: Writer, limits: CallLimits = {}
  */
 function subjectOf(write: ApiCall, { fence, because }: Writer): RequestSubject {
   const { verb, resource, subresource, namespace, name, parameters } = write;
-  const place = { verb, resource, subresource, namespace, name, parameters };
-  if (verb === 'get') return { ...place, output: 'metadata' };
-  if (verb === 'list') return place;
+  const target = { verb, resource, subresource, namespace, name, parameters };
+  if (verb === 'get') return { ...target, output: 'metadata' };
+  if (verb === 'list') return target;
   const patch = write.patch === null ? {} : { patch: write.patch };
-  return { body: write.body ?? undefined, fence, ...place, ...patch, ...(because === undefined ? {} : { because }) };
+  return { body: write.body ?? undefined, fence, ...target, ...patch, ...(because === undefined ? {} : { because }) };
 }
 
 /**

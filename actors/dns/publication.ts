@@ -30,13 +30,13 @@ export function published$(
     const send$ = (subject: Parameters<typeof api.client.send>[0]) =>
       run$(() => api.client.send(subject, () => now().monotonicMs));
     return send$({ verb: 'update', resource, namespace, name, body: object }).pipe(
-      mergeMap((answer) =>
-        answer.type === 'refused' && answer.status.code === 404
+      mergeMap((reply) =>
+        reply.type === 'refused' && reply.status.code === 404
           ? send$({ verb: 'create', resource, namespace, body: object })
-          : of(answer),
+          : of(reply),
       ),
-      map((answer) => {
-        if (answer.type === 'refused') throw statusErrorOf(answer.status);
+      map((reply) => {
+        if (reply.type === 'refused') throw statusErrorOf(reply.status);
       }),
       retry({
         delay: (error: unknown) => (error instanceof StatusError ? timer(retryMs, scheduler) : throwError(() => error)),

@@ -1,5 +1,5 @@
 /**
- * The calls to the members of the etcd. All go to one member until it does not answer or has no leader, then to the
+ * The calls to the members of the etcd. All go to one member until it does not respond or has no leader, then to the
  * next one. A call is retried there only if that is harmless.
  */
 import type { MonotonicMs } from '../../src/base/brand.ts';
@@ -13,7 +13,7 @@ import type { StoreReply } from '../../src/store/replica/store-request.ts';
 
 type Reader = (event: GrpcClientEvent, nowMs: MonotonicMs) => readonly Effect[];
 
-/** How long one of several members may take to answer a call that can be repeated. */
+/** How long one of several members may take to respond to a call that can be repeated. */
 const memberTimeoutMs = 1_000;
 
 export interface StreamReader {
@@ -27,7 +27,7 @@ export class Members {
   /** Called when calls go to another member from now on. */
   readonly #onMove: () => readonly Effect[];
   #lastCall = 0;
-  /** The reason why each member did not answer its last call. Members that answer are absent. */
+  /** The reason why each member did not respond to its last call. Members that respond are absent. */
   readonly #troubles = new Map<string, string>();
 
   constructor(endpoints: readonly string[], onMove: () => readonly Effect[]) {
@@ -99,7 +99,7 @@ export class Members {
     return [...noted, ...this.#onMove()];
   }
 
-  /** Logs when a member stops answering or has another reason for it, and when it answers again. */
+  /** Logs when a member stops responding or has another reason for it, and when it responds again. */
   #note(endpoint: string, trouble: string | null): readonly Effect[] {
     if ((this.#troubles.get(endpoint) ?? null) === trouble) return [];
     if (trouble === null) {

@@ -1,7 +1,7 @@
 /**
- * The store of a master if an etcd has the data. It answers the same messages as a replica of the cluster's own store
- * (actors/store), so API servers, controllers and elections work with both. It keeps nothing: each master uses the etcd
- * for itself.
+ * The store of a master if an etcd has the data. It responds to the same messages as a replica of the cluster's own
+ * store (actors/store), so API servers, controllers and elections work with both. It keeps nothing: each master uses
+ * the etcd for itself.
  *
  * API servers follow the revision of the store by a watch of all keys. If another program writes to the same etcd, the
  * revision rises without an event for them. Then this actor writes a key of its own, which is the event that they miss.
@@ -41,7 +41,7 @@ interface EtcdStoreState {
   revision: Revision;
   /** Why the masters cannot rely on their caches any more, or null. */
   relapse: string | null;
-  /** The term of the etcd; null if no member answers. */
+  /** The term of the etcd; null if no member responds. */
   term: StoreLeadership['term'] | null;
   leadership: StoreLeadership;
   /** Subscribers to leadership, with their credit. */

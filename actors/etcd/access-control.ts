@@ -58,7 +58,7 @@ export class AccessControl {
       if (!book.isEnabled || needs.length === 0) return then(null);
       return this.#judge(book, visitor, needs, (refusal) => {
         if (refusal === null) return then(null);
-        // Another master may have just given the right.
+        // Another master may have just given the permission.
         return [
           this.book.useLatest((latest) => {
             if ('code' in latest) return then(latest);
@@ -69,7 +69,7 @@ export class AccessControl {
     });
   }
 
-  /** Answers a call of the service Auth. */
+  /** Responds to a call of the service Auth. */
   called({ call, method, bytes }: CalledEvent, visitor: Visitor): readonly Effect[] {
     if (method === authenticateMethod) return this.#authenticate(call, bytes, visitor);
     return [

@@ -47,7 +47,9 @@ export class MemberCalls {
     this.#waiting.delete(call);
   }
 
-  /** Answers all calls, because this member stops. It does so when it is removed, so its own removal has succeeded. */
+  /**
+   * Responds to all calls, because this member stops. It does so when it is removed, so its own removal has succeeded.
+   */
   endAll(): readonly Effect[] {
     const { memberId } = this.#store.identity;
     const ended = [...this.#waiting].map(([call, { change, before }]) => {

@@ -13,7 +13,7 @@ import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import { putOperation, rangeQuery } from '../../src/store/mvcc/transaction.ts';
 import type { StoreAccess } from './store-access.ts';
 
-/** Timer: the book is read again after the replica has ended or could not answer. */
+/** Timer: the book is read again after the replica has ended or could not respond. */
 export const bookTimer = 'book';
 const retryMs = 100;
 
@@ -34,7 +34,7 @@ export class SharedAuthStore {
     const options = { range: singleKey(authKey), startRevision: 0 as Revision };
     const again: Effect = { type: 'timer', key: bookTimer, afterMs: retryMs };
     return this.#store.subscribe('watch', { options, progressMs: 0 }, 1, (id) => ({
-      // The replica itself has the change, so it needs no leader to answer.
+      // The replica itself has the change, so it needs no leader to respond.
       item: () => [this.#read(true, () => [{ type: 'credit', id, messages: 1 }], again)],
       ended: () => [again],
     }));

@@ -1,6 +1,6 @@
 /**
  * The actor that serves etcd's v3 API for one master. It translates calls into requests to the replica of the store on
- * the same master, as in etcd, where each member answers for itself. To clients, the two are one process, so the port
+ * the same master, as in etcd, where each member responds for itself. To clients, the two are one process, so the port
  * refuses connections while the replica is down.
  */
 import type { WallMs } from '../../src/base/brand.ts';
@@ -243,7 +243,7 @@ function needsOfCall(read: StoreCall | Contest): readonly Need[] {
   return needsOf({ type: 'transaction', transaction: read.join(read.lease as LeaseId) });
 }
 
-/** Answers all requests for the address. */
+/** Responds to all requests for the address. */
 function settle(state: EtcdState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));

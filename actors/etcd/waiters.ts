@@ -8,7 +8,7 @@ import { isLeaseId } from '../../src/store/etcd/lease-id.ts';
 import { singleKey } from '../../src/store/mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../src/store/mvcc/key-value.ts';
 import type { Fence } from '../../src/store/replica/recipes/election.ts';
-import { lookAhead, readAhead, readPlace, release } from '../../src/store/replica/recipes/lock.ts';
+import { lookAhead, readAhead, readQueueEntry, release } from '../../src/store/replica/recipes/lock.ts';
 import type { StoreReply } from '../../src/store/replica/store-request.ts';
 import { finish } from './grpc-effects.ts';
 import type { StoreAccess } from './store-access.ts';
@@ -67,12 +67,12 @@ export class Waiters {
     return this.#store.ask({ type: 'transaction', transaction: contender.contest.join(contender.lease) }, (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'transaction') return this.#end(contender, failureIn(reply));
-      const { fence, isAlone } = must(readPlace(reply.results), 'a contender has joined the queue');
+      const { fence, isAlone } = must(readQueueEntry(reply.results), 'a contender has joined the queue');
       return isAlone ? this.#win(contender, fence, reply.revision) : [this.#look(contender, fence)];
     });
   }
 
-  /** Finds the key ahead. The replica has applied the contender's key, because it has answered the request for it. */
+  /** Finds the key ahead. The replica has applied the contender's key, because it has replied to the request for it. */
   #look(contender: Contender, own: Fence): Effect {
     return this.#store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
       if (!this.#waiting.has(contender.call)) return [];

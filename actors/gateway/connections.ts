@@ -237,7 +237,7 @@ export class Connections {
     ];
   }
 
-  /** Answers the client if the connection is not upgraded yet. Otherwise ends only this session. */
+  /** Responds to the client if the connection is not upgraded yet. Otherwise ends only this session. */
   #refused(session: Session, response: ApiResponse | null): readonly Effect[] {
     const { connection } = session;
     const { bytes = null } = response ?? {};

@@ -9,7 +9,7 @@ export function http(command: ListenerCommand): Effect {
   return { type: 'io', port: 'http', command };
 }
 
-/** Sends a complete answer. */
+/** Sends a complete reply. */
 export function respond(exchange: number, response: ApiResponse): Effect {
   const { status, bytes: body } = response;
   return http({ type: 'respond', exchange, status, headers: responseHeaders(response), body });

@@ -26,7 +26,7 @@ import { http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
-/** The time in which the API server can still answer that a request has reached its time limit. */
+/** The time in which the API server can still respond that a request has reached its time limit. */
 const responseGraceMs = 1_000;
 
 export class Requests {
@@ -120,7 +120,7 @@ function responseOf(outcome: AskOutcome<ApiResponse>, isReading: boolean): ApiRe
   return outcome.type === 'reply' ? outcome.reply : unanswered(outcome.failure.definite || isReading);
 }
 
-/** Returns the response for the client if the API server has not answered. `definite`: the request had no effect. */
+/** Returns the response for the client if the API server has not replied. `definite`: the request had no effect. */
 function unanswered(definite: boolean): ApiResponse {
   return errorResponse(
     definite

@@ -169,7 +169,7 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
   }
 }
 
-/** Answers the waiting requests for the gateway's address. */
+/** Responds to the waiting requests for the gateway's address. */
 function responseAddress(state: GatewayState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));

@@ -1,4 +1,4 @@
-/** Sends watches and logs over WebSockets. The connection is upgraded when the API server has started to answer. */
+/** Sends watches and logs over WebSockets. The connection is upgraded when the API server has started to respond. */
 
 import { ownBytes } from '../../src/base/bytes.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
@@ -58,7 +58,7 @@ export class StreamSockets {
     return [subscribing];
   }
 
-  /** Ignores a message of the client. The listener must go on reading, to answer pings and to notice the end. */
+  /** Ignores a message of the client. The listener must go on reading, to respond to pings and to notice the end. */
   received(exchange: number): readonly Effect[] {
     return this.#streams.has(exchange) ? [http({ type: 'receive', exchange, messages: 1 })] : [];
   }

@@ -1,4 +1,4 @@
-/** Writes the changes of a kubelet's pods to the API. Each write is retried until an API server answers. */
+/** Writes the changes of a kubelet's pods to the API. Each write is retried until an API server responds. */
 import { EMPTY, finalize, mergeMap, type Observable, of, tap } from 'rxjs';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import type { NumberedTokenRequest } from '../../src/node/kubelet/context/kubelet-work.ts';
@@ -45,7 +45,7 @@ export class ApiWrites {
   token$({ id, request }: NumberedTokenRequest): Observable<unknown> {
     const { run$, now } = this.#context;
     return run$(() => requestToken(this.#api, request, this.#retryMs)).pipe(
-      tap((reply) => this.#kubelet.answered(id, reply, now())),
+      tap((reply) => this.#kubelet.replied(id, reply, now())),
     );
   }
 

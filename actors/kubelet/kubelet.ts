@@ -6,7 +6,7 @@
  *              changes of containers (runtime-connection.ts), and time
  *   work$      requests to the container runtime, and writes to the API: statuses, tokens, mirror pods and events
  *              (api-writes.ts)
- *   served$    answers to the API servers: logs and sessions (relays.ts), usage and pages (answers.ts)
+ *   served$    replies to the API servers: logs and sessions (relays.ts), usage and pages (responds.ts)
  *
  * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without
  * containers.
@@ -86,7 +86,7 @@ function carryOut$(work: KubeletWork, { runtime, writes, events }: KubeletParts)
   return merge(logs, ...tasks.map(ignoreElements()), ...Array.from(work.changed, (uid) => writes.status$(uid)));
 }
 
-/** Answers the requests of the API servers. */
+/** Responds to the requests of the API servers. */
 function served$(
   inputs$: Observable<Input<KubeletProtocol>>,
   { kubelet, relays, nodeReplies: node }: KubeletParts,

@@ -1,7 +1,7 @@
 /**
  * The container runtime of a node. It combines simulated containers and real programs in one actor. The handler of a
  * sandbox determines which of the two runtimes runs it. Later requests go to the runtime that has the sandbox,
- * container or session. If neither has it, the simulated runtime refuses the request. This actor itself answers
+ * container or session. If neither has it, the simulated runtime refuses the request. This actor itself responds to
  * requests about the whole node, and reports the changes of both runtimes.
  */
 
@@ -122,14 +122,14 @@ function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect
     case 'removeVolumes':
       if (isSimulated(state, body.request.podUid)) return passTo(state.simulated, state, input);
       // The volumes of a pod are created before its sandbox, which determines the runtime. Until then, both runtimes
-      // keep the volumes, and one of them answers.
+      // keep the volumes, and one of them responds.
       return [...effectsOf(state, state.simulated.changeVolumes(body, input)), ...passTo(state.programs, state, input)];
     default:
       return passTo(ownerOf(state, body.request), state, input);
   }
 }
 
-/** Answers a request about all containers or images of the node. */
+/** Responds to a request about all containers or images of the node. */
 function responseForNode(state: NodeRuntimeState, { request, body, ...stamp }: RuntimeAskInput): readonly Effect[] {
   const { simulated, programs } = state;
   switch (body.type) {

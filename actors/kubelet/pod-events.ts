@@ -9,7 +9,7 @@ import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
-import type { PodEvent } from '../../src/node/kubelet/context/turn.ts';
+import type { PodEvent } from '../../src/node/kubelet/context/sync-pass.ts';
 import { type KubeletLimits, pendingEventsMax } from '../../src/node/kubelet/limits.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 

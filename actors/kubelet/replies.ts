@@ -1,4 +1,4 @@
-/** Answers requests about a node: the usage of the node and its pods, and the pages of the kubelet's port. */
+/** Responds to requests about a node: the usage of the node and its pods, and the pages of the kubelet's port. */
 import { type Observable, of, timeout } from 'rxjs';
 import { utf8 } from '../../src/base/bytes.ts';
 import type { KubeletPage, KubeletPageRequest, UsageSummary } from '../../src/kubernetes/protocol/kubelet.ts';

@@ -80,7 +80,7 @@ export class RuntimeConnection {
   /** Sends the request of a pod to the runtime, and passes the reply to the pod. */
   call$({ id, type, request, timeoutMs }: NumberedCall): Observable<unknown> {
     return this.#context.ask$(askRequest(this.path, type, request, timeoutMs)).pipe(
-      tap((reply) => this.#kubelet.answered(id, reply, this.#context.now())),
+      tap((reply) => this.#kubelet.replied(id, reply, this.#context.now())),
       onNoReply(() => {
         this.#kubelet.unanswered(id, this.#context.now());
         return EMPTY;

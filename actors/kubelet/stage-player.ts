@@ -10,7 +10,7 @@ import type { Change } from '../../src/kubernetes/informers/informer.ts';
 import { eachOf } from '../../src/kubernetes/informers/operators.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
-import type { PodEvent } from '../../src/node/kubelet/context/turn.ts';
+import type { PodEvent } from '../../src/node/kubelet/context/sync-pass.ts';
 import type { KubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { AddressPool } from '../../src/node/kubelet/node/address-pool.ts';
 import { type PlayContext, playStage } from '../../src/node/kubelet/stages/play-stage.ts';

@@ -5,7 +5,7 @@ import type { ApiConnection } from '../../src/kubernetes/informers/api-connectio
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
 import type { Tunnels } from '../../src/kubernetes/ports/routes.ts';
-import { type MachinePlace, type PodState, podKey, tunnelsOf } from '../../src/node/network/distant-pods.ts';
+import { type MachineAddress, type PodState, podKey, tunnelsOf } from '../../src/node/network/distant-pods.ts';
 import type { KnownNodes } from './known-nodes.ts';
 
 const core = { group: '', version: 'v1' };
@@ -25,7 +25,7 @@ export function podStates$(api: ApiConnection): Observable<readonly PodState[]> 
 }
 
 /** Emits the tunnels of the other machines when the nodes are known, and again when they change. */
-export function tunnels$({ nodes, changes$ }: KnownNodes<Node>, machine: MachinePlace): Observable<Tunnels> {
+export function tunnels$({ nodes, changes$ }: KnownNodes<Node>, machine: MachineAddress): Observable<Tunnels> {
   return changes$.pipe(
     filter(() => nodes.hasSynced),
     map(() => tunnelsOf(nodes.indexer.values(), machine)),

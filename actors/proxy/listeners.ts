@@ -12,7 +12,7 @@ import { eventRetryMs, listenRetryMs } from '../../src/node/network/limits.ts';
 import { hasAddress, refusalToListen } from '../../src/node/network/listening.ts';
 import { plainChanges } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
-import type { ProxyPlace } from '../../src/node/network/service-routes.ts';
+import type { ProxyLocation } from '../../src/node/network/service-routes.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf } from '../../src/runtime/actor/inputs.ts';
@@ -24,7 +24,7 @@ export interface ListenersOptions {
   readonly checks$: Observable<readonly HealthCheck[]>;
   /** Emits addresses that cannot be served. */
   readonly silent$: Observable<string>;
-  readonly place: ProxyPlace;
+  readonly place: ProxyLocation;
   /** Returns the Service that has the address. */
   readonly serviceAt: (address: string) => Service | null;
 }
@@ -83,7 +83,7 @@ function failureLogs$(
 export function finderOf(
   watch: ServiceWatch,
   routesOf: RoutesOf,
-  place: ProxyPlace,
+  proxy: ProxyLocation,
 ): (address: string) => Service | null {
-  return (address) => watch.find((state) => hasAddress(state, routesOf(state), place, address));
+  return (address) => watch.find((state) => hasAddress(state, routesOf(state), proxy, address));
 }

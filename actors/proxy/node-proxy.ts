@@ -108,12 +108,12 @@ function programs$(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
   around$: Observable<Pick<RouteChanges, 'limits' | 'tunnels'>>,
-  { args: place, self }: StreamContext<ProxyArgs>,
+  { args: proxy, self }: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
   const runtime = runtimeOf(memberOf(self.path));
   const changes$ = watch
-    .routes$((state) => podRoutes(state, place))
-    .pipe(map((changes) => plainChanges(changes, place)));
+    .routes$((state) => podRoutes(state, proxy))
+    .pipe(map((changes) => plainChanges(changes, proxy)));
   // Programs can connect only after their limits and the tunnels are known.
   const reported$ = around$.pipe(
     mergeMap((around, index) => {
@@ -131,11 +131,11 @@ function asked$(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
   limits$: Observable<ConnectionLimits>,
-  { args: place, random, now }: StreamContext<ProxyArgs>,
+  { args: proxy, random, now }: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
   const table = new RouteTable<ServiceEndpoint>(random.fork('choice'));
   const routes$ = watch
-    .routes$((state) => [...podRoutes(state, place), ...nodeRoutes(state, place)])
+    .routes$((state) => [...podRoutes(state, proxy), ...nodeRoutes(state, proxy)])
     .pipe(tap((changes) => table.apply(changes)));
   const known$ = combineLatest([limits$, routes$]).pipe(shareReplay({ bufferSize: 1, refCount: true }));
   // After the first request, keep the watches for the following ones.

@@ -24,7 +24,7 @@ import { healthCheckOf } from '../../src/node/network/listening.ts';
 import { RouteFeed } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
 import {
-  type ProxyPlace,
+  type ProxyLocation,
   type RouteOptions,
   type ServiceRoute,
   withOptions,
@@ -81,14 +81,14 @@ export class ServiceWatch {
     });
   }
 
-  /** Emits all health checks that the node answers, and again when one changes. */
-  healthChecks$(place: ProxyPlace): Observable<readonly HealthCheck[]> {
+  /** Emits all health checks that the node responds, and again when one changes. */
+  healthChecks$(proxy: ProxyLocation): Observable<readonly HealthCheck[]> {
     return defer(() => {
       const checks = new Map<string, HealthCheck>();
       return this.states$.pipe(
         map((states) => {
           for (const state of states) {
-            const check = healthCheckOf(state, place);
+            const check = healthCheckOf(state, proxy);
             if (check === null) checks.delete(state.key);
             else checks.set(state.key, check);
           }

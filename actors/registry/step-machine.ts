@@ -69,7 +69,7 @@ function happened(state: RegistryState, event: BlobServerEvent): readonly Effect
   }
 }
 
-/** Answers the waiting requests for the registry's address. */
+/** Responds to the waiting requests for the registry's address. */
 function settle(state: RegistryState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));

@@ -1,4 +1,6 @@
-/** Answers the requests of scheduler plugins for objects other than nodes and pods, from the caches of informers. */
+/**
+ * Responds to the requests of scheduler plugins for objects other than nodes and pods, from the caches of informers.
+ */
 import { EMPTY, merge, mergeMap, type Observable, of } from 'rxjs';
 import type { ClusterEvent } from '../../src/control-plane/scheduler/cluster-event.ts';
 import type { Devices, Listers, Storage } from '../../src/control-plane/scheduler/listers.ts';

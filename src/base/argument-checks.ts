@@ -226,11 +226,11 @@ function problemIn(value: unknown, level: number): unknown {
 
 /** Returns a sentence such as `options.namespace must be a text, not 5`. Without a name, it begins with the field. */
 export function describeProblem(name: string, { at, expected, value, known, isSecret }: Problem): string {
-  const place = name === '' ? at.slice(1) || 'the options' : `${name}${at}`;
-  if (known === undefined) return `${place} must be ${expected}${isSecret ? '' : `, not ${shown(value)}`}`;
-  if (known.length === 0) return `unknown option ${place}; there are none`;
+  const path = name === '' ? at.slice(1) || 'the options' : `${name}${at}`;
+  if (known === undefined) return `${path} must be ${expected}${isSecret ? '' : `, not ${shown(value)}`}`;
+  if (known.length === 0) return `unknown option ${path}; there are none`;
   const nearest = nearestName(at.slice(at.lastIndexOf('.') + 1), known);
-  return `unknown option ${place}; the options are ${known.join(', ')}${nearest ? `. Did you mean ${nearest}?` : ''}`;
+  return `unknown option ${path}; the options are ${known.join(', ')}${nearest ? `. Did you mean ${nearest}?` : ''}`;
 }
 
 /** Returns the sentence about what is wrong with a value, or null. */

@@ -13,7 +13,7 @@ const namesMax = 100;
  * Locks the first of the names `demo`, `demo-2`, `demo-3` that no cluster has, running or not. A cluster whose process
  * was killed does not count if its data are lost.
  */
-export async function findPlace(home: Home, firstName: string): Promise<Slot> {
+export async function findSlot(home: Home, firstName: string): Promise<Slot> {
   for (let number = 1; number <= namesMax; number += 1) {
     const name = number === 1 ? firstName : `${firstName}-${number}`;
     if ((await home.names()).includes(name) && !(await isLost(home, name))) continue;
@@ -34,7 +34,7 @@ async function isLost(home: Home, name: string): Promise<boolean> {
 }
 
 /** Frees the name, and removes all files of the cluster. */
-export async function leavePlace(home: Home, { name, lock }: Slot): Promise<void> {
+export async function releaseSlot(home: Home, { name, lock }: Slot): Promise<void> {
   await lock.release();
   await home.remove(name);
 }

@@ -13,7 +13,7 @@ import { fitted, watchReport, withColors, withoutPositions } from './core/watch-
 import { printResult } from './terminal.ts';
 
 /**
- * The pause between two requests. A large cluster takes long to answer, so the pause is at least twice the time of the
+ * The pause between two requests. A large cluster takes long to respond, so the pause is at least twice the time of the
  * last response.
  */
 const lookMs = 250;

@@ -142,12 +142,12 @@ export const memberCalls = {
 } as const;
 
 const metricName = text('the name of a metric');
-const metricPlace = { of: reference, namespace: text(), labels: recordOf(text()) };
+const metricPath = { of: reference, namespace: text(), labels: recordOf(text()) };
 const quantity = either('a quantity such as "15"', text(), number);
 
 export const metricCalls = {
-  publish: rejects({ metric: exactFields({ value: quantity, name: metricName }, metricPlace) }),
-  withdraw: rejects({ metric: exactFields({ name: metricName }, { ...metricPlace, value: anything }) }),
+  publish: rejects({ metric: exactFields({ value: quantity, name: metricName }, metricPath) }),
+  withdraw: rejects({ metric: exactFields({ name: metricName }, { ...metricPath, value: anything }) }),
 } as const;
 
 export const planCalls = {

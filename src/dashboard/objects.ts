@@ -1,4 +1,4 @@
-/** Answers requests of a dashboard about objects: kinds, tables, YAML and logs. */
+/** Responds to requests of a dashboard about objects: kinds, tables, YAML and logs. */
 
 import { firstValueFrom, toArray } from 'rxjs';
 import { concatBytes, utf8Text } from '../base/bytes.ts';

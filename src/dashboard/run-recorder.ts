@@ -11,7 +11,7 @@ import { masterParts } from '../cluster/options/core/control-plane.ts';
 import { apiServerPath, balancerPath, storePath } from '../cluster/topology/names.ts';
 import { backendMessages } from '../kubernetes/protocol/balancer.ts';
 import { raftMessageOf } from '../lab/engine/core/flood.ts';
-import { isStore, memberOf } from '../lab/replay/core/places.ts';
+import { isStore, memberOf } from '../lab/replay/core/participants.ts';
 import { operationOf } from '../lab/reports/core/picture/operations.ts';
 import type { ClientOperation, MasterState, Recording, StoreMessage } from '../lab/reports/core/picture/recording.ts';
 import { RecordingBuilder } from '../lab/reports/core/picture/recording-builder.ts';

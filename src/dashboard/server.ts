@@ -55,7 +55,7 @@ export async function serveDashboard(
   });
   const [token = '', secret = ''] = [0, 1].map(() => randomBytes(24).toString('base64url'));
   const pages = new Pages(cluster, { port: bound, token, secret, isSame: isSameText });
-  server.on('request', (request, response) => pages.answer(request, response));
+  server.on('request', (request, response) => pages.respond(request, response));
   return {
     port: bound,
     token,
@@ -85,7 +85,7 @@ class Pages {
     this.#feed.close();
   }
 
-  answer(request: Http2ServerRequest, response: Http2ServerResponse): void {
+  respond(request: Http2ServerRequest, response: Http2ServerResponse): void {
     response.on('error', () => {});
     request.on('error', () => {});
     const headers = headersOf(request);

@@ -2,7 +2,7 @@
 import type { CallListener } from '../cluster/fabric/bridge.ts';
 import { collected, ticketIn } from '../kubernetes/client/exchange.ts';
 import type { ApiResponse } from '../kubernetes/protocol/apiserver.ts';
-import { isApiServer } from '../lab/replay/core/places.ts';
+import { isApiServer } from '../lab/replay/core/participants.ts';
 import type { AskOutcome } from '../runtime/actor/flow.ts';
 
 /** Lets a listener see each request as one call, with its final outcome. */

@@ -4,7 +4,7 @@ import type { Leadership } from '../cluster/events.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
 import { replicaIdOf, storePath } from '../cluster/topology/names.ts';
 import type { MasterView } from '../dashboard/core/messages.ts';
-import { isStore } from '../lab/replay/core/places.ts';
+import { isStore } from '../lab/replay/core/participants.ts';
 import { memberOf } from '../runtime/actor/address.ts';
 import { isCut } from '../runtime/host/faults/link-faults.ts';
 import type { Universe } from '../runtime/sim/universe.ts';

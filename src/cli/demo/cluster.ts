@@ -12,7 +12,7 @@ import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import type { DemoRequest } from '../core/demo-command.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
-import { findPlace, leavePlace } from '../free-slot.ts';
+import { findSlot, releaseSlot } from '../free-slot.ts';
 import { type Registration, register } from '../registration.ts';
 import { beginRespawn, respawnWhenQuiet } from '../standby/respawn.ts';
 import { runDemo } from './demo.ts';
@@ -31,11 +31,11 @@ export async function showDemo(
   // The demo has many threads and little work. With small heaps, it needs a fifth less memory.
   setFlagsFromString('--optimize-for-size');
   beginRespawn();
-  const place = await findPlace(home, firstName).catch((error: Error) => {
+  const slot = await findSlot(home, firstName).catch((error: Error) => {
     terminal.warn(`other commands cannot find this cluster: ${error.message}`);
     return null;
   });
-  const name = place?.name ?? firstName;
+  const name = slot?.name ?? firstName;
   const { print, warn } = terminal;
   let registration = null as Registration | null;
   try {
@@ -51,7 +51,7 @@ export async function showDemo(
       warn,
       onStarted: async (started) => {
         const kept = { masters, nodes, profile: 'fast', dataDirectory: null, kubeconfigFile: null } as const;
-        if (place !== null) registration = await register(home, name, kept, started);
+        if (slot !== null) registration = await register(home, name, kept, started);
       },
     });
     if (!request.once) {
@@ -61,7 +61,7 @@ export async function showDemo(
       print(`  ${exportLine({ KUBECONFIG: cluster.kubeconfigPath }, userShell())}`);
       print('  kubectl get nodes');
       print('  kubectl -n shop get pods -o wide');
-      if (place !== null) {
+      if (slot !== null) {
         print(`  ${command} dashboard --name ${name}`);
         print(`  ${command} status --name ${name}`);
         print(`  ${command} kill ${summary.leader ?? 'master-0'} --name ${name}`);
@@ -74,9 +74,9 @@ export async function showDemo(
     if (request.once) print(JSON.stringify(summary));
     return summary.ok ? 0 : 1;
   } finally {
-    if (place !== null) {
+    if (slot !== null) {
       await registration?.close();
-      await leavePlace(home, place);
+      await releaseSlot(home, slot);
     }
   }
 }

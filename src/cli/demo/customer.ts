@@ -46,7 +46,7 @@ export class Customer {
   }
 }
 
-/** Resolves when all parts of the shop answer. Proxies learn of a pod a moment after it has become ready. */
+/** Resolves when all parts of the shop respond. Proxies learn of a pod a moment after it has become ready. */
 export async function untilOpen(shop: string): Promise<void> {
   const deadline = new Deadline(realTime, maxWaitMs);
   for (const path of ['/prices', '/sold']) {

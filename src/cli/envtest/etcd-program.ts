@@ -16,13 +16,13 @@ export interface EtcdAddress {
 }
 
 /** Runs until it gets a signal. Ends the process if the flags are wrong or the cluster ends. */
-export async function runEtcd(given: readonly string[], place: EtcdAddress): Promise<void> {
+export async function runEtcd(given: readonly string[], address: EtcdAddress): Promise<void> {
   const flags = readFlags(etcdFlags, given);
   if (flags.type === 'refused') return leave(flags.text, flags.exitCode);
-  // The script answers that itself.
+  // The script handles that itself.
   if (flags.type === 'help') return;
-  const cluster = openCluster(place.program, place.key);
-  const path = cluster.then(({ pid }) => `${place.folder}/${socketName(pid)}`);
+  const cluster = openCluster(address.program, address.key);
+  const path = cluster.then(({ pid }) => `${address.folder}/${socketName(pid)}`);
   responseAt(clientUrlsOf(flags.values), path, (problem) => leave(`etcd: ${problem}\n`, 1));
   const { channel } = await cluster.catch((error: Error) => leave(`etcd: ${error.message}\n`, 1));
   channel.send({ type: 'hold', ineffective: ineffectiveEtcdFlags(flags.values) });

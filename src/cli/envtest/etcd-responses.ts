@@ -1,4 +1,4 @@
-/** Answers the requests by which tests find out whether etcd is running. */
+/** Responds to the requests by which tests find out whether etcd is running. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type FlagValues, lastOf } from './core/read-flags.ts';
 import { etcdVersion } from './core/versions.ts';
@@ -44,7 +44,7 @@ export function bare(hostname: string): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
 }
 
-/** Answers HTTP/1.1 itself: loading the HTTP server of Node.js would take longer than everything else here. */
+/** Responds to HTTP/1.1 itself: loading the HTTP server of Node.js would take longer than everything else here. */
 function serve(socket: Socket, cluster: Promise<string>): void {
   let head = '';
   socket.on('error', () => {});

@@ -5,7 +5,7 @@ import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { plainLine } from '../../cluster/reports/log-lines.ts';
 import { Cluster } from '../../platform/cluster/node-platform.ts';
 import { readEtcdOptions } from '../etcd-files.ts';
-import { findPlace, leavePlace, type Slot } from '../free-slot.ts';
+import { findSlot, releaseSlot, type Slot } from '../free-slot.ts';
 import { Home } from '../home.ts';
 import type { KeptOptions } from '../kept-options.ts';
 import { plainMessageOf } from '../plain-errors.ts';
@@ -137,7 +137,7 @@ export class HostedCluster {
       visitor.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
     await this.#prepare(visitor, request, apiServer);
     const cluster = await this.#cluster;
-    // Before the port opens, because clients read the certificate as soon as the server answers.
+    // Before the port opens, because clients read the certificate as soon as the server responds.
     const { certificates } = cluster.inspection.identity ?? {};
     if (certificates !== undefined) {
       await leaveCertificate(request, { certificate: certificates.server, key: certificates.serverKey }).catch(
@@ -177,7 +177,7 @@ export class HostedCluster {
     const { name, ...shape } = this.#shape;
     const kept: KeptOptions = { profile: 'fast', dataDirectory: null, kubeconfigFile: null, ...shape };
     try {
-      const place = await findPlace(this.#home, name);
+      const place = await findSlot(this.#home, name);
       const registration = await register(this.#home, place.name, kept, cluster);
       void registration.askedToStop.then(() => this.#end());
       return { place, registration };
@@ -192,7 +192,7 @@ export class HostedCluster {
     this.#registered = this.#registered.then(async (registered) => {
       if (registered === null) return null;
       await registered.registration.close();
-      await leavePlace(this.#home, registered.place);
+      await releaseSlot(this.#home, registered.place);
       return null;
     });
     return this.#registered;

@@ -17,12 +17,12 @@ const askTimeoutMs = 20_000;
 const etcdTimeoutMs = 60_000;
 
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
-export async function runServer(given: readonly string[], place: EtcdAddress, typedIn: string): Promise<void> {
+export async function runServer(given: readonly string[], address: EtcdAddress, typedIn: string): Promise<void> {
   const read = readServerFlags(given);
   if (read.type === 'refused') return leave(read.text, read.exitCode);
   if (read.type !== 'serve') return;
   const request = withPaths(read.request, typedIn);
-  const { channel, isOwn } = await clusterOf(request, place).catch((error: Error) =>
+  const { channel, isOwn } = await clusterOf(request, address).catch((error: Error) =>
     leave(`kube-apiserver: ${error.message}\n`, 1),
   );
   let isEnding = false;
@@ -45,14 +45,14 @@ export async function runServer(given: readonly string[], place: EtcdAddress, ty
 /** Returns the cluster of the program `etcd`, or a new one that has its data in a real etcd. */
 async function clusterOf(
   request: ServerRequest,
-  place: EtcdAddress,
+  address: EtcdAddress,
 ): Promise<{ channel: ClusterChannel; isOwn: boolean }> {
   const { servers } = request.etcd;
   // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
   const checkSettings = (): Promise<unknown> =>
     import('./api-server-settings.ts').then(({ settingsOf }) => settingsOf(request, true));
   const path = await awaitEtcd(servers, checkSettings);
-  if (path === null) return { channel: (await openCluster(place.program, place.key)).channel, isOwn: true };
+  if (path === null) return { channel: (await openCluster(address.program, address.key)).channel, isOwn: true };
   // The whole path can be too long for a socket.
   process.chdir(dirname(path));
   const channel = await connectIn<FromCluster, ToCluster>('.', basename(path));
@@ -61,7 +61,7 @@ async function clusterOf(
 }
 
 /**
- * Waits until one of the servers answers, because tests can start both programs at once. Returns the socket of its
+ * Waits until one of the servers responds, because tests can start both programs at once. Returns the socket of its
  * cluster, or null for a real etcd.
  */
 async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promise<unknown>): Promise<string | null> {
@@ -78,7 +78,7 @@ async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promis
   throw new Error(`no etcd is listening at ${servers.join(', ')} after ${etcdTimeoutMs / 1000} s; start etcd as well`);
 }
 
-/** Asks an etcd for the socket of its cluster. Resolves with what it answers, or with null if nothing listens. */
+/** Asks an etcd for the socket of its cluster. Resolves with its reply, or with null if nothing listens. */
 function askForSocket(url: string): Promise<string | null> {
   const { hostname, port, protocol } = new URL(url);
   return new Promise((respond) => {

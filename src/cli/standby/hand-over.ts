@@ -7,7 +7,7 @@ import { folderInUse } from './folder.ts';
 import type { Call, ToCommand } from './messages.ts';
 import { Relay } from './relay.ts';
 
-/** The process listens only when it is warm, and then answers within milliseconds. */
+/** The process listens only when it is warm, and then responds within milliseconds. */
 const responseMs = 500;
 
 /** Resolves with the exit code of the command, or with null if no waiting process has run it. */

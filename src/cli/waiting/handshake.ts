@@ -22,7 +22,7 @@ export interface Taken<Incoming, Outgoing> {
 
 /**
  * Takes the process that waits in a folder with this key. Resolves with null if there is none, if it refuses, or if it
- * does not answer within `responseMs`, for example because it is stopped.
+ * does not respond within `responseMs`, for example because it is stopped.
  */
 export async function take<Incoming, Outgoing>(
   folder: string,

@@ -1,6 +1,6 @@
 /**
  * The client of the Kubernetes API for user code. It sends typed requests, without HTTP, to any API server that
- * answers. Errors are the StatusErrors that an HTTP client would receive. If a server is unavailable, the request goes
+ * responds. Errors are the StatusErrors that an HTTP client would receive. If a server is unavailable, the request goes
  * to the next one. src/kubernetes/client/retry.ts says which writes are sent again when their outcome is unknown.
  */
 

@@ -6,7 +6,7 @@ import type { Observable } from 'rxjs';
 import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
 
 export interface ApiGate {
-  /** Answers a request of the program. `send` sends it to an API server. */
+  /** Responds to a request of the program. `send` sends it to an API server. */
   call(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Returns the items of a watch of `resource` that the program receives. A plain one ends with its connection. */
   watch<Item extends { readonly type: string }>(

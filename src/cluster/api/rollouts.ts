@@ -7,7 +7,7 @@ const workloads = ['deployments', 'statefulsets', 'daemonsets'] as const;
 /** How many rollouts are returned for each kind. */
 const countMax = 5;
 
-/** Resolves with a short description of each rollout in progress. The list is empty if no API server answers. */
+/** Resolves with a short description of each rollout in progress. The list is empty if no API server responds. */
 export async function rolloutsOf(api: ApiClient): Promise<readonly string[]> {
   const lists = await Promise.all(workloads.map((resource) => api.list(resource, { namespace: '' }).catch(() => [])));
   return rolloutsIn((resource) => lists[workloads.indexOf(resource)] as readonly KubeObject[]);

@@ -49,8 +49,8 @@ export class Bridge {
   onDelivery: () => void = () => {};
   /** Sends the effects that user code causes. The simulator replaces this function in order to record them. */
   emit: (effects: readonly Effect[]) => void = (effects) => this.emitted(effects);
-  /** Answers the requests that actors send to the program. */
-  answer: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
+  /** Responds to the requests that actors send to the program. */
+  respond: (asked: Ask<MembershipProtocol>) => Promise<MemberChangeReply> = () => new Promise(() => {});
   /** Removes a top-level actor, for another actor that stops it. */
   removeActor: (name: string) => Promise<void> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the traces of simulated runs. */
@@ -234,11 +234,11 @@ export class Bridge {
     assert(id === effect.id, 'the questions of a fork have the numbers that they had', { id, was: effect.id });
   }
 
-  #answer(request: number, asked: Ask<MembershipProtocol>): void {
+  #respond(request: number, asked: Ask<MembershipProtocol>): void {
     const reply = (body: unknown): Effect[] => [{ type: 'reply', request, body }];
     const body: SpawnedBody = asked;
     if (isStopRequest(body)) void this.removeActor(body.request).then(() => this.emit(reply(null)));
-    else void this.answer(asked).then((answer) => this.emitted(reply(answer)));
+    else void this.respond(asked).then((response) => this.emitted(reply(response)));
   }
 
   #delivered(): readonly Effect[] {
@@ -272,7 +272,7 @@ export class Bridge {
       case 'io':
         return input.event;
       case 'ask':
-        this.#answer(input.request, input.body);
+        this.#respond(input.request, input.body);
         return [];
       case 'reply':
       case 'askFailed':

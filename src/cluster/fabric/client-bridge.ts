@@ -1,6 +1,6 @@
 /**
  * The connection of one client to the actors. A client is a part of the program that can have faults of its own, or the
- * whole program. While it is paused, its calls do not leave and answers do not arrive, but time passes. For the cluster
+ * whole program. While it is paused, its calls do not leave and replies do not arrive, but time passes. For the cluster
  * this looks the same as a process that sleeps, whether the cluster is simulated or not. While it is cut off, its
  * messages wait as in a TCP connection, but it runs, and its requests time out.
  */
@@ -260,7 +260,7 @@ export class ClientBridge implements ActorCalls {
   }
 }
 
-/** Returns whether a server was silent, or has answered that it has no store with a leader. */
+/** Returns whether a server was silent, or has replied that it has no store with a leader. */
 function cannotServe(outcome: AskOutcome<unknown>): boolean {
   if (outcome.type === 'failed') return outcome.failure.code === 'deadlineExceeded';
   const { status, error } = (outcome.reply ?? {}) as {

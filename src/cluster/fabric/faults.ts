@@ -51,7 +51,7 @@ interface FaultSources extends PodFaultSources {
   readonly isSpawned: (name: string) => boolean;
 }
 
-/** The requests that `Faults` answers about the current faults. */
+/** The methods of `Faults` that only read. */
 export type FaultView = Pick<
   Faults,
   | 'rules'

@@ -44,8 +44,8 @@ export class SimulatedServers {
   }
 
   /**
-   * Lets a function answer for the webhook at `url`, until the returned function is called or another function replaces
-   * it.
+   * Lets a function respond for the webhook at `url`, until the returned function is called or another function
+   * replaces it.
    */
   handleWebhook(url: string, webhook: SimulatedWebhook): () => void {
     this.#outside.perform(({ webhooks }, outside) => {
@@ -55,7 +55,7 @@ export class SimulatedServers {
     return this.#untilReplaced(`webhook ${url}`, webhook, ({ webhooks }) => webhooks.delete(url));
   }
 
-  /** Lets a function answer for the extension API server at `origin`, in the same way. */
+  /** Lets a function respond for the extension API server at `origin`, in the same way. */
   handleExtension(origin: string, extension: SimulatedExtension): () => void {
     this.#outside.perform((world, outside) => {
       world.extensions.set(origin, (request) => answered(world, outside, extension, request));
@@ -63,11 +63,11 @@ export class SimulatedServers {
     return this.#untilReplaced(`extension ${origin}`, extension, ({ extensions }) => extensions.delete(origin));
   }
 
-  #untilReplaced(place: string, given: unknown, end: (world: ServersWorld) => void): () => void {
-    this.#given.set(place, given);
+  #untilReplaced(address: string, given: unknown, end: (world: ServersWorld) => void): () => void {
+    this.#given.set(address, given);
     return () => {
-      if (this.#given.get(place) !== given) return;
-      this.#given.delete(place);
+      if (this.#given.get(address) !== given) return;
+      this.#given.delete(address);
       this.#outside.perform(end);
     };
   }

@@ -97,7 +97,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     identity,
   });
   const requests = new MemberRequests({ roster, fabric, launcher, masters: cluster.masters, status: cluster.status });
-  bridge.answer = ({ request }) => requests.answer(request);
+  bridge.respond = ({ request }) => requests.respond(request);
   bridge.removeActor = (name) => cluster.spawnedActors.retire(name);
   return cluster;
 }

@@ -32,7 +32,7 @@ interface GracefulSources extends Pick<BlueprintOptions, 'options' | 'roster'> {
   readonly endThreads: (threads: readonly ThreadDesign[]) => Promise<void>;
 }
 
-/** An API server answers when it has left the endpoints, for which it allows itself a second. */
+/** An API server responds when it has left the endpoints, for which it allows itself a second. */
 const replyTimeoutMs = 2_000;
 
 /** etcd waits for open watches as long as for a write, and then this long for the connections of its peers. */

@@ -57,8 +57,8 @@ interface Stoppable {
 }
 
 /**
- * The time limit in which at least one actor has to end. A gateway first answers the requests that it has received. An
- * idle cluster needs 30 ms to stop all actors.
+ * The time limit in which at least one actor has to end. A gateway first responds to the requests that it has received.
+ * An idle cluster needs 30 ms to stop all actors.
  */
 const silenceMs = 1_000;
 /** The time limit for all actors together, for the case that the machine is busy. */

@@ -53,7 +53,7 @@ export interface MastersSources {
   /** False if an etcd has the data. Then masters join and leave without a change of the store. */
   readonly hasReplicas: boolean;
   /** The port and the log of each master. */
-  readonly places: MasterPlaces;
+  readonly places: MasterResources;
   /** Stops the actors of these threads in the order in which a cluster stops. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
   readonly emit: (event: ClusterEvent) => void;
@@ -61,7 +61,7 @@ export interface MastersSources {
 }
 
 /** The port and the log of each master. */
-export interface MasterPlaces {
+export interface MasterResources {
   /** Asks a master for its port and saves the port for the next start. Rejects if the master cannot listen. */
   open(master: string): Promise<void>;
   /** Removes the log and the saved port of a master. */

@@ -23,7 +23,7 @@ export class MemberRequests {
   }
 
   /** Makes a change and resolves with the member or the reason why it was not made. Never rejects. */
-  answer(change: MemberChange): Promise<MemberChangeReply> {
+  respond(change: MemberChange): Promise<MemberChangeReply> {
     const reply = this.#latest
       .then(() => this.#carryOut(change))
       .catch(

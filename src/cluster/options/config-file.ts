@@ -2,7 +2,7 @@
 import { argumentProblem, type Schema } from '../../base/argument-checks.ts';
 import { isJsonObject } from '../../kubernetes/api/json/json.ts';
 import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
-import type { Place } from '../../kubernetes/api/yaml/places.ts';
+import type { SourceNode } from '../../kubernetes/api/yaml/source-tree.ts';
 import { checkScheduler } from './check-scheduler.ts';
 import { configShape } from './config-schema.ts';
 import { type Environment, needed, type OperatingSystem } from './environment.ts';
@@ -30,12 +30,12 @@ type Complete = (written: ClusterOptions) => ClusterOptions | Promise<ClusterOpt
  * together with those that `complete` adds. If the file is to blame, the message begins with its path and the line.
  */
 export async function readConfig(
-  place: string | URL,
+  location: string | URL,
   environment: Environment,
   complete: Complete,
 ): Promise<ClusterOptions> {
   const os = needed(environment.os, 'config');
-  const path = os.pathOf(place);
+  const path = os.pathOf(location);
   const document = parse(await readText(path, 'cannot read the config file', os), path);
   const values = normalize(forPrograms(document.value ?? {}), configShape.schema ?? {}, document.root, '', {
     path,
@@ -80,7 +80,13 @@ function parse(text: string, path: string): SingleDocument {
  * Returns a value as a program would write it. YAML reads `cpu: 4` and `emulatedVersion: 1.30` as numbers, where the
  * options are strings, and paths are relative to the file. `at` is the dotted name of the value.
  */
-function normalize(value: unknown, schema: Schema, place: Place | undefined, at: string, file: ConfigFile): unknown {
+function normalize(
+  value: unknown,
+  schema: Schema,
+  place: SourceNode | undefined,
+  at: string,
+  file: ConfigFile,
+): unknown {
   if (typeof value === 'number' && schema.type === 'string')
     return normalize(place?.source ?? String(value), schema, place, at, file);
   if (typeof value === 'string') return withAbsolutePath(value, at, file);

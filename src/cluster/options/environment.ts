@@ -22,7 +22,7 @@ export interface OperatingSystem {
   joinPath(...parts: readonly string[]): string;
   absolutePath(path: string): string;
   /** Returns the absolute path of a `file:` URL, or of a path that is relative to `folder` or begins with `~/`. */
-  pathOf(place: string | URL, folder?: string): string;
+  pathOf(location: string | URL, folder?: string): string;
   fileUrl(path: string): string;
   /** Returns null if nothing is at the path. */
   fileType(path: string): 'file' | 'folder' | null;
@@ -32,7 +32,7 @@ export interface OperatingSystem {
   /** Returns why nothing may be written to a path that belongs to a data directory, or null. */
   dataFileProblem(path: string): string | null;
   /** Rejects with TextFileError, also for a file of more than `bytesMax`, which is not read. */
-  readTextFile(place: string | URL, bytesMax: number): Promise<string>;
+  readTextFile(location: string | URL, bytesMax: number): Promise<string>;
   /** Resolves with `port`, or with a free port if it is 0. Rejects if nothing can listen there. */
   listenablePort(host: string, port: number): Promise<number>;
 }

@@ -38,8 +38,8 @@ export function manifestsIn(folder: string, os: OperatingSystem): readonly strin
     .filter((path) => os.fileType(path) !== 'folder');
 }
 
-async function objectsAt(place: string | URL, os: OperatingSystem): Promise<readonly AnyObject[]> {
-  const path = os.pathOf(place);
+async function objectsAt(location: string | URL, os: OperatingSystem): Promise<readonly AnyObject[]> {
+  const path = os.pathOf(location);
   if (os.fileType(path) === 'folder') return objectsInFolder(path, os);
   const isKustomization = kustomization.test(path.split(/[\\/]/).at(-1) ?? '');
   return isKustomization ? kustomized(os.joinPath(path, '..'), os) : readManifest(path, os);

@@ -71,7 +71,7 @@ export interface TimingProfile extends Required<ShortcutSettings> {
   /** How long it takes to attach a cloud disk to a node, or to detach it. */
   readonly diskAttachMs: number;
   readonly diskDetachMs: number;
-  /** How long a disk that no pod needs any more stays attached to a node that does not answer. */
+  /** How long a disk that no pod needs any more stays attached to a node that does not respond. */
   readonly maxWaitForUnmountMs: number;
   readonly autoscaler: AutoscalerTiming;
   readonly nodeGroups: NodeGroupTiming;

@@ -1,8 +1,8 @@
 /** Reads the YAML or JSON that users write: config files, fault plans and manifests. */
 import type { Json } from '../../kubernetes/api/json/json.ts';
-import { type Place, placesIn, withoutSeparators } from '../../kubernetes/api/yaml/places.ts';
 import { readDocument, YamlError } from '../../kubernetes/api/yaml/read-document.ts';
 import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
+import { type SourceNode, sourceTreeOf, withoutSeparators } from '../../kubernetes/api/yaml/source-tree.ts';
 import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
 
 /** Parsing takes about a second for each MiB. A longer text is refused before that, and a larger file unread. */
@@ -32,7 +32,7 @@ export class SingleDocument {
   readonly #text: string;
   readonly #refusal: Refusal;
   readonly #count: number;
-  #root: Place | undefined;
+  #root: SourceNode | undefined;
 
   constructor(text: string, refusal: Refusal) {
     // Unlike a manifest, such a text can begin with a directive, or with content on the line of `---`.
@@ -51,8 +51,8 @@ export class SingleDocument {
     return this;
   }
 
-  get root(): Place {
-    this.#root ??= placesIn(this.#text);
+  get root(): SourceNode {
+    this.#root ??= sourceTreeOf(this.#text);
     return this.#root;
   }
 

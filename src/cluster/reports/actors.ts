@@ -1,4 +1,6 @@
-/** Finds out the state of each actor. Its thread is asked. For a thread that does not answer, its last events count. */
+/**
+ * Finds out the state of each actor. Its thread is asked. For a thread that does not respond, its last events count.
+ */
 
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
@@ -76,7 +78,7 @@ function* present({ faults }: ActorSources, reports: Reports): Iterable<[string,
   }
 }
 
-/** Returns the state of the actors of a thread that has not answered. */
+/** Returns the state of the actors of a thread that has not replied. */
 function silenceOf({ fabric, launcher, supervisor, faults }: ActorSources, thread: string): ActorRow['state'] {
   if (launcher.isUp(thread)) return fabric.isPaused(thread) || faults.isClusterPaused ? 'paused' : 'unresponsive';
   if (launcher.isDownOnPurpose(thread)) return 'killed';

@@ -14,7 +14,7 @@ type ActorReports = ReadonlyMap<string, HostReport['actors'][number]>;
 export interface MemberReports {
   readonly fabric: Fabric;
   readonly designs: readonly ThreadDesign[];
-  /** By the name of the thread. Null if it has not answered. */
+  /** By the name of the thread. Null if it has not replied. */
   readonly reports: ReadonlyMap<string, HostReport | null>;
   readonly stores: readonly NamedStore[];
   readonly links: ReturnType<typeof disturbedLinks>;

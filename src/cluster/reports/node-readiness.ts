@@ -2,7 +2,7 @@
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { hasCondition } from '../api/waits.ts';
 
-/** The reason for each node, or null if it is Ready. Null instead of the map if no API server answers. */
+/** The reason for each node, or null if it is Ready. Null instead of the map if no API server responds. */
 export type NodeTroubles = ReadonlyMap<string, string | null> | null;
 
 /** If more nodes are missing, they probably have a common cause. */

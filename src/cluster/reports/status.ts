@@ -1,8 +1,8 @@
 /**
  * Finds out the state of a cluster. The cluster is ready if every member that was not stopped on purpose runs and
  * serves, the replicas of the store have caught up with the leader, controllers and scheduler have a leader, and each
- * node is Ready. All parts are asked each time. Parts that do not answer in time count as not ready, so that there is a
- * status even without a majority.
+ * node is Ready. All parts are asked each time. Parts that do not respond in time count as not ready, so that there is
+ * a status even without a majority.
  */
 
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
@@ -97,7 +97,7 @@ export interface Observation {
 
 /** The members that serve the programs of this machine. */
 const machineMembers = [balancerPath, registryPath, memberOf(nameServerPath)];
-/** A part that does not answer within this time counts as not ready. */
+/** A part that does not respond within this time counts as not ready. */
 const replyTimeoutMs = 1_000;
 const storeReplyTimeoutMs = 300;
 /** Additional time for each reply, because the threads of a large cluster take longer turns. */
@@ -129,7 +129,7 @@ export class StatusReader {
     return new StatusReader({ ...this.#sources, nodes: () => [] });
   }
 
-  /** Resolves with the state of each replica that answers, in the order of masters. */
+  /** Resolves with the state of each replica that responds, in the order of masters. */
   async storeStatuses(): Promise<StoreMemberStatus[]> {
     const { replicas, faults, store } = this.#sources;
     const running = replicas().filter((master) => faults.isRunning(storePath(master)));
@@ -153,7 +153,7 @@ export class StatusReader {
 
   /**
    * Resolves with the masters that lead the controllers and the scheduler. A role is null if it has no leader or the
-   * store does not answer.
+   * store does not respond.
    */
   holders(): Promise<Omit<ClusterStatus['leaders'], 'store'>> {
     return this.#look().holders();
@@ -161,7 +161,7 @@ export class StatusReader {
 
   /**
    * Resolves with the masters whose replicas run, or are about to after a crash, and with whether they are a majority.
-   * `stores` are the states of the replicas that answer.
+   * `stores` are the states of the replicas that respond.
    */
   async survivors(stores: readonly StoreMemberStatus[]): Promise<{ names: string[]; areMajority: boolean }> {
     const { replicas, roster, faults } = this.#sources;
@@ -359,7 +359,7 @@ export class StatusReader {
     );
   }
 
-  /** Resolves with why no etcd answers, as the end of a sentence. The text is empty if the reason is not known. */
+  /** Resolves with why no etcd responds, as the end of a sentence. The text is empty if the reason is not known. */
   async #etcdProblem(): Promise<string> {
     const asked = this.#sources.store.request({ type: 'status' }, 'status', { timeoutMs: replyTimeoutMs });
     return asked.then(

@@ -53,12 +53,14 @@ export class ClusterExtensions {
     }
     const services = this.#running.services('extensions.install');
     const registrations = (await services.objectsIn(files, ['APIService'])) as readonly ApiService[];
-    const places = new Map(registrations.map(placeOf).map((place) => [`${place.name}.${place.namespace}.svc`, place]));
-    const installed = await services.prepareServer(this.#running, options, extensionsFolder, [...places.keys()]);
-    for (const place of places.values()) await this.#lead(place, installed);
+    const locations = new Map(
+      registrations.map(serviceNameOf).map((location) => [`${location.name}.${location.namespace}.svc`, location]),
+    );
+    const installed = await services.prepareServer(this.#running, options, extensionsFolder, [...locations.keys()]);
+    for (const location of locations.values()) await this.#lead(location, installed);
     const caBundle = encodeBase64(utf8(identity.certificates.authority));
     for (const registration of registrations) {
-      const service = { ...placeOf(registration), port: installed.port };
+      const service = { ...serviceNameOf(registration), port: installed.port };
       const spec = { ...registration.spec, service, caBundle, insecureSkipTLSVerify: false };
       await this.#apply({ ...registration, spec });
     }
@@ -96,7 +98,7 @@ export class ClusterExtensions {
 }
 
 /** Returns the Service and port of an APIService. Throws ClusterOptionsError if it has no Service. */
-function placeOf({ metadata, spec }: ApiService): ServiceName {
+function serviceNameOf({ metadata, spec }: ApiService): ServiceName {
   const { namespace = '', name = '' } = spec?.service ?? {};
   if (namespace !== '' && name !== '') return { namespace, name };
   throw new ClusterOptionsError(

@@ -67,8 +67,8 @@ export class ClusterWebhooks {
     const installed = await services.prepareServer(this.#running, options, webhooksFolder);
     const { host, port } = installed;
     const caBundle = encodeBase64(utf8(parts.identity.certificates.authority));
-    const place = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
-    await this.#apply((await services.objectsIn(files, kinds)).map((object) => withServer(object, place, caBundle)));
+    const address = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+    await this.#apply((await services.objectsIn(files, kinds)).map((object) => withServer(object, address, caBundle)));
     return installed;
   }
 
@@ -99,8 +99,11 @@ export class ClusterWebhooks {
   }
 }
 
-function withServer(object: AnyObject, place: string, caBundle: string): AnyObject {
-  const moved = (client: WebhookClientConfig = {}): WebhookClientConfig => ({ url: place + pathOf(client), caBundle });
+function withServer(object: AnyObject, address: string, caBundle: string): AnyObject {
+  const moved = (client: WebhookClientConfig = {}): WebhookClientConfig => ({
+    url: address + pathOf(client),
+    caBundle,
+  });
   if (object.kind !== 'CustomResourceDefinition') {
     const { webhooks = [] } = object as WebhookConfiguration;
     const all = webhooks.map((webhook) => ({ ...webhook, clientConfig: moved(webhook.clientConfig) }));

@@ -94,7 +94,7 @@ export type CacheChange<K extends Kinds> = {
   };
 }[keyof K & string];
 
-/** A write that the API server refused or did not answer. */
+/** A write that the API server refused or did not respond to. */
 export interface WriteFailure {
   readonly write: Pick<ApiCall, 'verb' | 'resource' | 'subresource' | 'name' | 'body'>;
   readonly status: Status;
@@ -111,7 +111,7 @@ export interface ReconcileContext<Memory = unknown> {
    * it.
    */
   readonly memory: Memory;
-  /** Answers to the requests of `reads`, in their order. */
+  /** Replies to the requests of `reads`, in their order. */
   readonly responses: readonly ApiOutcome[];
   /** The certificate that `orders` asked for, if it was issued. */
   readonly certificate: IssuedCertificate | null;

@@ -1,6 +1,6 @@
 /**
- * The resources of extension API servers, found by discovery. The cluster's own API servers answer from what they know.
- * While an extension API server does not answer, its last known resources count.
+ * The resources of extension API servers, found by discovery. The cluster's own API servers respond from what they
+ * know. While an extension API server does not respond, its last known resources count.
  */
 import { apiVersionOf, type GroupVersion } from '../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';

@@ -94,8 +94,8 @@ export function create(resource: GroupVersionResource, object: KubeObject, accep
 
 /** Replaces an object. Its resourceVersion makes a stale write fail with a conflict. */
 export function update(resource: GroupVersionResource, object: KubeObject, subresource = ''): ApiCall {
-  const place = { namespace: namespaceOf(object), name: nameOf(object) };
-  return { ...plain, verb: 'update', resource, subresource, ...place, body: object };
+  const target = { namespace: namespaceOf(object), name: nameOf(object) };
+  return { ...plain, verb: 'update', resource, subresource, ...target, body: object };
 }
 
 /** Changes parts of an object. Without a resourceVersion in `body` it never conflicts. */

@@ -1,4 +1,4 @@
-/** Other objects that plugins read. The actor that runs the scheduler answers from its caches; nothing is copied. */
+/** Other objects that plugins read. The actor that runs the scheduler responds from its caches; nothing is copied. */
 
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import type { LabelSelector } from '../../kubernetes/api/selectors/label-selector.ts';

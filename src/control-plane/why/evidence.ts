@@ -5,7 +5,7 @@
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 
-export interface ObjectPlace {
+export interface ObjectAddress {
   readonly group: string;
   readonly resource: string;
   /** Empty for an object without a namespace. */
@@ -14,7 +14,7 @@ export interface ObjectPlace {
 }
 
 /** An object that exists. */
-export interface KnownObject extends ObjectPlace {
+export interface KnownObject extends ObjectAddress {
   readonly kind: string;
   readonly object: AnyObject;
   readonly createRevision: number;
@@ -57,14 +57,14 @@ export interface Evidence {
   readonly controllerNames: readonly string[] | null;
   /** The writes that API servers remember, in the order of their revisions. */
   readonly writes: readonly RememberedWrite[];
-  /** API servers that did not answer, so that their writes are missing. */
+  /** API servers that did not respond, so that their writes are missing. */
   readonly silent: readonly string[];
   find(group: string, kind: string, namespace: string, name: string): KnownObject | undefined;
   list(group: string, resource: string, namespace: string): readonly KnownObject[];
   /** Returns the objects that name this one as an owner, the newest first. */
   ownedBy(owner: KnownObject): readonly KnownObject[];
   /** Returns the events about an object, in the order in which they began. */
-  eventsAbout(place: ObjectPlace & { readonly kind: string }): readonly ObjectEvent[];
+  eventsAbout(address: ObjectAddress & { readonly kind: string }): readonly ObjectEvent[];
   /** Returns the write that led to a revision, if it is remembered. */
   writeAt(revision: number): RememberedWrite | undefined;
   /** Returns when a revision was written; null if that was too long ago. */
@@ -74,7 +74,7 @@ export interface Evidence {
 const singulars: Readonly<Record<string, string>> = { endpoints: 'endpoints', ingresses: 'ingress' };
 
 /** Returns the name of an object as users write it: `pod/web-1`. */
-export function referenceOf({ resource, name }: Pick<ObjectPlace, 'resource' | 'name'>): string {
+export function referenceOf({ resource, name }: Pick<ObjectAddress, 'resource' | 'name'>): string {
   return `${singularOf(resource)}/${name}`;
 }
 
@@ -86,7 +86,7 @@ function singularOf(resource: string): string {
   return resource.replace(/s$/, '');
 }
 
-export function isSamePlace(left: ObjectPlace, right: ObjectPlace): boolean {
+export function isSameAddress(left: ObjectAddress, right: ObjectAddress): boolean {
   return (
     left.name === right.name &&
     left.namespace === right.namespace &&

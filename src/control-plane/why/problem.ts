@@ -11,7 +11,7 @@ import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';
 import { exceptionReason } from '../../kubernetes/protocol/contained-exception.ts';
 import { raisedConditions, unmetCondition } from './conditions.ts';
-import { type Evidence, isSamePlace, type KnownObject, referenceOf } from './evidence.ts';
+import { type Evidence, isSameAddress, type KnownObject, referenceOf } from './evidence.ts';
 import { depthMax } from './limits.ts';
 import { conditionsOf, join, podProblem, serviceProblem } from './pod-problem.ts';
 import { attemptOf, duration, trimmed, writerOf } from './wording.ts';
@@ -78,7 +78,7 @@ function search(evidence: Inquiry, known: KnownObject, former: readonly KnownObj
   if (finding === null) return null;
   const text = trimmed(finding.text);
   const { next } = finding;
-  const isNew = next !== null && path.length < depthMax && !path.some((each) => isSamePlace(each, next));
+  const isNew = next !== null && path.length < depthMax && !path.some((each) => isSameAddress(each, next));
   const deeper = isNew ? search(evidence, next, path) : null;
   if (deeper === null) return text === '' ? null : { text, path, isNamed: false };
   // A controller often repeats the message that it got.
@@ -260,7 +260,7 @@ function isWorkload({ group }: KnownObject): boolean {
 /** Finds a write that a controller wanted to make because of this object, and that was refused. */
 function refusalFinding({ writes }: Evidence, known: KnownObject): Finding | null {
   const own = new Set([known.createRevision, known.revision]);
-  for (const write of writes) if (isSamePlace(write, known)) own.add(write.revision);
+  for (const write of writes) if (isSameAddress(write, known)) own.add(write.revision);
   const refused = writes.findLast(
     ({ action, because }) => action === 'refused' && because.revisions.some((revision) => own.has(revision)),
   );
@@ -269,7 +269,7 @@ function refusalFinding({ writes }: Evidence, known: KnownObject): Finding | nul
 
 /** An object without a problem may not do what its user has last asked for. */
 function lastRefusal({ writes, asker }: Evidence, known: KnownObject): string | null {
-  const last = writes.findLast((write) => isSamePlace(write, known) && write.revision >= known.createRevision);
+  const last = writes.findLast((write) => isSameAddress(write, known) && write.revision >= known.createRevision);
   if (last?.action !== 'refused') return null;
   return `${writerOf(last, asker)} tried to ${attemptOf(last)} it, which was refused: ${trimmed(last.refusal ?? '')}`;
 }

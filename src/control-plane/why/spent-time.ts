@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../base/time.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { Evidence, KnownObject, ObjectEvent } from './evidence.ts';
-import { isSamePlace } from './evidence.ts';
+import { isSameAddress } from './evidence.ts';
 import { conditionsOf } from './pod-problem.ts';
 import { eventTime, type Step } from './steps.ts';
 
@@ -63,7 +63,7 @@ function beginning({ timeOf }: Evidence, objects: readonly KnownObject[], steps:
 function readyAt(evidence: Evidence, pod: KnownObject): number | null {
   const write = evidence.writes.find(
     (each) =>
-      isSamePlace(each, pod) &&
+      isSameAddress(each, pod) &&
       each.revision > pod.createRevision &&
       each.changes.some(({ path, to }) => path === 'status.conditions[Ready].status' && to === 'True'),
   );
@@ -84,7 +84,7 @@ function turnsOfPod(evidence: Evidence, pod: KnownObject): readonly Milestone[] 
   const turn = (reported: ObjectEvent, what: string) => turns.push({ atMs: eventTime(evidence, pod, reported), what });
   add(pod.createRevision, parseTimestamp(pod.object.metadata.creationTimestamp ?? '') ?? null, 'no node');
   const bound = evidence.writes.find(
-    (write) => isSamePlace(write, pod) && write.subresource === 'binding' && write.revision > pod.createRevision,
+    (write) => isSameAddress(write, pod) && write.subresource === 'binding' && write.revision > pod.createRevision,
   );
   if (bound !== undefined) add(bound.revision, bound.wallMs, 'starting');
   for (const reported of evidence.eventsAbout(pod)) {

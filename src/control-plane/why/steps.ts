@@ -7,10 +7,10 @@ import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
 import {
   type Evidence,
-  isSamePlace,
+  isSameAddress,
   type KnownObject,
+  type ObjectAddress,
   type ObjectEvent,
-  type ObjectPlace,
   referenceOf,
 } from './evidence.ts';
 import { indirectCausesMax } from './limits.ts';
@@ -35,7 +35,7 @@ export interface Step {
 /** The `after` of a step that a timer triggered, such as the end of a grace period. */
 export const afterTimer = 'a wait';
 const forgotten = 'before the retained history begins';
-/** The creation can be in the memory of an API server that does not answer. */
+/** The creation can be in the memory of an API server that does not respond. */
 const unheard = 'but no reachable API server has a record of it';
 /** Events that repeat what the writes say. */
 const repeated: ReadonlySet<string> = new Set([
@@ -49,13 +49,15 @@ const repeated: ReadonlySet<string> = new Set([
 const tellingStatus = /^status\.(phase|reason|conditions\[(Ready|DisruptionTarget)\]\.status)$/;
 
 /** Returns the steps in their order. `objects`: the object in question, and those that have the cause. */
-export function stepsOf(evidence: Evidence, place: ObjectPlace, objects: readonly KnownObject[]): readonly Step[] {
-  const own = evidence.writes.filter((write) => isOwn(write, place, objects));
+export function stepsOf(evidence: Evidence, address: ObjectAddress, objects: readonly KnownObject[]): readonly Step[] {
+  const own = evidence.writes.filter((write) => isOwn(write, address, objects));
   const chosen = new Set(own.filter(isTelling));
   // The loop also visits the writes that it adds.
   for (const write of chosen) for (const cause of causesOf(evidence, write)) chosen.add(cause);
   const shown = new Set([...chosen].map(({ revision }) => revision));
-  const lost = objects.filter((known) => !own.some((write) => write.action === 'created' && isSamePlace(write, known)));
+  const lost = objects.filter(
+    (known) => !own.some((write) => write.action === 'created' && isSameAddress(write, known)),
+  );
   const inOrder = [
     ...Array.from(chosen, (write) => ({ revision: write.revision, step: stepOfWrite(evidence, write, shown) })),
     ...lost.map((known) => ({ revision: known.createRevision, step: lostStep(evidence, known) })),
@@ -85,9 +87,9 @@ function summed(events: readonly ObjectEvent[]): readonly ObjectEvent[] {
 }
 
 /** Returns whether a write concerns one of the objects, and not an earlier object of the same name. */
-function isOwn(write: RememberedWrite, place: ObjectPlace, objects: readonly KnownObject[]): boolean {
-  const known = objects.find((each) => isSamePlace(each, write));
-  if (known === undefined) return isSamePlace(place, write);
+function isOwn(write: RememberedWrite, address: ObjectAddress, objects: readonly KnownObject[]): boolean {
+  const known = objects.find((each) => isSameAddress(each, write));
+  if (known === undefined) return isSameAddress(address, write);
   return write.revision >= known.createRevision;
 }
 
@@ -109,7 +111,7 @@ function causesOf({ writeAt }: Evidence, write: RememberedWrite): readonly Remem
   const revisions = write.because.revisions.toSorted((left, right) => left - right);
   const causes = revisions.flatMap((revision) => writeAt(revision) ?? []);
   const edits = causes.filter((cause) => !isStatus(cause));
-  return edits.length > 0 ? edits : causes.filter((cause) => !isSamePlace(cause, write)).slice(0, 1);
+  return edits.length > 0 ? edits : causes.filter((cause) => !isSameAddress(cause, write)).slice(0, 1);
 }
 
 /** `shown`: the revisions that have a step of their own. */

@@ -4,7 +4,7 @@ import { timestampMicros } from '../../base/time.ts';
 import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';
-import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace, referenceOf } from './evidence.ts';
+import { type Evidence, isSameAddress, type KnownObject, type ObjectAddress, referenceOf } from './evidence.ts';
 import { depthMax, stepsMax } from './limits.ts';
 import { conditionsOf, join } from './pod-problem.ts';
 import { problemOf } from './problem.ts';
@@ -62,20 +62,20 @@ export function subjectsOf(evidence: Evidence, target: KnownObject): readonly Kn
 /** `target` is null if the object does not exist. */
 export function explain(
   evidence: Evidence,
-  place: ObjectPlace,
+  address: ObjectAddress,
   target: KnownObject | null,
   sinceMs: number | null,
 ): Why {
   const objects = target === null ? [] : subjectsOf(evidence, target);
   const problem = target === null ? null : problemOf(evidence, target);
-  const steps = stepsOf(evidence, place, objects);
-  const found = target === null ? lastWord(evidence, place) : (problem?.text ?? null);
+  const steps = stepsOf(evidence, address, objects);
+  const found = target === null ? lastWord(evidence, address) : (problem?.text ?? null);
   const cause = evidence.hasStore ? found : join(noStore, found ?? '');
   const spent = target === null ? null : spentTime(evidence, objects, steps);
   const startMs = steps[0]?.wallMs ?? 0;
   const recent = sinceMs === null ? steps : steps.filter((step) => step.wallMs >= evidence.nowMs - sinceMs);
   const shown = recent.map((step): WhyStep => whyStep(step, startMs));
-  const headline = headlineOf(place, target, cause);
+  const headline = headlineOf(address, target, cause);
   const notes = evidence.silent.map(
     (server) => `${server} is not responding, so the writes that it handled are missing from this history.`,
   );
@@ -84,7 +84,7 @@ export function explain(
   const text = [headline, ...tableOf(shown, new Set(steps.map(({ revision }) => revision))), ...notes, last]
     .filter((line) => line !== '')
     .join('\n');
-  return { text: `${text}\n`, object: referenceOf(place), cause, steps: shown, spent };
+  return { text: `${text}\n`, object: referenceOf(address), cause, steps: shown, spent };
 }
 
 /** Returns the newest object below each, down to a pod. */
@@ -92,22 +92,22 @@ function newestBelow(evidence: Evidence, target: KnownObject): readonly KnownObj
   const found: KnownObject[] = [];
   for (let current: KnownObject | undefined = target; current.resource !== 'pods'; ) {
     current = evidence.ownedBy(current).find(({ resource }) => ['replicasets', 'jobs', 'pods'].includes(resource));
-    if (current === undefined || found.length === depthMax || isSamePlace(current, target)) break;
+    if (current === undefined || found.length === depthMax || isSameAddress(current, target)) break;
     found.push(current);
   }
   return found;
 }
 
 /** Says what became of an object that does not exist. */
-function lastWord({ writes, asker }: Evidence, place: ObjectPlace): string | null {
-  const last = writes.findLast((write) => isSamePlace(write, place));
+function lastWord({ writes, asker }: Evidence, address: ObjectAddress): string | null {
+  const last = writes.findLast((write) => isSameAddress(write, address));
   if (last === undefined) return null;
   const who = writerOf(last, asker);
   if (last.action === 'refused') return `${who} ${actionOf(last)}`;
-  const reported = writes.findLast((write) => isSamePlace(write, place) && reasonIn(write) !== null);
+  const reported = writes.findLast((write) => isSameAddress(write, address) && reasonIn(write) !== null);
   const reason = reported === undefined ? null : reasonIn(reported);
   const why = reason === null ? '' : ` (${reason})`;
-  const asked = writes.findLast((write) => isSamePlace(write, place) && asksForDeletion(write));
+  const asked = writes.findLast((write) => isSameAddress(write, address) && asksForDeletion(write));
   if (last.action !== 'deleted' || asked === undefined) return `${who} ${actionOf(last)}${why}`;
   return `${writerOf(asked, asker)} requested its deletion${why}`;
 }
@@ -121,9 +121,9 @@ function reasonIn({ changes }: RememberedWrite): string | null {
   return found?.to ?? null;
 }
 
-function headlineOf(place: ObjectPlace, target: KnownObject | null, cause: string | null): string {
+function headlineOf(address: ObjectAddress, target: KnownObject | null, cause: string | null): string {
   const state = target === null ? 'does not exist' : stateOf(target);
-  return `${referenceOf(place)} ${state}${cause === null ? '' : `: ${trimmed(cause)}`}.`;
+  return `${referenceOf(address)} ${state}${cause === null ? '' : `: ${trimmed(cause)}`}.`;
 }
 
 interface Status {

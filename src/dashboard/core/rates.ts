@@ -19,7 +19,7 @@ export class MessageRates {
   #counts = new Map<string, Count>();
 
   take(message: { readonly from: string; readonly to: string; readonly bytes: number }): void {
-    const pair = `${placeOf(message.from)} ${placeOf(message.to)}`;
+    const pair = `${labelOf(message.from)} ${labelOf(message.to)}`;
     const key = this.#counts.has(pair) || this.#counts.size < pairsMax ? pair : `${others} ${others}`;
     const count = this.#counts.get(key) ?? { messages: 0, bytes: 0 };
     count.messages += 1;
@@ -46,6 +46,6 @@ export class MessageRates {
 }
 
 /** Returns `nodes/kubelet` for `node-17/kubelet`. */
-function placeOf(path: string): string {
+function labelOf(path: string): string {
   return path.replace(/^node-\d+(?=\/|$)/, 'nodes');
 }

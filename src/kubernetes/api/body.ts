@@ -51,8 +51,8 @@ export function parseYaml(bytes: Uint8Array): YamlTree {
     return readDocument(decoded.text);
   } catch (cause: unknown) {
     if (!(cause instanceof YamlError)) throw cause;
-    const place = cause.line === 0 ? '' : `line ${cause.line}: `;
-    throw badRequest(`error converting YAML to JSON: yaml: ${place}${cause.message}`);
+    const location = cause.line === 0 ? '' : `line ${cause.line}: `;
+    throw badRequest(`error converting YAML to JSON: yaml: ${location}${cause.message}`);
   }
 }
 

@@ -12,7 +12,7 @@ export function storeFailure(cause: keyof typeof messages): StatusError {
   return new StatusError(500, '', messages[cause]);
 }
 
-/** Returns whether a write that got this answer may have taken effect, or may still do so. */
+/** Returns whether a write that got this reply may have taken effect, or may still do so. */
 export function isOutcomeUnknown({ code, message = '' }: Pick<Status, 'code' | 'message'>): boolean {
   return code === 504 || (code === 500 && Object.values(ofUnknownOutcomes).includes(message));
 }

@@ -1,7 +1,7 @@
 /**
  * Sends an actor's requests to the API servers. It uses one server until that server fails, then the next one. `call`
  * sends a request once, for callers that decide themselves whether and when to repeat it. `send` retries a request
- * until a server answers.
+ * until a server responds.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -62,7 +62,7 @@ export interface RequestSubject {
 export type ApiOutcome =
   /** `revision` is the resourceVersion of the object; 0 if it has none. */
   | { readonly type: 'done'; readonly object: KubeObject; readonly revision: number }
-  /** The API server has answered with a Status. */
+  /** The API server has replied with a Status. */
   | { readonly type: 'refused'; readonly status: Status }
   /** There is no response, or the server reported that it cannot serve now. `definite`: the request had no effect. */
   | { readonly type: 'unanswered'; readonly definite: boolean };
@@ -109,7 +109,7 @@ export class ApiServerClient {
   }
 
   /**
-   * Sends a request once. If the server does not answer, or cannot reach a majority of the store, the next call uses
+   * Sends a request once. If the server does not respond, or cannot reach a majority of the store, the next call uses
    * another server.
    */
   *call(subject: RequestSubject, limits: CallLimits = {}): Flow<ApiOutcome> {
@@ -119,7 +119,7 @@ export class ApiServerClient {
   }
 
   /**
-   * Sends a request to one server after another until one answers, by the rules of src/kubernetes/client/attempts.ts.
+   * Sends a request to one server after another until one responds, by the rules of src/kubernetes/client/attempts.ts.
    */
   send(subject: RequestSubject, nowMs: () => number): Flow<ServerReply> {
     return this.sendRequest(this.#request(subject, {}), nowMs);
@@ -148,7 +148,7 @@ export class ApiServerClient {
   #read(server: ApiServerRef, subresource: string | undefined, outcome: AskOutcome<ApiResponse>): ApiOutcome {
     if (outcome.type === 'reply') this.#identity.onHeard?.();
     const end = attemptEnd(subresource ?? '', outcome);
-    if (end !== 'answered' || outcome.type === 'failed') {
+    if (end !== 'replied' || outcome.type === 'failed') {
       this.leave(server);
       return { type: 'unanswered', definite: end === 'notDone' };
     }
@@ -193,7 +193,7 @@ function responseOf({ status, bytes }: ApiResponse): ServerReply {
  */
 const objectHead = /^\{(?:"(?:apiVersion|kind)":"[^"\\]*",)*"metadata":\{"resourceVersion":"(\d+)"/;
 
-/** A successful answer. The object is parsed on first use, because most callers that write never read it. */
+/** A successful reply. The object is parsed on first use, because most callers that write never read it. */
 class Done {
   readonly type = 'done';
   readonly #text: string;

@@ -1,7 +1,7 @@
 /**
- * Sends a request to one API server after another until one answers. This class decides the time limit of each attempt,
- * whether to retry the request, and whether to use another server. The caller sends the request, with Promises or in
- * the flow of an actor.
+ * Sends a request to one API server after another until one responds. This class decides the time limit of each
+ * attempt, whether to retry the request, and whether to use another server. The caller sends the request, with Promises
+ * or in the flow of an actor.
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
@@ -16,7 +16,7 @@ import { attemptEnd, bodyOf, isRead, mayRetry } from './retry.ts';
 
 export const requestTimeoutMs = 30_000;
 const readTimeoutMs = 5_000;
-/** Longer than an API server waits for the store, so that the API server can still answer. */
+/** Longer than an API server waits for the store, so that the API server can still respond. */
 const writeTimeoutMs = 8_000;
 /** The pause before a request is sent again. */
 export const retryDelayMs = 20;
@@ -81,8 +81,8 @@ export class Attempts {
     const request = this.#request;
     const end = attemptEnd(request.type === 'resource' ? request.subresource : '', outcome);
     const response = replyOf(outcome);
-    if (end !== 'answered') this.#servers.next(server);
-    if (end === 'answered') return this.#read(response);
+    if (end !== 'replied') this.#servers.next(server);
+    if (end === 'replied') return this.#read(response);
     if (end !== 'notDone' && !isRead(request)) this.#unknown ??= response;
     this.#pauseMs = response.status === 429 ? overloadDelayMs : retryDelayMs;
     if (nowMs + this.#pauseMs >= this.#endMs) return this.#timedOut(this.#unknown ?? response);

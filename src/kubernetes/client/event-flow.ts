@@ -9,7 +9,7 @@ const attemptsMax = 10;
 
 /**
  * Writes all events. `next` returns the oldest event that has not been written. The flow ends when there is none. If no
- * API server answers for a long time, the event is dropped.
+ * API server responds for a long time, the event is dropped.
  */
 export function* recordEvents(api: ApiServerClient, next: () => EventWrite | undefined, retryMs: number): Flow<void> {
   for (;;) {

@@ -1,7 +1,7 @@
 /**
  * Waits for the responses of one API server. A request may be slow, for example because of a webhook, or it may be
- * lost. To tell these apart, each ask has a short timeout, and the server answers a slow request with interim responses
- * until the real one is ready (src/control-plane/apiserver/background/slow-calls.ts).
+ * lost. To tell these apart, each ask has a short timeout, and the server responds to a slow request with interim
+ * responses until the real one is ready (src/control-plane/apiserver/background/slow-calls.ts).
  */
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import { type AskOutcome, askAll, type Flow, outcomeOf } from '../../runtime/actor/flow.ts';

@@ -15,8 +15,8 @@ export function* writeLease(
   fence: Fence | null = null,
 ): Flow<ApiOutcome> {
   const { name = '', namespace = '' } = lease.metadata;
-  const place = { resource: leases, namespace, name, fence };
-  const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...place }, limits);
+  const target = { resource: leases, namespace, name, fence };
+  const patched = yield* api.call({ verb: 'patch', patch: 'merge', body: lease, ...target }, limits);
   if (patched.type !== 'refused' || patched.status.code !== 404) return patched;
   return yield* api.call({ verb: 'create', resource: leases, namespace, fence, body: lease }, limits);
 }

@@ -4,7 +4,7 @@
  * Reads can always be repeated. A write with an unknown outcome may have taken effect, or may still do so later:
  * - If a server has given up or died, it starts nothing new. At most one of its transactions is still on its way to the
  *   store. This transaction fails if the object has changed since.
- * - If a server does not answer, it may only be slow, and may still perform the whole request.
+ * - If a server does not respond, it may only be slow, and may still perform the whole request.
  */
 
 import { utf8Text } from '../../base/bytes.ts';
@@ -16,31 +16,31 @@ import type { ApiRequest, ApiResponse, ResourceRequest } from '../protocol/apise
 /** The result of one attempt at a request. */
 export type AttemptEnd =
   /** The server has given a response that any other server would give, too. */
-  | 'answered'
+  | 'replied'
   /** The server cannot serve now. The request had no effect. */
   | 'notDone'
   /** The server has given up or died. The request may have taken effect. */
   | 'abandoned'
-  /** The server does not answer. The request may take effect at any time. */
+  /** The server does not respond. The request may take effect at any time. */
   | 'unanswered';
 
 /** Returns the result of an attempt. `subresource` is that of the request; empty for the object itself. */
 export function attemptEnd(subresource: string, outcome: AskOutcome<ApiResponse>): AttemptEnd {
   if (outcome.type === 'failed') {
     const { code, definite } = outcome.failure;
-    if (code === 'cancelled') return 'answered';
+    if (code === 'cancelled') return 'replied';
     if (definite) return 'notDone';
     return code === 'peerFailed' ? 'abandoned' : 'unanswered';
   }
-  if (outcome.reply.isForwarded === true) return 'answered';
+  if (outcome.reply.isForwarded === true) return 'replied';
   switch (outcome.reply.status) {
     case 429:
       // If a disruption budget forbids an eviction, every server refuses it.
-      return subresource === 'eviction' ? 'answered' : 'notDone';
+      return subresource === 'eviction' ? 'replied' : 'notDone';
     case 503:
       return 'notDone';
     default:
-      return leavesOutcomeUnknown(outcome.reply) ? 'abandoned' : 'answered';
+      return leavesOutcomeUnknown(outcome.reply) ? 'abandoned' : 'replied';
   }
 }
 
@@ -50,7 +50,7 @@ export function leavesOutcomeUnknown({ status: code, bytes }: ApiResponse): bool
 }
 
 /** Returns whether a request may be sent again after an attempt with this result. */
-export function mayRetry(request: ApiRequest, end: Exclude<AttemptEnd, 'answered'>): boolean {
+export function mayRetry(request: ApiRequest, end: Exclude<AttemptEnd, 'replied'>): boolean {
   if (end === 'notDone' || request.type === 'nonResource' || isRead(request)) return true;
   return end === 'abandoned' ? isIdempotent(request) : happensOnce(request);
 }

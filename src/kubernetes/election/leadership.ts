@@ -68,7 +68,7 @@ export type LeadershipEvent =
   | { readonly type: 'deposed'; readonly reason: string }
   | { readonly type: 'following'; readonly leader: string }
   /**
-   * The store has answered the resignation, or did not answer in time. If the actor ended earlier, the resignation
+   * The store has replied to the resignation, or did not respond in time. If the actor ended earlier, the resignation
    * would not be sent.
    */
   | { readonly type: 'resigned' };

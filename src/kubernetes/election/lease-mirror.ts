@@ -48,7 +48,7 @@ export function* mirrorLeadership(
   }
 }
 
-/** Returns the number of leadership changes, including the current one; null if no server answers. */
+/** Returns the number of leadership changes, including the current one; null if no server responds. */
 function* readTransitions(
   { name, holder }: MirroredLeadership,
   api: ApiServerClient,

@@ -1,4 +1,4 @@
-/** Status codes and headers of HTTP answers. */
+/** Status codes and headers of HTTP replies. */
 
 import { utf8 } from '../../base/bytes.ts';
 import type { Status } from '../api/status.ts';

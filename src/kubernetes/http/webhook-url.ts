@@ -11,8 +11,8 @@ const plain = /[\w.~$&+,/:;=@-]/;
 
 /** Returns the URL with a clean path, which begins with a slash. Text that is not a URL stays as it is. */
 export function webhookUrl(url: string): string {
-  const [, place, path] = parts.exec(url) ?? [];
-  return place === undefined || path === undefined ? url : place + escaped(clean(unescaped(path)));
+  const [, address, path] = parts.exec(url) ?? [];
+  return address === undefined || path === undefined ? url : address + escaped(clean(unescaped(path)));
 }
 
 /** Removes empty names and `.`, and resolves `..`. */

@@ -1,4 +1,4 @@
-/** Converts answers to YAML for clients that accept nothing else, such as users with curl. */
+/** Converts replies to YAML for clients that accept nothing else, such as users with curl. */
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import { readJson } from '../api/json/json-text.ts';
 import { writeYaml } from '../api/yaml/write-yaml.ts';

@@ -13,7 +13,7 @@ export const backoffMaxMs = 1_000_000;
 /** The number of items that an API server may send before an informer has read them. */
 export const watchCreditItems = 512;
 
-/** If an API server has not answered a watch after this time, the next one is used. */
+/** If an API server has not replied to a watch after this time, the next one is used. */
 export const watchOpenTimeoutMs = 5_000;
 
 /** If a watch has delivered nothing for this time, not even a bookmark, it counts as dead. */

@@ -64,7 +64,7 @@ export function onDemand<In, Out>(
 }
 
 /**
- * Continues with the result of `other` if another actor has not answered. Other errors are faults and are passed on.
+ * Continues with the result of `other` if another actor has not replied. Other errors are faults and are passed on.
  */
 export function onNoReply<T, Other>(other: () => Observable<Other>): OperatorFunction<T, T | Other> {
   return catchError((error: unknown) => {
@@ -74,7 +74,7 @@ export function onNoReply<T, Other>(other: () => Observable<Other>): OperatorFun
 }
 
 /**
- * Subscribes again if another actor has not answered or has ended its stream. Other errors are faults and are passed
+ * Subscribes again if another actor has not replied or has ended its stream. Other errors are faults and are passed
  * on.
  */
 export function retryAfter<T>(pauseMs: number, scheduler: SchedulerLike): MonoTypeOperatorFunction<T> {

@@ -21,10 +21,10 @@ const reasonProblem =
 export function checkedConditions(path: string, conditions: readonly Condition[]): FieldError[] {
   const known = new Set<string>();
   return conditions.flatMap((condition, index) => {
-    const place = at(path, index);
-    const errors = known.has(condition.type) ? [duplicate(child(place, 'type'), condition.type)] : [];
+    const fieldPath = at(path, index);
+    const errors = known.has(condition.type) ? [duplicate(child(fieldPath, 'type'), condition.type)] : [];
     known.add(condition.type);
-    return errors.concat(checkedCondition(condition, place));
+    return errors.concat(checkedCondition(condition, fieldPath));
   });
 }
 

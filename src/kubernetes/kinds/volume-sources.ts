@@ -151,10 +151,10 @@ export function validateVolumeSources<T extends object>(
   const source = (volume as Sources)[type] ?? {};
   const validate = (each: string): FieldError[] => {
     const own = (volume as Sources)[each] ?? {};
-    const place = child(path, sourceNames[each] ?? each);
+    const fieldPath = child(path, sourceNames[each] ?? each);
     return [
-      ...(rules[each]?.required ?? []).flatMap((name) => (isUnset(own[name]) ? required(child(place, name)) : [])),
-      ...(rules[each]?.validate?.(own, place, holder) ?? []),
+      ...(rules[each]?.required ?? []).flatMap((name) => (isUnset(own[name]) ? required(child(fieldPath, name)) : [])),
+      ...(rules[each]?.validate?.(own, fieldPath, holder) ?? []),
     ];
   };
   const errors = validate(type);
@@ -224,14 +224,14 @@ function validateCsi(source: Source, path: string, { isPersistent }: Holder): Fi
 }
 
 function validateFibreChannel({ targetWWNs, wwids, lun }: Source, path: string): FieldError[] {
-  const place = child(path, 'targetWWNs');
+  const fieldPath = child(path, 'targetWWNs');
   if (targetWWNs === undefined) {
-    return wwids === undefined ? [required(place, 'must specify either targetWWNs or wwids, but not both')] : [];
+    return wwids === undefined ? [required(fieldPath, 'must specify either targetWWNs or wwids, but not both')] : [];
   }
   const errors = checkedBetween(child(path, 'lun'), lun, 0, lunMax);
   if (lun === undefined) errors.push(required(child(path, 'lun'), 'lun is required if targetWWNs is specified'));
   if (wwids !== undefined)
-    errors.unshift(invalid(place, targetWWNs, 'targetWWNs and wwids can not be specified simultaneously'));
+    errors.unshift(invalid(fieldPath, targetWWNs, 'targetWWNs and wwids can not be specified simultaneously'));
   return errors;
 }
 
@@ -252,9 +252,10 @@ function validateFlocker({ datasetName, datasetUUID }: Source, path: string): Fi
 }
 
 function validateEndpointsNamespace({ endpointsNamespace: name }: Source, path: string): FieldError[] {
-  const place = child(path, 'endpointsNamespace');
-  if (name === '') return [invalid(place, name, 'if the endpointnamespace is set, it must be a valid namespace name')];
-  return optionalName(place, name, checkLabel);
+  const fieldPath = child(path, 'endpointsNamespace');
+  if (name === '')
+    return [invalid(fieldPath, name, 'if the endpointnamespace is set, it must be a valid namespace name')];
+  return optionalName(fieldPath, name, checkLabel);
 }
 
 function validateIscsi(source: Source, path: string, holder: Holder): FieldError[] {
@@ -284,10 +285,10 @@ function validateInterfaceName(source: Source, path: string, { name, isPersisten
   if (initiatorName === undefined || `${name}:${targetPortal}`.length <= 64) return [];
   const detail =
     'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
-  const [place, value] = isPersistent
+  const [fieldPath, value] = isPersistent
     ? [child(path, 'targetportal'), targetPortal]
     : [path.replace(/iscsi$/, 'name'), name];
-  return [invalid(place, value, detail)];
+  return [invalid(fieldPath, value, detail)];
 }
 
 function validateQuobyteRegistry({ registry = '' }: Source, path: string): FieldError[] {

@@ -24,7 +24,7 @@ export type BlobServerCommand =
   /** Port 0 means any free port. */
   | { readonly type: 'listen'; readonly host: string; readonly port: number }
   /**
-   * Answers a request, and drops the rest of its body. The reply to a HEAD request has the length of a body that is
+   * Responds to a request, and drops the rest of its body. The reply to a HEAD request has the length of a body that is
    * not sent.
    */
   | {
@@ -34,7 +34,7 @@ export type BlobServerCommand =
       readonly headers: Headers;
       readonly body: Uint8Array;
     }
-  /** Answers with a part of a blob. */
+  /** Responds with a part of a blob. */
   | {
       readonly type: 'sendBlob';
       readonly exchange: number;

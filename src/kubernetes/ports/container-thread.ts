@@ -2,8 +2,8 @@
  * The messages between the thread of a container and the thread of its node, and the data with which a container
  * starts.
  */
-import type { PodFaults, PodPlace } from '../../runtime/ports/pod-faults.ts';
-import type { NameServerPlace, ProgramUser } from './programs-port.ts';
+import type { PodFaults, PodLocation } from '../../runtime/ports/pod-faults.ts';
+import type { NameServerAddress, ProgramUser } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
 export interface ContainerStartup {
@@ -40,14 +40,14 @@ export interface ContainerStartup {
   /** The table of the ports of pods, and the id of the node's thread. Absent outside of a cluster. */
   readonly podPorts?: { readonly memory: SharedArrayBuffer; readonly nodeThread: number };
   /** Absent if there is no name server. */
-  readonly nameServer?: NameServerPlace;
+  readonly nameServer?: NameServerAddress;
   /** The address of the Service `kubernetes`. Absent outside of a cluster. */
   readonly apiService?: string;
   /** The environment variable by which the node finds the processes that the program starts. */
   readonly mark: { readonly name: string; readonly value: string };
   /** The name of the BroadcastChannel with the cluster's `NetworkNotice`s. */
   readonly networkChannel: string;
-  readonly place: PodPlace;
+  readonly location: PodLocation;
   readonly faults: PodFaults;
   /** A 32-bit cell with one of `runStates`. A paused thread handles no message, so it waits at this cell. */
   readonly runState: SharedArrayBuffer;

@@ -31,7 +31,7 @@ export interface ProxyRequest {
   readonly body: Uint8Array;
   /** The time limit for the whole response, or for the start of a streamed one. */
   readonly timeoutMs: number;
-  /** A longer answer fails. Streamed responses have no limit. */
+  /** A longer reply fails. Streamed responses have no limit. */
   readonly responseBytesMax: number;
 }
 
@@ -43,14 +43,14 @@ export interface ExtensionRequest extends ProxyRequest {
 
 export type ExtensionCommand =
   | ExtensionRequest
-  /** Allows this number of additional pieces of a streamed answer. */
+  /** Allows this number of additional pieces of a streamed reply. */
   | { readonly type: 'allow'; readonly id: number; readonly pieces: number }
-  /** Cancels the rest of a streamed answer. */
+  /** Cancels the rest of a streamed reply. */
   | { readonly type: 'abandon'; readonly id: number };
 
 /** `headers` have lower-case names, without the headers of the connection. */
 export type ExtensionResponse = {
-  readonly type: 'answered';
+  readonly type: 'replied';
   readonly id: number;
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -73,5 +73,5 @@ export type ExtensionStreamEvent =
 export type ExtensionEvent = ExtensionResponse | ExtensionFailure | ExtensionStreamEvent;
 
 export function isStreamEvent(event: ExtensionEvent): event is ExtensionStreamEvent {
-  return event.type !== 'answered' && event.type !== 'failed';
+  return event.type !== 'replied' && event.type !== 'failed';
 }

@@ -1,5 +1,5 @@
 /**
- * The Ingress port: an HTTP server whose requests wait until the actor chooses a backend. Bodies, answers, WebSockets
+ * The Ingress port: an HTTP server whose requests wait until the actor chooses a backend. Bodies, replies, WebSockets
  * and other upgraded connections are forwarded without being read.
  */
 import type { SocketAddress } from './routes.ts';

@@ -126,8 +126,8 @@ export type ListenerEvent =
   /** A request for the port of a pod. `body` is empty even if the client sends one. */
   | { readonly type: 'forward'; readonly exchange: number; readonly request: HttpRequest }
   /**
-   * The port of a `forward` or the server of an `upgrade` could not be reached, or did not answer in HTTP. The exchange
-   * waits for a reply.
+   * The port of a `forward` or the server of an `upgrade` could not be reached, or did not respond in HTTP. The
+   * exchange waits for a reply.
    */
   | { readonly type: 'unreached'; readonly exchange: number; readonly message: string }
   | { readonly type: 'received'; readonly exchange: number; readonly bytes: Uint8Array }

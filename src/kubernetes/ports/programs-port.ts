@@ -358,7 +358,7 @@ export interface ProgramsSettings {
   readonly hostAddress?: string;
   /** The actor that sends Services with `setRoutes`, once it knows that a program starts. Absent if there is none. */
   readonly proxy?: string;
-  readonly nameServer?: NameServerPlace;
+  readonly nameServer?: NameServerAddress;
   /** The address of the Service `kubernetes`. */
   readonly apiService?: string;
   /** How many containers of the node can start at the same time. Default: 1. */
@@ -368,7 +368,7 @@ export interface ProgramsSettings {
 }
 
 /** The address on which the cluster's name server listens. */
-export interface NameServerPlace {
+export interface NameServerAddress {
   /** The address of its Service, for the files of pods. */
   readonly serviceAddress: string;
   readonly address: string;

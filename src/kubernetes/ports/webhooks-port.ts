@@ -21,13 +21,13 @@ export interface WebhookCommand {
   readonly authorities: string;
   readonly body: Uint8Array;
   readonly timeoutMs: number;
-  /** A longer answer fails. */
+  /** A longer reply fails. */
   readonly responseBytesMax: number;
 }
 
 export type WebhookEvent =
   | {
-      readonly type: 'answered';
+      readonly type: 'replied';
       readonly id: number;
       readonly status: number;
       /** Empty if the response has no content type. */

@@ -220,7 +220,7 @@ export interface ApiServerReadiness {
   readonly isReady: boolean;
   /** The replica on the same master leads the store, so writes need the fewest messages here. */
   readonly isAtLeader: boolean;
-  /** The store has answered recently. If false, this master is cut off from the others, or most masters are down. */
+  /** The store has replied recently. If false, this master is cut off from the others, or most masters are down. */
   readonly hasStore: boolean;
   /** It is in its shutdown delay, in which it still serves. */
   readonly isShuttingDown?: true;

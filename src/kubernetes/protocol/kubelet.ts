@@ -62,7 +62,7 @@ export type UsageSummary =
       /** The pods of the kubelet that have a measured container. */
       readonly pods: readonly PodUsage[];
     }
-  /** The container runtime does not answer, or cannot measure. */
+  /** The container runtime does not respond, or cannot measure. */
   | { readonly type: 'unknown'; readonly message: string };
 
 /** The page with the same content as the request `summary`, for API servers of other machines. */
@@ -76,7 +76,7 @@ export interface KubeletPageRequest {
 }
 
 export interface KubeletPage {
-  /** The status of the HTTP answer. */
+  /** The status of the HTTP reply. */
   readonly status: number;
   readonly contentType: string;
   readonly bytes: Uint8Array;

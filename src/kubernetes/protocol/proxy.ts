@@ -41,7 +41,7 @@ export interface ProxyProtocol extends Protocol {
     readonly programStarts: null;
     /** Sent by the machine's proxy. */
     readonly nodePorts: { readonly exist: boolean };
-    /** Sent by a node's proxy to the machine's proxy, which answers whether there are node ports. */
+    /** Sent by a node's proxy to the machine's proxy, which says whether there are node ports. */
     readonly proxyStarts: { readonly path: ActorPath<ProxyProtocol> };
   };
   readonly asks: {

@@ -338,7 +338,7 @@ export interface RuntimeProtocol extends Protocol {
       readonly reply: RuntimeOutcome<Empty>;
     };
     /**
-     * Asks the container to end, kills it after `graceMs`, and answers when it has ended. A later call with a shorter
+     * Asks the container to end, kills it after `graceMs`, and responds when it has ended. A later call with a shorter
      * grace period shortens the time.
      */
     readonly stopContainer: {
@@ -346,7 +346,7 @@ export interface RuntimeProtocol extends Protocol {
       readonly reply: RuntimeOutcome<Empty>;
     };
     /**
-     * Changes the limits of a running container without a restart. If the runtime cannot do this, answers `unsupported`
+     * Changes the limits of a running container without a restart. If the runtime cannot do this, replies `unsupported`
      * and keeps the limits. Does nothing for a container that has ended.
      */
     readonly updateContainerResources: {

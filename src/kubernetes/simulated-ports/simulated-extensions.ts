@@ -99,7 +99,7 @@ function responseOf(
   const { id, origin, method, target, headers, body } = request;
   const extension = extensions.get(origin);
   if (extension === undefined) return `dial tcp ${origin.slice('https://'.length)}: connect: connection refused`;
-  const answered = { type: 'answered', id } as const;
+  const answered = { type: 'replied', id } as const;
   try {
     const sent = body.length === 0 ? null : JSON.parse(utf8Text(body));
     const response = extension({ method, target, headers, body: sent });

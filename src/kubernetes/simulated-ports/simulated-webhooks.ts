@@ -42,11 +42,11 @@ export function openSimulatedWebhooks(webhooks: SimulatedWebhooks, time: Webhook
 }
 
 function responseOf(webhooks: SimulatedWebhooks, { id, url, body }: WebhookCommand): WebhookEvent | null {
-  const [place = ''] = url.split('?');
-  const webhook = webhooks.get(place);
-  const { host } = /^https:\/\/(?<host>[^/]*)/.exec(place)?.groups ?? {};
+  const [address = ''] = url.split('?');
+  const webhook = webhooks.get(address);
+  const { host } = /^https:\/\/(?<host>[^/]*)/.exec(address)?.groups ?? {};
   if (webhook === undefined) return { type: 'failed', id, message: `dial tcp ${host}: connect: connection refused` };
-  const answered = { type: 'answered', id } as const;
+  const answered = { type: 'replied', id } as const;
   try {
     const review = webhook(JSON.parse(utf8Text(body)) as WebhookReview);
     if (review === null) return null;

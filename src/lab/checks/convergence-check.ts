@@ -59,7 +59,7 @@ const suspiciousMs = 15_000;
 /** How many items of pending work are explained for each invariant. */
 const explainedMax = 3;
 const replyWithinMs = 2_000;
-/** Only the leader can answer that this lease does not exist. */
+/** Only the leader can respond that this lease does not exist. */
 const absentLease = Number.MAX_SAFE_INTEGER as LeaseId;
 /** Watch caches are compared for these resources, and for those that have changed. */
 const usualResources: ReadonlySet<string> = new Set(['configmaps', 'pods']);
@@ -217,7 +217,7 @@ export class ConvergenceCheck {
     return read.type === 'done' && read.value.status.isFull;
   }
 
-  /** The API server answers with the current state, which is that of the store. */
+  /** The API server responds with the current state, which is that of the store. */
   async #pendingMasterWork(master: string, stored: readonly KeyValue[]): Promise<readonly PendingWork[]> {
     const api = this.#servers.get(master) ?? this.#cluster.apiOf(master);
     this.#servers.set(master, api);

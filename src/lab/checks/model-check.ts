@@ -22,7 +22,7 @@ import type { Replica } from '../../store/replica/replica.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
 import { raftMessageOf } from '../engine/core/flood.ts';
 import { apiRequestIn } from '../replay/core/messages/describe.ts';
-import { isApiServer, isStore } from '../replay/core/places.ts';
+import { isApiServer, isStore } from '../replay/core/participants.ts';
 import { namesInText } from '../stress/core/names.ts';
 import type { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
 import { ApiModel } from './core/api-model.ts';

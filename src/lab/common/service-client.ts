@@ -5,7 +5,7 @@
  *
  *   const client = new ServiceClient(cluster, 'node-0');
  *   const outcome = await client.get('default/web', 80);
- *   // { type: 'answered', pod: 'web-...', text: 'simulated container ...' }
+ *   // { type: 'replied', pod: 'web-...', text: 'simulated container ...' }
  */
 
 import { concatBytes, utf8, utf8Text } from '../../base/bytes.ts';
@@ -20,10 +20,10 @@ import {
 import type { SessionInput, SessionRequest } from '../../kubernetes/protocol/session.ts';
 
 export type Outcome =
-  | { readonly type: 'answered'; readonly pod: string; readonly text: string }
+  | { readonly type: 'replied'; readonly pod: string; readonly text: string }
   /** The request certainly did not reach a pod. */
   | { readonly type: 'refused'; readonly message: string }
-  /** An endpoint accepted the connection, but did not answer. */
+  /** An endpoint accepted the connection, but did not respond. */
   | { readonly type: 'lost'; readonly pod: string; readonly message: string };
 
 const timeoutMs = 5_000;
@@ -75,7 +75,7 @@ export class ServiceClient {
       const end = (message: string): void => {
         const text = utf8Text(concatBytes(parts));
         if (text.startsWith('HTTP/1.1 200'))
-          resolve({ type: 'answered', pod: name, text: text.split('\r\n\r\n')[1] ?? '' });
+          resolve({ type: 'replied', pod: name, text: text.split('\r\n\r\n')[1] ?? '' });
         else resolve(isTaken ? { type: 'lost', pod: name, message } : { type: 'refused', message });
       };
       actors.stream(kubelet, { type: 'session', request: opened }).subscribe({

@@ -36,7 +36,11 @@ export async function compareDesigns(
   if (first === undefined)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
   const tasks = Array.from({ length: seeds }, (_, index) =>
-    plans.map((plan, place) => ({ ...plan, seed: firstSeed + index, isDrawn: index === 0 && place < picturesMax })),
+    plans.map((plan, position) => ({
+      ...plan,
+      seed: firstSeed + index,
+      isDrawn: index === 0 && position < picturesMax,
+    })),
   ).flat();
   // Functions cannot go to another thread.
   const threads = functionIn(plans, '') === null ? availableParallelism() : 1;

@@ -33,7 +33,7 @@ export function createOnce(api: ApiClient, body: NewObject, timeoutMs: number): 
 }
 
 /**
- * Runs the clients until the time is over and all have their replies. Each uses the nearest master that answers, and
+ * Runs the clients until the time is over and all have their replies. Each uses the nearest master that responds, and
  * its messages travel as long as those between the regions. Rejects with an error that no cluster causes.
  *
  * The default load keeps its rate, whether replies come or not. A workload does one operation after another, so the

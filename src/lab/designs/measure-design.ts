@@ -10,7 +10,7 @@ import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import type { ReachedMark } from '../../runtime/host/host-world.ts';
 import { attempt, poll } from '../common/attempt.ts';
 import { handOver } from '../common/hand-over.ts';
-import { isStore } from '../replay/core/places.ts';
+import { isStore } from '../replay/core/participants.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
 import { type DesignFault, type DesignRun, gapsOf, masterSites, needlessElections } from './core/run.ts';
 import { type Layout, placeMembers } from './layout.ts';

@@ -14,7 +14,7 @@ const pauseMs = 20;
 /** As in the comparison with the real programs (docs/reference/profiles.md). */
 const writeEveryMs = 100;
 
-/** Resolves when the Service answers. */
+/** Resolves when the Service responds. */
 export async function openService(cluster: Cluster): Promise<void> {
   const pod = { containers: [{ name: 'web', image: 'web', ports: [{ containerPort: 80 }] }] };
   await cluster.api.create(manifest('Deployment', { name }, { spec: replicatedSpec(name, 2, pod) }));
@@ -26,11 +26,11 @@ export async function openService(cluster: Cluster): Promise<void> {
 export async function sendTraffic(cluster: Cluster, signal: AbortSignal): Promise<FailoverRound['traffic']> {
   const ask = askerIn(cluster);
   const traffic = { sent: 0, failed: 0, longestGapMs: 0 };
-  for (let answeredMs = cluster.nowMs(); !signal.aborted; await cluster.sleep(pauseMs)) {
+  for (let respondedMs = cluster.nowMs(); !signal.aborted; await cluster.sleep(pauseMs)) {
     traffic.sent += 1;
-    const isAnswered = await ask();
-    traffic.longestGapMs = Math.max(traffic.longestGapMs, cluster.nowMs() - answeredMs);
-    if (isAnswered) answeredMs = cluster.nowMs();
+    const hasResponse = await ask();
+    traffic.longestGapMs = Math.max(traffic.longestGapMs, cluster.nowMs() - respondedMs);
+    if (hasResponse) respondedMs = cluster.nowMs();
     else traffic.failed += 1;
   }
   return traffic;
@@ -58,5 +58,5 @@ export async function sendWrites(
 /** Returns a function that sends one request, and resolves with whether it was answered. */
 function askerIn(cluster: Cluster): () => Promise<boolean> {
   const client = new ServiceClient(cluster, cluster.nodes()[0] ?? '');
-  return async () => (await client.get(`default/${name}`, 80)).type === 'answered';
+  return async () => (await client.get(`default/${name}`, 80)).type === 'replied';
 }

@@ -28,10 +28,10 @@ const leftOut: ReadonlySet<string> = new Set([
 
 /** Throws ClusterOptionsError if a failure of a test with these options could not be written to the file. */
 export function checkSavable(file: string, given: object): void {
-  const place = functionIn(plainOptions(given), 'options');
-  if (place === null) return prepareOutputFile(file);
+  const path = functionIn(plainOptions(given), 'options');
+  if (path === null) return prepareOutputFile(file);
   const remedy = "make the options the default export of a module, and pass its path: module: './my-test.mjs'";
-  throw new ClusterOptionsError(`failureFile needs options without functions, but ${place} is a function; ${remedy}`);
+  throw new ClusterOptionsError(`failureFile needs options without functions, but ${path} is a function; ${remedy}`);
 }
 
 /** Returns the part of a trial that names the test which a user has given. */
@@ -80,11 +80,11 @@ function plainOptions(given: object): Readonly<Record<string, unknown>> {
 }
 
 /** Returns the place of the first function, such as `options.workloads.0`, or null. */
-export function functionIn(value: unknown, place: string): string | null {
-  if (typeof value === 'function') return place;
+export function functionIn(value: unknown, path: string): string | null {
+  if (typeof value === 'function') return path;
   if (typeof value !== 'object' || value === null) return null;
   for (const [name, part] of Object.entries(value)) {
-    const found = functionIn(part, `${place}.${name}`);
+    const found = functionIn(part, `${path}.${name}`);
     if (found !== null) return found;
   }
   return null;

@@ -11,7 +11,7 @@ import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { layersNote, planText } from '../fuzz/core/report.ts';
 import { MessageLog } from '../replay/core/message-log.ts';
-import { isSpawned } from '../replay/core/places.ts';
+import { isSpawned } from '../replay/core/participants.ts';
 import type { RunRecord } from '../replay/core/run-message.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';

@@ -11,7 +11,7 @@ import { traceOf } from '../replay/core/trace.ts';
 import { anchoredSteps } from './core/anchors.ts';
 import type { Found } from './core/report.ts';
 
-export interface FailurePlace extends Pick<Trial, 'inline'> {
+export interface FailureDestination extends Pick<Trial, 'inline'> {
   /** The beginning of the paths of the files. */
   readonly files: string;
 }
@@ -20,13 +20,13 @@ export class Findings {
   /** By the kind of failure. */
   readonly violated = new Map<string, Found>();
   readonly undecided = new Map<string, Found>();
-  readonly #place: FailurePlace;
+  readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #signal: AbortSignal | undefined;
   #reduced: Promise<void> = Promise.resolve();
 
-  constructor(place: FailurePlace, runner: TrialRunner, signal: AbortSignal | undefined) {
-    this.#place = place;
+  constructor(destination: FailureDestination, runner: TrialRunner, signal: AbortSignal | undefined) {
+    this.#destination = destination;
     this.#runner = runner;
     this.#signal = signal;
   }
@@ -45,7 +45,7 @@ export class Findings {
     const kind = kindOfFailure(trial, violation);
     const known = all.get(kind);
     if (known !== undefined) return void all.set(kind, { ...known, runs: known.runs + 1 });
-    const { files, ...origin } = this.#place;
+    const { files, ...origin } = this.#destination;
     const wanted = `${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
     const save = (failed: FailedTrial, story: readonly string[] = []): void => {
       const { claim, text, source } = failed.violation;

@@ -31,7 +31,7 @@ import type { FuzzGenerator } from './core/feedback.ts';
 import { Fuzzer } from './core/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from './core/report.ts';
 import { fuzzReport } from './core/report.ts';
-import { type FailurePlace, Findings } from './findings.ts';
+import { type FailureDestination, Findings } from './findings.ts';
 import { generatorFor } from './setups.ts';
 
 export interface FuzzOptions {
@@ -102,14 +102,14 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
 export async function fuzzWith(
   generator: FuzzGenerator,
   runner: TrialRunner,
-  place: FailurePlace,
+  destination: FailureDestination,
   options: FuzzOptions,
 ): Promise<FuzzReport> {
   const { runs, runsMax = runs, failuresMax = Infinity, signal } = options;
   const { minutesMax = runs === undefined ? 5 : Infinity, minutes = minutesMax } = options;
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
-  const findings = new Findings(place, runner, signal);
+  const findings = new Findings(destination, runner, signal);
   const startedMs = performance.now();
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;

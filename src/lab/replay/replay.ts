@@ -28,7 +28,7 @@ import { importTest } from '../fuzz/setups.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
 import { clusterAt } from './cluster-at.ts';
-import { changedTrial, placeOfChange, type RunChange } from './core/changed-trial.ts';
+import { changedTrial, positionOfChange, type RunChange } from './core/changed-trial.ts';
 import { type Comparison, comparisonOf } from './core/comparison.ts';
 import { type FoundMoment, findMoment } from './core/moment.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
@@ -198,7 +198,7 @@ export class Run implements LabReport, Disposable {
   async change(...changes: readonly RunChange[]): Promise<Run> {
     checkArguments({ changes: [changes, listOf(runChange)] });
     const { length } = this.messages;
-    const unknown = changes.map(placeOfChange).find((number) => number < 1 || number > length);
+    const unknown = changes.map(positionOfChange).find((number) => number < 1 || number > length);
     if (unknown !== undefined)
       throw new ClusterOptionsError(`there is no message ${unknown}: this run has messages 1 to ${length}`);
     const task: TrialTask = { ...this.#changed(changes), record: 'messages' };

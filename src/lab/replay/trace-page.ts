@@ -14,7 +14,10 @@ const columnsMax = 200;
 /** Returns the text of the file. Its data are compressed, because messages repeat each other. */
 export function tracePage(view: TraceView): string {
   const places = new Set([view.line, ...view.rows.map(({ line }) => line)]);
-  const page: TracePage = { ...view, excerpts: [...places].flatMap((place) => (place ? excerptAt(place) : [])) };
+  const page: TracePage = {
+    ...view,
+    excerpts: [...places].flatMap((location) => (location ? excerptAt(location) : [])),
+  };
   return pageFile('trace', view.title, gzipSync(JSON.stringify(page)).toString('base64'));
 }
 

@@ -1,5 +1,5 @@
 /**
- * The histories of keys: calls with their times and answers. The history of a key is checked and dropped as soon as the
+ * The histories of keys: calls with their times and replies. The history of a key is checked and dropped as soon as the
  * key is not used any more, so the memory use does not grow with the length of a run. On real threads, Piscina checks
  * histories on other threads. In simulation, this thread does it, so that runs are repeatable.
  */

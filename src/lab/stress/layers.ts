@@ -7,7 +7,7 @@ import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { containsKey, type KeyRange } from '../../store/mvcc/key-range.ts';
 import type { Layers } from '../engine/core/trial.ts';
-import { isApiServer, isProgram, isSpawned, isStore } from '../replay/core/places.ts';
+import { isApiServer, isProgram, isSpawned, isStore } from '../replay/core/participants.ts';
 import type { StressOptions } from './options.ts';
 import type { OwnWorkload } from './workloads/own.ts';
 

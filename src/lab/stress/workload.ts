@@ -153,7 +153,7 @@ export abstract class Workload {
     return poll(this.cluster, problemOf, (problem) => problem === null || this.subscriptions.closed, withinMs);
   }
 
-  /** Reads the final state, with repeated attempts for a minute. Null if the cluster did not answer. */
+  /** Reads the final state, with repeated attempts for a minute. Null if the cluster did not respond. */
   async read<T>(run: () => Promise<T>): Promise<{ readonly value: T } | null> {
     const isOver = ({ type }: Attempt<T>): boolean => type === 'done' || type === 'failed' || this.subscriptions.closed;
     const outcome = await poll(this.cluster, () => attempt(run), isOver, maxWaitMs);

@@ -50,6 +50,6 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
   const { default: options } = exported;
   if (typeof options === 'object' && options !== null && needed.some((name) => name in options))
     return options as Options;
-  const came = options === undefined ? 'has no default export' : 'has a default export that is not a test';
-  throw new ClusterOptionsError(`${path} ${came}: it must export the options of a test, such as ${example}`);
+  const problem = options === undefined ? 'has no default export' : 'has a default export that is not a test';
+  throw new ClusterOptionsError(`${path} ${problem}: it must export the options of a test, such as ${example}`);
 }

@@ -131,11 +131,11 @@ function* pushBlob(session: RegistrySession, base: string, { digest, bytes }: Bl
   const start = `${base}/blobs/uploads/`;
   const opened = yield* ask(session, { method: 'POST', url: start, headers: {} });
   if (!isDone(opened)) return opened;
-  const place = locationOf(start, opened.headers['location'] ?? '');
-  if (isDowngrade(start, place)) return { type: 'failed', message: `${start} sends on to ${place}, without TLS` };
+  const location = locationOf(start, opened.headers['location'] ?? '');
+  if (isDowngrade(start, location)) return { type: 'failed', message: `${start} sends on to ${location}, without TLS` };
   return yield* ask(session, {
     method: 'PUT',
-    url: `${place}${place.includes('?') ? '&' : '?'}digest=${encodeURIComponent(digest)}`,
+    url: `${location}${location.includes('?') ? '&' : '?'}digest=${encodeURIComponent(digest)}`,
     headers: { 'content-type': 'application/octet-stream' },
     body: bytes,
   });

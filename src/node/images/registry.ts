@@ -445,17 +445,17 @@ function respond({ exchange }: Exchange, { status, headers, body }: RegistryRepl
   return [{ type: 'respond', exchange, status, headers: { ...apiHeader, ...headers }, body }];
 }
 
-function placeOf({ repository, id, sizeBytes }: Upload): Record<string, string> {
+function uploadHeadersOf({ repository, id, sizeBytes }: Upload): Record<string, string> {
   const location = `/v2/${repository}/blobs/uploads/${id}`;
   return { location, range: `0-${Math.max(0, sizeBytes - 1)}`, 'docker-upload-uuid': id };
 }
 
 function progress(status: number, upload: Upload): RegistryReply {
-  return bare(status, placeOf(upload));
+  return bare(status, uploadHeadersOf(upload));
 }
 
 function outOfTurn(upload: Upload, detail: string): RegistryReply {
-  return refusal('BLOB_UPLOAD_INVALID', detail, placeOf(upload));
+  return refusal('BLOB_UPLOAD_INVALID', detail, uploadHeadersOf(upload));
 }
 
 /**

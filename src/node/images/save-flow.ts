@@ -10,7 +10,7 @@ import { indexDepthMax } from './limits.ts';
 import { chooseManifest, type ImageManifest, linuxManifests, parseManifest, parseObject } from './manifest.ts';
 import { indexType, manifestTypes } from './media-types.ts';
 import { type ImageReference, manifestNameOf } from './reference.ts';
-import type { RegistryPlace } from './upload-flow.ts';
+import type { RegistryEndpoint } from './upload-flow.ts';
 
 export type SaveStep =
   | { readonly type: 'request'; readonly request: RegistryRequest }
@@ -38,7 +38,7 @@ export interface SavedImage {
 }
 
 interface Save {
-  readonly place: RegistryPlace;
+  readonly place: RegistryEndpoint;
   readonly base: string;
   /** The architecture of this machine. It decides which image of an index is the one in manifest.json. */
   readonly architecture: string;
@@ -57,7 +57,7 @@ interface Saved {
 
 /** Saves an image with all its platforms. The message in the outcome is for users. */
 export function* saveImage(
-  place: RegistryPlace,
+  place: RegistryEndpoint,
   reference: ImageReference,
   architecture: string,
 ): SaveFlow<SavedImage | NoResponse> {
@@ -140,7 +140,7 @@ function* saveBlobs({ place, base, written }: Save, manifest: Uint8Array): SaveF
 
 type AskStep = Extract<SaveStep, { readonly request: RegistryRequest }>;
 
-function ask({ session }: RegistryPlace, step: AskStep): Generator<AskStep, SaveResponse, SaveResponse> {
+function ask({ session }: RegistryEndpoint, step: AskStep): Generator<AskStep, SaveResponse, SaveResponse> {
   return authorized<AskStep, SaveResponse>(session, step, (request) => ({ type: 'request', request }));
 }
 

@@ -30,7 +30,7 @@ export type UploadResponse = RegistryReply | { readonly type: 'part'; readonly b
 type Flow<Step, Result> = Generator<Step, Result, UploadResponse>;
 
 /** A registry with the URL of its API, which ends in `/v2/`. */
-export interface RegistryPlace {
+export interface RegistryEndpoint {
   readonly registry: string;
   readonly url: string;
   readonly session: RegistrySession;
@@ -41,19 +41,19 @@ export interface RegistryPlace {
  * Returns null when it is stored.
  */
 export function* uploadBlob(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   repository: string,
   digest: string,
   source: string | null,
 ): Flow<UploadStep, NoResponse | null> {
-  const base = `${place.url}${repository}/blobs/`;
-  const known = yield* ask(place, { method: 'HEAD', url: `${base}${digest}`, headers: {} });
+  const base = `${endpoint.url}${repository}/blobs/`;
+  const known = yield* ask(endpoint, { method: 'HEAD', url: `${base}${digest}`, headers: {} });
   if (known.type === 'failed') return known;
   if (known.status === 200) return null;
   const start = `${base}uploads/`;
   const mount = source === null ? '' : `?mount=${digest}&from=${encodeURIComponent(source)}`;
-  const opened = yield* ask(place, { method: 'POST', url: `${start}${mount}`, headers: {} });
-  if (!isDone(opened)) return refused(place, opened);
+  const opened = yield* ask(endpoint, { method: 'POST', url: `${start}${mount}`, headers: {} });
+  if (!isDone(opened)) return refused(endpoint, opened);
   if (opened.status === 201) return null;
   let url = locationOf(start, opened.headers['location'] ?? '');
   if (isDowngrade(start, url)) return failed(`${start} sends on to ${url}, without TLS`);
@@ -63,27 +63,27 @@ export function* uploadBlob(
     if (part.bytes.length === 0) break;
     const end = sizeBytes + part.bytes.length;
     const headers = { 'content-type': 'application/octet-stream', 'content-range': `${sizeBytes}-${end - 1}` };
-    const written = yield* ask(place, { method: 'PATCH', url, headers, body: part.bytes });
-    if (!isDone(written)) return refused(place, written);
+    const written = yield* ask(endpoint, { method: 'PATCH', url, headers, body: part.bytes });
+    if (!isDone(written)) return refused(endpoint, written);
     url = locationOf(url, written.headers['location'] ?? url);
     sizeBytes = end;
   }
   const query = `${url.includes('?') ? '&' : '?'}digest=${encodeURIComponent(digest)}`;
-  const stored = yield* ask(place, { method: 'PUT', url: `${url}${query}`, headers: {} });
-  return isDone(stored) ? null : refused(place, stored);
+  const stored = yield* ask(endpoint, { method: 'PUT', url: `${url}${query}`, headers: {} });
+  return isDone(stored) ? null : refused(endpoint, stored);
 }
 
 /** Pushes the manifests of an image whose blobs are stored. Returns the digest of the image. */
 export function* uploadManifests(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   { repository, tag }: ImageName,
   manifests: readonly ArchivedManifest[],
 ): Flow<RequestStep, { readonly type: 'stored'; readonly digest: string } | NoResponse> {
   let stored = '';
   for (const { digest, mediaType, bytes } of manifests) {
-    const url = `${place.url}${repository}/manifests/${digest ?? tag}`;
-    const response = yield* ask(place, { method: 'PUT', url, headers: { 'content-type': mediaType }, body: bytes });
-    if (!isDone(response)) return refused(place, response);
+    const url = `${endpoint.url}${repository}/manifests/${digest ?? tag}`;
+    const response = yield* ask(endpoint, { method: 'PUT', url, headers: { 'content-type': mediaType }, body: bytes });
+    if (!isDone(response)) return refused(endpoint, response);
     stored = response.headers['docker-content-digest'] ?? '';
   }
   return { type: 'stored', digest: stored };
@@ -98,16 +98,16 @@ export interface ListedImage extends ImageName {
 
 /** Lists the images of a registry by name. */
 export function* listImages(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
 ): Flow<RequestStep, { readonly type: 'listed'; readonly images: readonly ListedImage[] } | NoResponse> {
-  const repositories = yield* listNames(place, `${place.url}_catalog`, 'repositories');
+  const repositories = yield* listNames(endpoint, `${endpoint.url}_catalog`, 'repositories');
   if ('type' in repositories) return repositories;
   const images: ListedImage[] = [];
   for (const repository of repositories) {
-    const tags = yield* listNames(place, `${place.url}${repository}/tags/list`, 'tags');
+    const tags = yield* listNames(endpoint, `${endpoint.url}${repository}/tags/list`, 'tags');
     if ('type' in tags) return tags;
     for (const tag of tags) {
-      const found = yield* measure(place, repository, tag);
+      const found = yield* measure(endpoint, repository, tag);
       if (found.type === 'failed') return found;
       images.push({ repository, tag, digest: found.digest, sizeBytes: found.sizeBytes });
     }
@@ -116,14 +116,14 @@ export function* listImages(
 }
 
 function* listNames(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   first: string,
   field: 'repositories' | 'tags',
 ): Flow<RequestStep, readonly string[] | NoResponse> {
   const names: string[] = [];
   for (let url: string | null = first; url !== null; ) {
-    const response: RegistryReply = yield* ask(place, { method: 'GET', url, headers: {} });
-    if (!isDone(response)) return refused(place, response);
+    const response: RegistryReply = yield* ask(endpoint, { method: 'GET', url, headers: {} });
+    if (!isDone(response)) return refused(endpoint, response);
     const { [field]: page } = parseObject(response.body) ?? {};
     names.push(...(Array.isArray(page) ? (page as unknown[]).map(String) : []));
     const next: string | undefined = /<([^>]+)>;\s*rel="?next"?/.exec(response.headers['link'] ?? '')?.[1];
@@ -135,18 +135,18 @@ function* listNames(
 type Measured = { readonly type: 'measured'; readonly digest: string; readonly sizeBytes: number };
 
 function* measure(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   repository: string,
   reference: string,
 ): Flow<RequestStep, Measured | NoResponse> {
-  const url = `${place.url}${repository}/manifests/${reference}`;
-  const response = yield* ask(place, { method: 'GET', url, headers: { accept: manifestTypes.join(', ') } });
-  if (!isDone(response)) return refused(place, response);
+  const url = `${endpoint.url}${repository}/manifests/${reference}`;
+  const response = yield* ask(endpoint, { method: 'GET', url, headers: { accept: manifestTypes.join(', ') } });
+  if (!isDone(response)) return refused(endpoint, response);
   const { config, layers = [], manifests = [] } = parseObject(response.body) ?? {};
   let sizeBytes = 0;
   for (const part of [config, ...(layers as unknown[])]) sizeBytes += Number((part as Sized | undefined)?.size ?? 0);
   for (const each of manifests as Sized[]) {
-    const inner: Measured | NoResponse = yield* measure(place, repository, each.digest);
+    const inner: Measured | NoResponse = yield* measure(endpoint, repository, each.digest);
     if (inner.type === 'failed') return inner;
     sizeBytes += inner.sizeBytes;
   }
@@ -158,7 +158,7 @@ interface Sized {
   readonly size: number;
 }
 
-function* ask({ session }: RegistryPlace, request: RegistryRequest): Flow<RequestStep, RegistryReply> {
+function* ask({ session }: RegistryEndpoint, request: RegistryRequest): Flow<RequestStep, RegistryReply> {
   const asStep = (each: RegistryRequest): RequestStep => ({ type: 'request', request: each });
   const response = yield* authorized<RequestStep, UploadResponse>(session, asStep(request), asStep);
   return response.type === 'part' ? failed('no answer') : response;
@@ -168,7 +168,7 @@ function isDone(response: RegistryReply): response is RegistryResponse {
   return response.type === 'response' && response.status >= 200 && response.status < 300;
 }
 
-function refused({ registry }: RegistryPlace, response: RegistryReply): NoResponse {
+function refused({ registry }: RegistryEndpoint, response: RegistryReply): NoResponse {
   return response.type === 'failed' ? response : failed(responseText(registry, response));
 }
 

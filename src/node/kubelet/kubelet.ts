@@ -9,7 +9,7 @@
  *   2. `#syncPod` lets the pod's worker (pod/pod-worker.ts) take every step that is possible now, and computes the
  *      pod's status.
  *   3. `takeWork` returns the worker's calls to the runtime, its events, and the pods whose status has to be written.
- *   4. The pod is synced again when the runtime answers a call, when one of its containers changes, or when the time
+ *   4. The pod is synced again when the runtime responds to a call, when one of its containers changes, or when the time
  *      has come for which a worker asked.
  *
  * A kubelet starts in this order: `podSet` for each pod of the node, `begin`, `listed`. No worker does anything before
@@ -36,7 +36,7 @@ import type { DesiredPod, KubeletOptions, KubeletWork } from './context/kubelet-
 import { ObjectCache, type ObjectNeed } from './context/object-cache.ts';
 import type { NodeFacts } from './context/pod-context.ts';
 import { needsOf } from './context/pod-needs.ts';
-import { type PodEvent, Turn } from './context/turn.ts';
+import { type PodEvent, SyncPass } from './context/sync-pass.ts';
 import { MemoryEviction } from './eviction/memory-eviction.ts';
 import { AddressPool } from './node/address-pool.ts';
 import { AttachedVolumes } from './node/attached-volumes.ts';
@@ -85,9 +85,9 @@ export class Kubelet {
 
   constructor(options: KubeletOptions) {
     const { limits, allocatable } = options;
-    const killPod: KillPod = (uid, failure, graceMs, turn) => {
-      this.#pods.get(uid)?.worker.terminate(failure, graceMs, turn);
-      this.#syncPod(uid, turn);
+    const killPod: KillPod = (uid, failure, graceMs, pass) => {
+      this.#pods.get(uid)?.worker.terminate(failure, graceMs, pass);
+      this.#syncPod(uid, pass);
     };
     const active = new ActivePods(this.#pods);
     this.#statuses = new PodStatuses(limits);
@@ -95,7 +95,7 @@ export class Kubelet {
     this.#eviction = new MemoryEviction(limits, allocatable, killPod);
     const handlers = [() => this.#shutdown.refusal, (pod: Pod) => this.#eviction.refusalOf(pod)];
     this.#admission = new PodAdmission(options, this.#pods, active, handlers, killPod);
-    this.#resizing = new PodResizing(allocatable, this.#pods, active, (uid, turn) => this.#syncPod(uid, turn));
+    this.#resizing = new PodResizing(allocatable, this.#pods, active, (uid, pass) => this.#syncPod(uid, pass));
     this.#mirrors = new Mirrors(options.staticPods ?? []);
     this.#facts = {
       ...options,
@@ -211,24 +211,24 @@ export class Kubelet {
 
   /** The API has a pod for this node, or a new version of one. */
   podSet(pod: Pod, moment: ClockReading): void {
-    const turn = this.#turnAt(moment);
+    const pass = this.#passAt(moment);
     if (isMirror(pod)) this.#mirrorSet(pod);
-    else this.#exceptions.contain(pod, turn.nowMs, () => this.#podSet(pod, turn));
+    else this.#exceptions.contain(pod, pass.nowMs, () => this.#podSet(pod, pass));
   }
 
-  #podSet(pod: Pod, turn: Turn): void {
+  #podSet(pod: Pod, pass: SyncPass): void {
     const uid = uidOf(pod);
     const known = this.#pods.get(uid);
     const knownSpec = known?.allocation.desired.spec;
     if (known !== undefined) known.allocation.desired = pod;
-    const managed = known ?? this.#add(pod, turn);
+    const managed = known ?? this.#add(pod, pass);
     if (this.#hasPods) {
-      this.#admission.admit(managed, turn);
-      this.#resizing.resize(managed, turn);
+      this.#admission.admit(managed, pass);
+      this.#resizing.resize(managed, pass);
     } else managed.worker.update(managed.allocation.allocated, managed.allocation.pending);
     // Most new versions only show the status that this kubelet wrote. A pod's needs follow from its spec.
     if (managed.allocation.desired.spec !== knownSpec) this.#watchObjects(uid);
-    this.#syncPod(uid, turn);
+    this.#syncPod(uid, pass);
     if (known !== undefined) this.#statuses.compare(known.worker, pod);
   }
 
@@ -239,13 +239,13 @@ export class Kubelet {
       this.#wantsMirrors = true;
       return;
     }
-    const turn = this.#turnAt(moment);
+    const pass = this.#passAt(moment);
     this.#exceptions.forget(uidOf(pod));
-    this.#withPod(uidOf(pod), turn, ({ allocation, worker }) => {
+    this.#withPod(uidOf(pod), pass, ({ allocation, worker }) => {
       allocation.desired = pod;
       worker.remove(allocation.allocated);
     });
-    this.#syncPod(uidOf(pod), turn);
+    this.#syncPod(uidOf(pod), pass);
   }
 
   /** The pod's latest status was written, which led to this resourceVersion. */
@@ -294,22 +294,22 @@ export class Kubelet {
     for (const pod of this.#mirrors.statics) {
       const status = this.#mirrors.of(pod)?.status;
       this.#exceptions.contain(pod, moment.monotonicMs, () => {
-        this.#add(status === undefined ? pod : { ...pod, status }, this.#turnAt(moment));
+        this.#add(status === undefined ? pod : { ...pod, status }, this.#passAt(moment));
         this.#watchObjects(uidOf(pod));
       });
     }
     const createdAt = ([, { worker }]: [string, ManagedPod]): string => worker.pod.metadata.creationTimestamp ?? '';
     // The oldest are admitted first, so that the latest are refused when not all fit.
     for (const [uid, managed] of [...this.#pods].sort((left, right) => (createdAt(left) < createdAt(right) ? -1 : 1))) {
-      const turn = this.#turnAt(moment);
-      this.#withPod(uid, turn, () => this.#admission.admit(managed, turn));
-      this.#collect(uid, managed, turn);
+      const pass = this.#passAt(moment);
+      this.#withPod(uid, pass, () => this.#admission.admit(managed, pass));
+      this.#collect(uid, managed, pass);
     }
     // Resizes come after all admissions: a pod may not grow at the expense of one that was there.
     for (const [uid, managed] of this.#pods) {
-      const turn = this.#turnAt(moment);
-      this.#withPod(uid, turn, () => this.#resizing.resize(managed, turn));
-      this.#collect(uid, managed, turn);
+      const pass = this.#passAt(moment);
+      this.#withPod(uid, pass, () => this.#resizing.resize(managed, pass));
+      this.#collect(uid, managed, pass);
     }
     this.#syncAll(moment);
   }
@@ -323,54 +323,54 @@ export class Kubelet {
     // A list from before `begin` is too old: pods may have come since.
     if (!this.#hasPods) return;
     this.#hasList = true;
-    const turn = this.#turnAt(moment);
+    const pass = this.#passAt(moment);
     const sandboxesOf = groupBy(sandboxes, ({ config }) => config.uid);
     const containersOf = groupBy(containers, ({ podUid }) => podUid);
     for (const [uid, managed] of this.#pods) {
-      this.#withPod(uid, turn, ({ worker }) => {
-        worker.observe(sandboxesOf.get(uid) ?? [], containersOf.get(uid) ?? [], turn);
+      this.#withPod(uid, pass, ({ worker }) => {
+        worker.observe(sandboxesOf.get(uid) ?? [], containersOf.get(uid) ?? [], pass);
         managed.isObserved = true;
         this.#reserveAddress(managed);
       });
     }
-    removeOrphans(sandboxes, this.#pods, turn);
-    this.#collect('', undefined, turn);
+    removeOrphans(sandboxes, this.#pods, pass);
+    this.#collect('', undefined, pass);
     this.#syncAll(moment);
   }
 
   containerChanged(container: RuntimeContainer, moment: ClockReading): void {
     if (!this.#pods.has(container.podUid)) return;
-    const turn = this.#turnAt(moment);
-    this.#withPod(container.podUid, turn, ({ worker }) => worker.observeContainer(container, turn));
-    this.#syncPod(container.podUid, turn);
+    const pass = this.#passAt(moment);
+    this.#withPod(container.podUid, pass, ({ worker }) => worker.observeContainer(container, pass));
+    this.#syncPod(container.podUid, pass);
   }
 
   /** Takes the reply to a call of `takeWork`, to the runtime or for a token. */
-  answered(id: number, reply: unknown, moment: ClockReading): void {
+  replied(id: number, reply: unknown, moment: ClockReading): void {
     const call = this.#calls.finish(id);
     if (call === undefined) return;
-    const turn = this.#turnAt(moment);
-    if (this.#pods.has(call.uid)) this.#withPod(call.uid, turn, () => call.onReply(reply, turn));
-    else call.onReply(reply, turn);
-    this.#syncPod(call.uid, turn);
+    const pass = this.#passAt(moment);
+    if (this.#pods.has(call.uid)) this.#withPod(call.uid, pass, () => call.onReply(reply, pass));
+    else call.onReply(reply, pass);
+    this.#syncPod(call.uid, pass);
   }
 
-  /** The runtime is gone or did not answer in time. */
+  /** The runtime is gone or did not respond in time. */
   unanswered(id: number, moment: ClockReading): void {
-    this.answered(id, { type: 'unreachable' }, moment);
+    this.replied(id, { type: 'unreachable' }, moment);
   }
 
   /** The time has come that `nextAtMs` gave. */
   wake(moment: ClockReading): void {
     const takeDue = (): string | undefined => this.#timers.takeDue(moment.monotonicMs);
-    for (let uid = takeDue(); uid !== undefined; uid = takeDue()) this.#syncPod(uid, this.#turnAt(moment));
+    for (let uid = takeDue(); uid !== undefined; uid = takeDue()) this.#syncPod(uid, this.#passAt(moment));
     this.#exceptions.retryDue(moment.monotonicMs, (pod) => {
       // The exception may have cut off any step, so the pod is read again from the API and from the runtime.
       this.podSet(this.#pods.get(uidOf(pod))?.allocation.desired ?? pod, moment);
       this.#objectsChanged([uidOf(pod)], moment);
       this.#wantsList ||= this.#hasPods;
     });
-    this.#shutdown.advance(this.#workers(), this.#turnAt(moment));
+    this.#shutdown.advance(this.#workers(), this.#passAt(moment));
   }
 
   /**
@@ -378,26 +378,26 @@ export class Kubelet {
    * measurement shows if that was enough.
    */
   memoryMeasured(usedBytes: ReadonlyMap<string, number>, moment: ClockReading): void {
-    this.#eviction.measured(usedBytes, this.#workers(), this.#turnAt(moment));
+    this.#eviction.measured(usedBytes, this.#workers(), this.#passAt(moment));
   }
 
   /** The node is about to be shut down. */
   shutDown(plan: ShutdownPlan, moment: ClockReading): void {
     this.#shutdown.begin(plan, moment.monotonicMs);
-    this.#shutdown.advance(this.#workers(), this.#turnAt(moment));
+    this.#shutdown.advance(this.#workers(), this.#passAt(moment));
   }
 
-  #turnAt({ monotonicMs, wallMs }: ClockReading): Turn {
+  #passAt({ monotonicMs, wallMs }: ClockReading): SyncPass {
     this.#hasLearnt = true;
-    return new Turn(monotonicMs, wallMs);
+    return new SyncPass(monotonicMs, wallMs);
   }
 
   *#workers(): Iterable<PodWorker> {
     for (const { worker } of this.#pods.values()) yield worker;
   }
 
-  #add(pod: Pod, turn: Turn): ManagedPod {
-    const managed = newManagedPod(pod, this.#facts, this.#hasList, turn);
+  #add(pod: Pod, pass: SyncPass): ManagedPod {
+    const managed = newManagedPod(pod, this.#facts, this.#hasList, pass);
     this.#pods.set(uidOf(pod), managed);
     this.#statuses.add(pod);
     // Containers of a pod that ran here before are found in a list only.
@@ -416,10 +416,10 @@ export class Kubelet {
   /** Objects that these pods need have changed, or volumes were attached. */
   #objectsChanged(uids: readonly string[], moment: ClockReading): void {
     for (const uid of uids) {
-      const turn = this.#turnAt(moment);
+      const pass = this.#passAt(moment);
       this.#pods.get(uid)?.worker.sourcesChanged();
-      this.#withPod(uid, turn, () => this.#watchObjects(uid));
-      this.#syncPod(uid, turn);
+      this.#withPod(uid, pass, () => this.#watchObjects(uid));
+      this.#syncPod(uid, pass);
     }
   }
 
@@ -431,44 +431,44 @@ export class Kubelet {
 
   #syncAll(moment: ClockReading): void {
     // From a copy: pods that are over are deleted on the way.
-    for (const uid of Array.from(this.#pods.keys())) this.#syncPod(uid, this.#turnAt(moment));
+    for (const uid of Array.from(this.#pods.keys())) this.#syncPod(uid, this.#passAt(moment));
   }
 
   /** Lets a pod's worker take the steps that are possible now, and passes on what came of it. */
-  #syncPod(uid: string, turn: Turn): void {
+  #syncPod(uid: string, pass: SyncPass): void {
     const managed = this.#pods.get(uid);
     if (managed?.isObserved === true && !this.#admission.mustWait(managed)) {
-      this.#withPod(uid, turn, ({ worker }) => {
-        worker.advance(turn);
-        if (this.#resizing.follow(managed, turn)) worker.advance(turn);
+      this.#withPod(uid, pass, ({ worker }) => {
+        worker.advance(pass);
+        if (this.#resizing.follow(managed, pass)) worker.advance(pass);
         this.#volumes.update(worker);
-        this.#statuses.update(worker, turn);
+        this.#statuses.update(worker, pass);
         managed.cancelTimer();
-        if (Number.isFinite(turn.wakeAtMs)) managed.cancelTimer = this.#timers.add(turn.wakeAtMs as MonotonicMs, uid);
-        if (worker.hasEnded) this.#podEnded(managed, turn);
+        if (Number.isFinite(pass.wakeAtMs)) managed.cancelTimer = this.#timers.add(pass.wakeAtMs as MonotonicMs, uid);
+        if (worker.hasEnded) this.#podEnded(managed, pass);
       });
     }
-    this.#collect(uid, managed, turn);
+    this.#collect(uid, managed, pass);
     // Critical pods are stopped once the ordinary ones have ended.
-    this.#shutdown.advance(this.#workers(), turn);
+    this.#shutdown.advance(this.#workers(), pass);
   }
 
   /** Runs work for a known pod. If it throws for a pod that is gone from the API, the containers become orphans. */
-  #withPod(uid: string, turn: Turn, work: (managed: ManagedPod) => void): void {
+  #withPod(uid: string, pass: SyncPass, work: (managed: ManagedPod) => void): void {
     const managed = this.#pods.get(uid);
-    if (managed === undefined || this.#exceptions.contain(managed.worker.pod, turn.nowMs, () => work(managed))) return;
+    if (managed === undefined || this.#exceptions.contain(managed.worker.pod, pass.nowMs, () => work(managed))) return;
     if (!managed.worker.isRemoved) return;
-    this.#podEnded(managed, turn);
-    turn.wantsList = true;
+    this.#podEnded(managed, pass);
+    pass.wantsList = true;
   }
 
   /** Gives back what a pod had of the node; the pod is forgotten once it is gone from the API, too. */
-  #podEnded(managed: ManagedPod, turn: Turn): void {
+  #podEnded(managed: ManagedPod, pass: SyncPass): void {
     const { uid, poolIp, isRemoved, sandboxIds, hasVolumes } = managed.worker;
     this.#objects.want(uid, []);
     if (managed.holdsResources) {
       if (poolIp !== null) this.#addresses?.release(poolIp, uid);
-      this.#resizing.retryWaiting(turn);
+      this.#resizing.retryWaiting(pass);
       managed.holdsResources = false;
     }
     if (!isRemoved) return;
@@ -476,7 +476,7 @@ export class Kubelet {
     this.#pods.delete(uid);
     this.#statuses.delete(uid);
     this.#exceptions.forget(uid);
-    removePodData(uid, sandboxIds, hasVolumes || sandboxIds.length > 0, turn);
+    removePodData(uid, sandboxIds, hasVolumes || sandboxIds.length > 0, pass);
   }
 
   /** A pod that has ended has given its address back, which another pod may have by now. */
@@ -484,15 +484,15 @@ export class Kubelet {
     if (holdsResources && worker.poolIp !== null) this.#addresses?.reserve(worker.poolIp, worker.uid);
   }
 
-  /** Keeps what came up in a turn for `takeWork`. */
-  #collect(uid: string, managed: ManagedPod | undefined, turn: Turn): void {
-    const type = turn.calls[0]?.type;
+  /** Keeps what came up in a pass for `takeWork`. */
+  #collect(uid: string, managed: ManagedPod | undefined, pass: SyncPass): void {
+    const type = pass.calls[0]?.type;
     const mayCall = type === undefined || this.#hasList;
     assert(mayCall, 'a kubelet calls the runtime only when it knows all pods and containers', { type });
     this.#hasLearnt = true;
-    this.#calls.add(uid, turn);
-    if (managed !== undefined) for (const event of turn.events) this.#events.push({ pod: managed.worker.pod, event });
-    this.#wantsList ||= turn.wantsList;
-    this.#hasPulled ||= turn.hasPulled;
+    this.#calls.add(uid, pass);
+    if (managed !== undefined) for (const event of pass.events) this.#events.push({ pod: managed.worker.pod, event });
+    this.#wantsList ||= pass.wantsList;
+    this.#hasPulled ||= pass.hasPulled;
   }
 }

@@ -20,7 +20,7 @@ import { eachPort, type ServiceRoute } from './service-routes.ts';
 import type { ServiceState } from './service-table.ts';
 
 /** A machine of a cluster that has several. */
-export interface MachinePlace {
+export interface MachineAddress {
   /** The address at which the other machines reach this one. */
   readonly address: string;
   /** The port of the tunnels, which is the same on all machines. */
@@ -40,7 +40,7 @@ export function podKey(pod: Pod): string {
 }
 
 /** Returns the tunnels of the other machines. */
-export function tunnelsOf(nodes: Iterable<Node>, { address, passagePort }: MachinePlace): Tunnels {
+export function tunnelsOf(nodes: Iterable<Node>, { address, passagePort }: MachineAddress): Tunnels {
   const distant = Array.from(nodes, (node) => ({ node, host: node.metadata.labels?.[machineLabel] ?? address }))
     .filter(({ host }) => host !== address)
     .map(({ node, host }) => ({ node, via: { host, port: passagePort } }));

@@ -15,7 +15,7 @@ import {
 import { blockV4, bothAddresses } from './packet-addresses.ts';
 
 /** A node, and the addresses of what the cluster itself serves. */
-export interface NodePlace {
+export interface NodeAddresses {
   readonly name: string;
   /** The address from which the programs of the machine connect to pods. */
   readonly address: string;
@@ -25,7 +25,7 @@ export interface NodePlace {
 
 export interface FaultRulesInput {
   readonly faults: PodFaults;
-  readonly place: NodePlace;
+  readonly place: NodeAddresses;
 }
 
 interface PodDirection {

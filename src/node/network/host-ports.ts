@@ -3,7 +3,7 @@ import type { PortMapping } from '../../kubernetes/ports/programs-port.ts';
 import { type RouteProtocol, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { adviceFor } from './listening.ts';
 
-export interface HostPortPlace extends SocketAddress {
+export interface HostPortBinding extends SocketAddress {
   readonly protocol: RouteProtocol;
   /** The port of the pod. */
   readonly endpoint: SocketAddress;
@@ -19,25 +19,25 @@ const allAddresses: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
  * of the node, and 127.0.0.1 if its port is free. The nodes of a machine share 127.0.0.1, so only one of them can have
  * it.
  */
-export function hostPortPlaces(
+export function hostPortBindings(
   mappings: readonly PortMapping[],
   podAddress: string,
   nodeAddress: string,
-): readonly HostPortPlace[] {
-  const places = new Map<string, HostPortPlace>();
+): readonly HostPortBinding[] {
+  const bindings = new Map<string, HostPortBinding>();
   const add = ({ protocol, hostPort, containerPort }: PortMapping, host: string, isRequired: boolean): void => {
     const endpoint = { host: podAddress, port: containerPort };
-    const place = { protocol, host, port: hostPort, endpoint, isRequired };
-    places.set(routeKey(place), place);
+    const binding = { protocol, host, port: hostPort, endpoint, isRequired };
+    bindings.set(routeKey(binding), binding);
   };
   const isForAll = ({ hostIp }: PortMapping): boolean => allAddresses.has(hostIp);
   for (const mapping of mappings.filter(isForAll)) add(mapping, loopback, false);
   // These replace equal ones that are not required.
   for (const mapping of mappings) add(mapping, isForAll(mapping) ? nodeAddress : mapping.hostIp, true);
-  return [...places.values()];
+  return [...bindings.values()];
 }
 
 /** Returns the message for users if the node cannot listen. `code` is that of the error. */
-export function hostPortRefusal({ protocol, host, port }: HostPortPlace, code: string): string {
+export function hostPortRefusal({ protocol, host, port }: HostPortBinding, code: string): string {
   return `the hostPort ${port} (${protocol}) is not available at ${host}: ${adviceFor(code)}`;
 }

@@ -6,7 +6,7 @@ import type { Service } from '../../kubernetes/kinds/service/types.ts';
 import { type HealthCheck, healthAddress } from '../../kubernetes/ports/forward-port.ts';
 import { routeKey } from '../../kubernetes/ports/routes.ts';
 import { endpointsOf, protocolOf } from './service-endpoint.ts';
-import type { ProxyPlace, ServiceRoute } from './service-routes.ts';
+import type { ProxyLocation, ServiceRoute } from './service-routes.ts';
 import type { ServiceState } from './service-table.ts';
 import { substitutePort } from './unprivileged-ports.ts';
 
@@ -14,18 +14,18 @@ import { substitutePort } from './unprivileged-ports.ts';
  * Returns the health check that tells load balancers whether the node has endpoints; null if the Service has none.
  * Models pkg/proxy/healthcheck.
  */
-export function healthCheckOf({ service, slices }: ServiceState, place: ProxyPlace): HealthCheck | null {
+export function healthCheckOf({ service, slices }: ServiceState, proxy: ProxyLocation): HealthCheck | null {
   const { spec, metadata } = service ?? {};
   const port = spec?.healthCheckNodePort ?? 0;
   if (spec === undefined || port === 0 || !needsHealthPort(spec)) return null;
   // Ports of a Service can have different endpoints. Each pod counts once.
   const local = (spec.ports ?? []).flatMap((each) => {
     const endpoints = endpointsOf(slices, each.name ?? '', protocolOf(each));
-    return endpoints.filter(({ isReady, nodeName }) => isReady && nodeName === place.nodeName);
+    return endpoints.filter(({ isReady, nodeName }) => isReady && nodeName === proxy.nodeName);
   });
   const localEndpoints = new Set(local.map(({ host }) => host)).size;
   return {
-    host: place.nodeAddress,
+    host: proxy.nodeAddress,
     port,
     namespace: metadata?.namespace ?? '',
     name: metadata?.name ?? '',
@@ -44,49 +44,49 @@ export function silentAddresses({ service }: ServiceState): readonly string[] {
 export function hasAddress(
   state: ServiceState,
   routes: readonly ServiceRoute[],
-  place: ProxyPlace,
+  proxy: ProxyLocation,
   address: string,
 ): boolean {
   if (routes.some((route) => routeKey(route) === address)) return true;
-  const check = healthCheckOf(state, place);
+  const check = healthCheckOf(state, proxy);
   return (check !== null && healthAddress(check) === address) || silentAddresses(state).includes(address);
 }
 
 /** Returns the event that says why the node cannot listen at an address of a Service, and how to solve that. */
 export function refusalToListen(service: Service, address: string, code: string): Occurrence {
-  const [protocol = '', place = ''] = address.split(' ');
-  const substitute = code === 'EACCES' ? substituteFor(service, place) : null;
+  const [protocol = '', location = ''] = address.split(' ');
+  const substitute = code === 'EACCES' ? substituteFor(service, location) : null;
   return {
     object: { ...service, apiVersion: 'v1', kind: 'Service' },
     fieldPath: '',
     type: 'Warning',
     reason: 'CannotListen',
-    message: substitute === null ? messageFor(protocol, place, adviceFor(code)) : detourFor(place, substitute),
+    message: substitute === null ? messageFor(protocol, location, adviceFor(code)) : detourFor(location, substitute),
   };
 }
 
 /** Returns the address that stands in for one with a privileged port, or null. Both have the form `HOST:PORT`. */
-function substituteFor({ spec }: Service, place: string): string | null {
-  const [host = '', privileged = ''] = place.split(':');
+function substituteFor({ spec }: Service, address: string): string | null {
+  const [host = '', privileged = ''] = address.split(':');
   const port = substitutePort(host, Number(privileged));
   return port === null || spec.ports?.some((each) => each.port === port) ? null : `${host}:${port}`;
 }
 
-function detourFor(place: string, substitute: string): string {
+function detourFor(address: string, substitute: string): string {
   return (
-    `From this machine, connect to ${substitute} instead of ${place}, because this user may not listen at ports below 1024. ` +
-    `Pods reach ${place} as usual. To allow the port: sysctl -w net.ipv4.ip_unprivileged_port_start=0`
+    `From this machine, connect to ${substitute} instead of ${address}, because this user may not listen at ports below 1024. ` +
+    `Pods reach ${address} as usual. To allow the port: sysctl -w net.ipv4.ip_unprivileged_port_start=0`
   );
 }
 
-function messageFor(protocol: string, place: string, advice: string): string {
+function messageFor(protocol: string, address: string, advice: string): string {
   switch (protocol) {
     case 'sctp':
-      return `${place} (SCTP) carries nothing: Node.js does not speak SCTP. Other ports of the Service are not concerned.`;
+      return `${address} (SCTP) carries nothing: Node.js does not speak SCTP. Other ports of the Service are not concerned.`;
     case 'http':
-      return `${place}, the healthCheckNodePort, cannot report to load balancers whether this node has pods of the Service: ${advice}.`;
+      return `${address}, the healthCheckNodePort, cannot report to load balancers whether this node has pods of the Service: ${advice}.`;
     default:
-      return `${place} (${protocol}) leads nowhere for programs of this machine: ${advice}. Pods of the runtime "worker" reach the Service all the same.`;
+      return `${address} (${protocol}) leads nowhere for programs of this machine: ${advice}. Pods of the runtime "worker" reach the Service all the same.`;
   }
 }
 

@@ -7,7 +7,7 @@ import { isInDefaultPodNetwork } from '../../base/pod-network.ts';
 import { equalJson } from '../../kubernetes/api/json/json.ts';
 import { type RouteChanges, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { ServiceEndpoint } from './service-endpoint.ts';
-import type { ProxyPlace, ServiceRoute } from './service-routes.ts';
+import type { ProxyLocation, ServiceRoute } from './service-routes.ts';
 
 const loopback = '127.0.0.1';
 
@@ -77,7 +77,7 @@ export class RouteFeed<State extends { readonly key: string }> {
  */
 export function plainChanges(
   { isWhole, set, removed }: RouteChanges<ServiceEndpoint>,
-  { hasAddresses }: Pick<ProxyPlace, 'hasAddresses'>,
+  { hasAddresses }: Pick<ProxyLocation, 'hasAddresses'>,
 ): RouteChanges {
   const plain = ({ host, port, pod, via, isSimulated }: ServiceEndpoint): SocketAddress => ({
     host: pod === null || hasAddresses || isInDefaultPodNetwork(host) ? host : loopback,

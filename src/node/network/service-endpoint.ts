@@ -13,7 +13,7 @@ export type PortProtocol = RouteProtocol | 'sctp';
 
 export interface ServiceEndpoint extends SocketAddress {
   readonly isReady: boolean;
-  /** It still answers, but its pod is terminating. */
+  /** It still responds, but its pod is terminating. */
   readonly isDraining: boolean;
   /** Empty if it is on no node of the cluster. */
   readonly nodeName: string;
@@ -81,14 +81,14 @@ function endpointAt({ conditions, nodeName, hints, targetRef }: Endpoint, host: 
  * Returns the endpoints for connections to any node: the ready ones, only those nearby if there are hints, or else
  * those that are draining.
  */
-export function clusterEndpoints(endpoints: readonly ServiceEndpoint[], place: Origin): readonly ServiceEndpoint[] {
+export function clusterEndpoints(endpoints: readonly ServiceEndpoint[], origin: Origin): readonly ServiceEndpoint[] {
   const ready = endpoints.filter(({ isReady }) => isReady);
-  return ready.length > 0 ? nearest(ready, place) : endpoints.filter(({ isDraining }) => isDraining);
+  return ready.length > 0 ? nearest(ready, origin) : endpoints.filter(({ isDraining }) => isDraining);
 }
 
 /** Returns the endpoints on the node itself: the ready ones, or else those that are draining. */
-export function localEndpoints(endpoints: readonly ServiceEndpoint[], place: Origin): readonly ServiceEndpoint[] {
-  const local = place.nodeName === '' ? endpoints : endpoints.filter(({ nodeName }) => nodeName === place.nodeName);
+export function localEndpoints(endpoints: readonly ServiceEndpoint[], origin: Origin): readonly ServiceEndpoint[] {
+  const local = origin.nodeName === '' ? endpoints : endpoints.filter(({ nodeName }) => nodeName === origin.nodeName);
   const ready = local.filter(({ isReady }) => isReady);
   return ready.length > 0 ? ready : local.filter(({ isDraining }) => isDraining);
 }

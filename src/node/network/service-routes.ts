@@ -27,7 +27,7 @@ const labelsOfOthers = ['service.kubernetes.io/service-proxy-name', 'service.kub
 export type ServiceRoute = Route<ServiceEndpoint>;
 
 /** The place of a proxy. */
-export interface ProxyPlace extends Origin {
+export interface ProxyLocation extends Origin {
   /** The address of the node ports. */
   readonly nodeAddress: string;
   /** The machine has the addresses of Services and nodes, so programs can listen there. */
@@ -54,12 +54,12 @@ export interface RouteOptions {
 
 const defaultAffinitySeconds = 10_800;
 
-export function podRoutes(state: ServiceState, place: Origin): readonly ServiceRoute[] {
+export function podRoutes(state: ServiceState, origin: Origin): readonly ServiceRoute[] {
   const { slices } = state;
   return eachPort(servedHere(state.service), ({ service, spec, port, protocol }) => {
     const endpoints = endpointsOf(slices, port.name ?? '', protocol);
-    const near = clusterEndpoints(endpoints, place);
-    const internal = spec.internalTrafficPolicy === 'Local' ? localEndpoints(endpoints, place) : near;
+    const near = clusterEndpoints(endpoints, origin);
+    const internal = spec.internalTrafficPolicy === 'Local' ? localEndpoints(endpoints, origin) : near;
     return [
       ...clusterAddresses(spec).map((host) => routeOf(spec, protocol, host, port.port, internal)),
       ...balancedAddresses(service).map((host) => ({
@@ -71,14 +71,14 @@ export function podRoutes(state: ServiceState, place: Origin): readonly ServiceR
   });
 }
 
-export function nodeRoutes({ service, slices }: ServiceState, place: ProxyPlace): readonly ServiceRoute[] {
+export function nodeRoutes({ service, slices }: ServiceState, proxy: ProxyLocation): readonly ServiceRoute[] {
   return eachPort(servedHere(service), ({ spec, port, protocol }) => {
     const { nodePort = 0 } = port;
     if (nodePort === 0) return [];
     const endpoints = endpointsOf(slices, port.name ?? '', protocol);
     const chosen =
-      spec.externalTrafficPolicy === 'Local' ? localEndpoints(endpoints, place) : clusterEndpoints(endpoints, place);
-    return [routeOf(spec, protocol, place.nodeAddress, nodePort, chosen)];
+      spec.externalTrafficPolicy === 'Local' ? localEndpoints(endpoints, proxy) : clusterEndpoints(endpoints, proxy);
+    return [routeOf(spec, protocol, proxy.nodeAddress, nodePort, chosen)];
   });
 }
 
@@ -88,10 +88,10 @@ export function nodeRoutes({ service, slices }: ServiceState, place: ProxyPlace)
  */
 export function machineRoutes(
   state: ServiceState,
-  place: ProxyPlace,
+  proxy: ProxyLocation,
   published: readonly PublishedPort[],
 ): readonly ServiceRoute[] {
-  const own = place.hasAddresses ? podRoutes(state, place) : nodeRoutes(state, place);
+  const own = proxy.hasAddresses ? podRoutes(state, proxy) : nodeRoutes(state, proxy);
   // If a program listens at the Service's own address, as the name server does, no proxy is needed there.
   const others = own.filter(({ host, port, endpoints }) => !endpoints.some((each) => isAt(each, host, port)));
   return [

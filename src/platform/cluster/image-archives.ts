@@ -6,9 +6,9 @@ import type { PushedImage } from '../../node/images/content.ts';
 import { parseReference } from '../../node/images/reference.ts';
 import { BuildCommandError, type OutputListener } from '../io/image-builds/build-containers.ts';
 import { buildImage } from '../io/image-builds/image-build.ts';
-import { listRegistry, loadArchive, placeOf } from '../io/images/archive-load.ts';
+import { endpointOf, listRegistry, loadArchive } from '../io/images/archive-load.ts';
 import { saveArchive } from '../io/images/archive-save.ts';
-import { onThisMachine, placeForImage } from './push-image.ts';
+import { destinationOfImage, onThisMachine } from './push-image.ts';
 
 export { BuildCommandError };
 
@@ -30,7 +30,7 @@ export async function loadImages(
   file: string,
   name: string | null,
 ): Promise<readonly RegistryImage[]> {
-  const loaded = await loadArchive(placeOf(registry, owner), file, name);
+  const loaded = await loadArchive(endpointOf(registry, owner), file, name);
   return loaded.map(({ repository, tag, digest }) => ({ image: `${registry}/${repository}:${tag}`, digest }));
 }
 
@@ -58,7 +58,7 @@ export async function buildFolder(
   cacheFolder: string,
   output: OutputListener,
 ): Promise<PushedImage> {
-  const { reference, credentials } = placeForImage(own?.registry ?? null, asked.image, own?.owner ?? null);
+  const { reference, credentials } = destinationOfImage(own?.registry ?? null, asked.image, own?.owner ?? null);
   const directory = resolve(asked.directory);
   const dockerfile = resolve(asked.dockerfile ?? join(directory, 'Dockerfile'));
   const request = { ...asked, directory, dockerfile, registry: own?.registry ?? null, cacheFolder, output };
@@ -72,7 +72,7 @@ export async function listImages({
   registry,
   owner,
 }: OwnRegistry): Promise<readonly (RegistryImage & { readonly sizeBytes: number })[]> {
-  const images = await listRegistry(placeOf(registry, owner));
+  const images = await listRegistry(endpointOf(registry, owner));
   return images.map(({ repository, tag, digest, sizeBytes }) => ({
     image: `${registry}/${repository}:${tag}`,
     digest,
@@ -97,6 +97,6 @@ export async function saveImage(
   if (reference === null) throw new ClusterOptionsError(`${JSON.stringify(name)} is not a valid image name`);
   const { registry, repository } = reference;
   const isOwn = own !== null && onThisMachine(registry) === onThisMachine(own.registry);
-  const place = placeOf(registry, isOwn ? own.owner : null, `repository:${repository}:pull`);
-  return saveArchive(place, reference, file);
+  const endpoint = endpointOf(registry, isOwn ? own.owner : null, `repository:${repository}:pull`);
+  return saveArchive(endpoint, reference, file);
 }

@@ -7,7 +7,7 @@ import { apiServerAddress } from '../../base/service-network.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
-import { nameServerPlace } from '../../cluster/topology/machine.ts';
+import { nameServerOf } from '../../cluster/topology/machine.ts';
 import { balancerPath, gatewayPath, listenHost, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
 import { networksOf } from '../../cluster/topology/networks.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
@@ -46,7 +46,7 @@ export async function openIdentity(
   const identity = await (invitation === undefined
     ? ownIdentity(options, folder, source, address)
     : joinedIdentity(options, invitation, machine, address));
-  const nameServer = nameServerPlace(networks, identity);
+  const nameServer = nameServerOf(networks, identity);
   const ports = {
     ...(await withoutTakenGatewayPorts(identity.ports)),
     ...(options.port === null ? {} : { [balancerPath]: options.port }),

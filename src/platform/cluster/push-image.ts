@@ -16,13 +16,13 @@ export async function pushTo(
   content: ImageContent,
   owner: Credential | null,
 ): Promise<PushedImage> {
-  const { reference, image, credentials } = placeForImage(registry, name, owner);
+  const { reference, image, credentials } = destinationOfImage(registry, name, owner);
   const [own] = credentials;
   return { image, imageId: await push(reference, { ...(own === undefined ? {} : { credentials: own }), ...content }) };
 }
 
 /** Returns where an image is pushed to. The owner's credentials are only for the owner's registry. */
-export function placeForImage(
+export function destinationOfImage(
   registry: string | null,
   name: string,
   owner: Credential | null,

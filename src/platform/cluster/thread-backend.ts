@@ -22,7 +22,7 @@ import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
 import { openEtcdAccess } from '../data-directory/etcd-files.ts';
-import type { EtcdHold } from '../data-directory/etcd-hold.ts';
+import type { EtcdLock } from '../data-directory/etcd-lock.ts';
 import { explainFullDisk } from '../data-directory/full-disk.ts';
 import { certificateKeyOf, readIdentityIn, saveIdentity } from '../data-directory/identity.ts';
 import { checkLogs } from '../data-directory/log-checks.ts';
@@ -50,7 +50,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
   const { invitation, identityFolder = null } = given;
   const keptIn = options.dataDirectory ?? (options.bind === null || options.etcd === null ? null : identityFolder);
   const claim = await openClaim(options);
-  let hold: EtcdHold | null = null;
+  let hold: EtcdLock | null = null;
   const opened = await openDataFolder(options, claim);
   const cleanUp = async (): Promise<void> => {
     await hold?.release();
@@ -174,9 +174,9 @@ async function openClaim({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
 }
 
 /** Makes sure that no other process runs these masters on the same etcd. */
-async function openHold({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdHold | null> {
+async function openHold({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdLock | null> {
   if (etcd === null) return null;
-  const { EtcdHold: Hold } = await import('../data-directory/etcd-hold.ts');
+  const { EtcdLock: Hold } = await import('../data-directory/etcd-lock.ts');
   const hold = new Hold(etcd, must(roster.replicas()[0], 'a cluster has a master'));
   try {
     await hold.take(progress);

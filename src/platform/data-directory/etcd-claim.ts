@@ -126,7 +126,7 @@ export class EtcdClaim {
     this.#calls.close();
   }
 
-  /** Finds a member that answers and can be used. */
+  /** Finds a member that responds and can be used. */
   async #findMember(): Promise<void> {
     const failures: string[] = [];
     for (const endpoint of this.#etcd.endpoints) {

@@ -31,7 +31,7 @@ async function tryLock(path: string, lock: string): Promise<'held' | 'unlockable
     return 'held';
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    // Windows answers EPERM while the lock of the last holder is being removed.
+    // Windows returns EPERM while the lock of the last holder is being removed.
     if (code === 'EEXIST' || (code === 'EPERM' && !system.canReplaceOpenFiles)) return null;
     // The folder is missing, or read-only around a writable file, as with a file that is mounted into a container.
     if (['ENOENT', 'EACCES', 'EPERM', 'EROFS'].includes(code)) return 'unlockable';

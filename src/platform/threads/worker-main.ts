@@ -40,7 +40,7 @@ export function runWorker(roles: readonly Role[]): void {
   const creator = must(parentPort, 'runWorker runs in a worker thread');
   creator.on('message', (message) => {
     world?.endIfKilled();
-    // Until its next turn, the sockets of a paused thread would still answer.
+    // Until its next turn, the sockets of a paused thread would still respond.
     if (message === null) world?.wake();
   });
   // After a kill or `process.exit`, the host gets no further turn, so nothing that the actors send here can leave.

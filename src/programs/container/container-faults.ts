@@ -15,7 +15,7 @@ import {
   type Link,
   type PacketFault,
   PodLinks,
-  type PodPlace,
+  type PodLocation,
 } from '../../runtime/ports/pod-faults.ts';
 
 /** A request that needs a reply: the handshake of a connection, or a DNS query. */
@@ -28,19 +28,22 @@ interface RoundTrip {
 
 export class ContainerFaults {
   readonly #random = new Random(randomInt(2 ** 32));
-  readonly #place: PodPlace;
+  readonly #location: PodLocation;
   readonly #state: Int32Array;
   /** The round trips that wait for the end of a cut. */
   readonly #waiting = new Set<() => void>();
   #links: PodLinks;
 
-  constructor({ place, faults, runState }: Pick<ContainerStartup, 'place' | 'faults' | 'runState'>, port: MessagePort) {
-    this.#place = place;
+  constructor(
+    { location, faults, runState }: Pick<ContainerStartup, 'location' | 'faults' | 'runState'>,
+    port: MessagePort,
+  ) {
+    this.#location = location;
     this.#state = new Int32Array(runState);
-    this.#links = new PodLinks(faults, place);
+    this.#links = new PodLinks(faults, location);
     port.on('message', (message: ToContainer) => {
       if (message.type !== 'faults') return;
-      this.#links = new PodLinks(message.faults, this.#place);
+      this.#links = new PodLinks(message.faults, this.#location);
       port.postMessage({ type: 'faultsApplied' } satisfies FromContainer);
       this.blockWhilePaused();
       for (const retry of this.#waiting) retry();

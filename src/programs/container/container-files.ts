@@ -92,9 +92,9 @@ export class ContainerFiles {
   }
 
   async remove(path: string, options: { readonly recursive?: boolean; readonly force?: boolean } = {}): Promise<void> {
-    const place = this.#writable(path, this.#paths.find(this.#folder, path, false));
+    const resolved = this.#writable(path, this.#paths.find(this.#folder, path, false));
     const { recursive = false, force = false } = options;
-    await reported(path, files.rm(place.host, { recursive, force }));
+    await reported(path, files.rm(resolved.host, { recursive, force }));
   }
 
   async removeFolder(path: string): Promise<void> {
@@ -118,9 +118,9 @@ export class ContainerFiles {
   }
 
   async symlink(target: string, path: string): Promise<void> {
-    const place = this.#writable(path, this.#paths.find(this.#folder, path, false));
+    const resolved = this.#writable(path, this.#paths.find(this.#folder, path, false));
     mustHaveLinks();
-    await reported(path, files.symlink(target, place.host));
+    await reported(path, files.symlink(target, resolved.host));
   }
 
   readlink(path: string): Promise<string> {
@@ -147,8 +147,8 @@ export class ContainerFiles {
     return this.#writable(path, this.#paths.find(this.#folder, path)).host;
   }
 
-  #writable(path: string, place: ResolvedPath): ResolvedPath {
-    if (!place.isReadOnly) return place;
+  #writable(path: string, resolved: ResolvedPath): ResolvedPath {
+    if (!resolved.isReadOnly) return resolved;
     throw Object.assign(new Error(`EROFS: read-only file system, '${path}'`), { code: 'EROFS' });
   }
 }

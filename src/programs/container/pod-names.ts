@@ -5,7 +5,7 @@
  */
 import type { LookupAddress } from 'node:dns';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import type { NameServerPlace } from '../../kubernetes/ports/programs-port.ts';
+import type { NameServerAddress } from '../../kubernetes/ports/programs-port.ts';
 import { HostsFile } from '../../node/names/hosts-file.ts';
 import { namesToTry, parseResolverFile, type ResolverSettings } from '../../node/names/resolver-file.ts';
 
@@ -41,14 +41,14 @@ const attemptsDefault = 2;
 
 export class PodNames {
   readonly #textOf: (path: string) => string;
-  readonly #nameServer: NameServerPlace | undefined;
+  readonly #nameServer: NameServerAddress | undefined;
   readonly #ask: AskServers;
   readonly #kept = new Map<string, Kept>();
   readonly #hosts: FileView<HostsFile>;
   readonly #resolver: FileView<ResolverSettings>;
 
   /** `textOf` returns the content of a file of the container. */
-  constructor(textOf: (path: string) => string, nameServer: NameServerPlace | undefined, ask: AskServers) {
+  constructor(textOf: (path: string) => string, nameServer: NameServerAddress | undefined, ask: AskServers) {
     this.#textOf = textOf;
     this.#nameServer = nameServer;
     this.#ask = ask;
@@ -62,11 +62,13 @@ export class PodNames {
    */
   get servers(): ServerSettings {
     const { servers, options } = this.#settings();
-    const place = this.#nameServer;
+    const address = this.#nameServer;
     const numberOf = (name: string, value: number): number =>
       Number(options.find((option) => option.startsWith(`${name}:`))?.slice(name.length + 1)) || value;
     return {
-      servers: servers.map((server) => (server === place?.serviceAddress ? `${place.address}:${place.port}` : server)),
+      servers: servers.map((server) =>
+        server === address?.serviceAddress ? `${address.address}:${address.port}` : server,
+      ),
       timeoutMs: numberOf('timeout', timeoutSecondsDefault) * 1_000,
       attempts: numberOf('attempts', attemptsDefault),
     };
@@ -74,7 +76,7 @@ export class PodNames {
 
   /**
    * Resolves with all addresses. Rejects with the errors of getaddrinfo: ENOTFOUND, or EAI_AGAIN if no server has
-   * answered.
+   * replied.
    */
   async find(name: string, family: Family): Promise<readonly LookupAddress[]> {
     const listed = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name).map(withFamily);
@@ -149,7 +151,7 @@ function withFamily(address: string): LookupAddress {
   return { address, family: address.includes(':') ? 6 : 4 };
 }
 
-/** Returns whether the server has answered that the name, or the requested type of address, does not exist. */
+/** Returns whether the server has replied that the name, or the requested type of address, does not exist. */
 function saysNo(error: unknown): boolean {
   return ['ENOTFOUND', 'ENODATA'].includes((error as NodeJS.ErrnoException).code ?? '');
 }

@@ -23,7 +23,7 @@ type Endpoints = readonly SocketAddress[];
 
 /** How long a connection waits for the routes, or for the node's choice of an endpoint. */
 const replyMs = 2_000;
-/** The time after which Linux gives up a connection that gets no answer. */
+/** The time after which Linux gives up a connection that gets no reply. */
 export const connectTimeoutMs = 127_000;
 
 export class ServiceRoutes {

@@ -50,11 +50,13 @@ export class ShellFiles implements Files {
   }
 
   absolute(path: string): string {
-    return this.#place(path).path.text;
+    return this.#resolved(path).path.text;
   }
 
   open(path: string, flags: 'r' | 'w' | 'a'): OpenFile {
-    const file = reported(path, () => openSync(flags === 'r' ? this.#place(path).host : this.#writable(path), flags));
+    const file = reported(path, () =>
+      openSync(flags === 'r' ? this.#resolved(path).host : this.#writable(path), flags),
+    );
     return {
       read: (bytesMax) => {
         const bytes = new Uint8Array(bytesMax);
@@ -69,20 +71,20 @@ export class ShellFiles implements Files {
   }
 
   names(path: string): readonly string[] {
-    return reported(path, () => readdirSync(this.#place(path).host)).map(nameInContainer);
+    return reported(path, () => readdirSync(this.#resolved(path).host)).map(nameInContainer);
   }
 
   stat(path: string): FileStats {
-    return statsOf(reported(path, () => statSync(this.#place(path).host)));
+    return statsOf(reported(path, () => statSync(this.#resolved(path).host)));
   }
 
   lstat(path: string): FileStats {
-    return statsOf(reported(path, () => lstatSync(this.#place(path, false).host)));
+    return statsOf(reported(path, () => lstatSync(this.#resolved(path, false).host)));
   }
 
   mkdir(path: string, { recursive }: { readonly recursive: boolean }): void {
     // An existing folder is not created again, because its parent may be read-only.
-    const isThere = recursive && statSync(this.#place(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
+    const isThere = recursive && statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
     if (!isThere) reported(path, () => mkdirSync(this.#writable(path), { recursive }));
   }
 
@@ -114,7 +116,7 @@ export class ShellFiles implements Files {
   }
 
   copy(from: string, to: string): void {
-    const source = this.#place(from).host;
+    const source = this.#resolved(from).host;
     const target = this.#writable(to);
     reported(from, () => cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
   }
@@ -125,7 +127,7 @@ export class ShellFiles implements Files {
   }
 
   readlink(path: string): string {
-    return reported(path, () => readlinkSync(this.#place(path, false).host));
+    return reported(path, () => readlinkSync(this.#resolved(path, false).host));
   }
 
   chmod(path: string, mode: number): void {
@@ -140,14 +142,14 @@ export class ShellFiles implements Files {
     });
   }
 
-  #place(path: string, follow = true): ResolvedPath {
+  #resolved(path: string, follow = true): ResolvedPath {
     return reported(path, () => this.#paths.find(this.folder, path, follow));
   }
 
   #writable(path: string, follow = true): string {
-    const place = this.#place(path, follow);
-    if (place.isReadOnly) throw new FileError(path, 'EROFS');
-    return place.host;
+    const resolved = this.#resolved(path, follow);
+    if (resolved.isReadOnly) throw new FileError(path, 'EROFS');
+    return resolved.host;
   }
 }
 

@@ -429,11 +429,11 @@ export class Interpreter implements Expander, Shell {
 
   *#redirect({ descriptor, operator, target }: Redirect, opened: Closing[]): Task<Streams> {
     const streams = this.#streams;
-    const place = { ...streams, files: this.state.files, machine: this.machine };
+    const context = { ...streams, files: this.state.files, machine: this.machine };
     const name = yield* expandText(this, target);
     if (operator === '<<') return { ...streams, stdin: readerOf(utf8(name)) };
     if (operator === '<') {
-      const open = () => openReader(place, name);
+      const open = () => openReader(context, name);
       const reader = this.state.isBash ? open() : redirected('open', name, open);
       opened.push(reader);
       return { ...streams, stdin: reader };
@@ -442,7 +442,7 @@ export class Interpreter implements Expander, Shell {
     if (operator === '>&' && /^[0-9-]$/.test(name))
       writer = name === '1' ? streams.stdout : name === '2' ? streams.stderr : writerTo(() => {});
     else {
-      const open = () => openWriter(place, name, operator === '>>' ? 'a' : 'w');
+      const open = () => openWriter(context, name, operator === '>>' ? 'a' : 'w');
       const file = this.state.isBash ? open() : redirected('create', name, open);
       opened.push(file);
       writer = file;

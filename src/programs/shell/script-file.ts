@@ -17,13 +17,13 @@ export type ScriptInterpreter =
 type ScriptContext = Pick<ToolCall, 'files' | 'stdin' | 'machine'> & { readonly memory: CommandMemory };
 
 /** Returns the interpreter in the first line of a file, or null if the file does not exist. */
-export function* interpreterOf(place: ScriptContext, path: string): Task<ScriptInterpreter | null> {
-  const stats = path.includes('/') ? attempt(() => place.files.stat(path)) : undefined;
+export function* interpreterOf(context: ScriptContext, path: string): Task<ScriptInterpreter | null> {
+  const stats = path.includes('/') ? attempt(() => context.files.stat(path)) : undefined;
   if (stats?.type !== 'file') return null;
   if ((stats.mode & 0o111) === 0) return { type: 'forbidden' };
-  const reader = openReader(place, path);
+  const reader = openReader(context, path);
   try {
-    const line = (yield* readLine(reader, place.memory)) ?? '';
+    const line = (yield* readLine(reader, context.memory)) ?? '';
     const words = line.startsWith('#!') ? line.slice(2).trim().split(/\s+/) : ['sh'];
     return { type: 'found', words };
   } finally {

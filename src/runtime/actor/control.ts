@@ -1,4 +1,4 @@
-/** The asks to spawned actors that the runtime answers, and not a handler. */
+/** The asks to spawned actors that the runtime responds, and not a handler. */
 import type { Body } from './protocol.ts';
 
 /** A message to a spawned actor. */

@@ -33,7 +33,7 @@ export class Exchanges {
     { to, body, timeoutMs, isReliable }: AskRequest<Reply>,
     onEnd: (outcome: AskOutcome<Reply>) => readonly Effect[],
   ): AskEffect {
-    // The receiver answers as its protocol says, which has given the request its type.
+    // The receiver responds as its protocol says, which has given the request its type.
     const effect = { type: 'ask', to, id: this.openAsk(onEnd as OutcomeReader), body, timeoutMs } as const;
     return isReliable === true ? { isReliable, ...effect } : effect;
   }

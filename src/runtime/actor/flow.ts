@@ -9,7 +9,7 @@ import type { SendFailure } from './failure.ts';
 import { type AskStep, askRequest } from './messages.ts';
 import type { ActorPath, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
-/** The things that a flow can wait for: a reply, several answers, a duration, or a signal of its own actor. */
+/** The things that a flow can wait for: a reply, several replies, a duration, or a signal of its own actor. */
 export type FlowStep =
   | AskStep
   | { readonly type: 'all'; readonly asks: readonly AskStep[] }

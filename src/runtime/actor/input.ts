@@ -24,7 +24,7 @@ export type AnyEvents = Readonly<Record<string, unknown>>;
 export type InputBody<P extends Protocol = AnyProtocol, Events extends PortEvents = AnyEvents, Args = unknown> =
   | { readonly type: 'started' }
   | { readonly type: 'tell'; readonly from: Address; readonly body: Tell<P> }
-  /** Answer with a `reply` effect within `timeoutMs`. Later replies are dropped. */
+  /** Respond with a `reply` effect within `timeoutMs`. Later replies are dropped. */
   | {
       readonly type: 'ask';
       readonly from: Address;

@@ -6,7 +6,7 @@
 import type { Effect, Overflow } from './effect.ts';
 import type { ActorPath, Body, ItemOf, Protocol, ReplyOf, RequestOf } from './protocol.ts';
 
-declare const answered: unique symbol;
+declare const replied: unique symbol;
 
 /** A request to another actor. */
 export interface AskRequest<Reply = unknown> {
@@ -16,7 +16,7 @@ export interface AskRequest<Reply = unknown> {
   /** See the effect `ask`. */
   readonly isReliable?: boolean;
   /** Never present. It tells the compiler the type of the reply. */
-  readonly [answered]?: Reply;
+  readonly [replied]?: Reply;
 }
 
 /** A request as the step of a flow. */
@@ -33,7 +33,7 @@ export interface StreamRequest<Item = unknown> {
   /** See the effect `subscribe`. */
   readonly isReliable?: boolean;
   /** Never present. It tells the compiler the type of the items. */
-  readonly [answered]?: Item;
+  readonly [replied]?: Item;
 }
 
 export function askRequest<P extends Protocol, Type extends keyof P['asks'] & string>(

@@ -34,7 +34,7 @@ export interface Subscription<Request> {
   readonly more$: Observable<number>;
 }
 
-/** Answers each ask of one type with the first value that `respond` returns. */
+/** Responds to each ask of one type with the first value that `respond` returns. */
 export function replies<P extends Protocol, Type extends keyof P['asks'] & string>(
   inputs$: Observable<Input<P>>,
   type: Type,

@@ -82,7 +82,7 @@ export class ChildThreads {
     this.#cancelLook();
   }
 
-  /** A thread that does not answer is unused only if the threads of its parents have been removed. */
+  /** A thread that does not respond is unused only if the threads of its parents have been removed. */
   async #isUnused(name: string): Promise<boolean> {
     const report = await this.#fabric.inspect(name);
     if (report !== null) return report.actors.length + report.absent.length === 0;

@@ -108,7 +108,7 @@ export interface FabricFaults {
   setHostFaults(faults: HostFaults): Promise<void>;
   /**
    * Replaces the faults of real programs on these threads, and on those that start later. Resolves when they are in
-   * force, with the pods of these threads. For one that is paused or does not answer, these are the last known ones.
+   * force, with the pods of these threads. For one that is paused or does not respond, these are the last known ones.
    */
   setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]>;
 }
@@ -157,11 +157,11 @@ export interface Fabric extends FabricThreads, FabricFaults, FabricClock {
   traceHash(): string | null;
   observeMessages(enabled: boolean): Promise<void>;
   /**
-   * Resolves with a report about a thread, or with null if it has ended or does not answer because it is paused or
+   * Resolves with a report about a thread, or with null if it has ended or does not respond because it is paused or
    * blocked.
    */
   inspect(thread: string, extraMs?: number): Promise<HostReport | null>;
-  /** Resolves with true if a thread runs and is not paused, but does not answer. */
+  /** Resolves with true if a thread runs and is not paused, but does not respond. */
   isBlocked(thread: string): Promise<boolean>;
   /** Ends all threads and releases the resources of the fabric. */
   close(): Promise<void>;

@@ -31,7 +31,7 @@ export class ThreadDrains {
     if (isEmpty() && (!launcher.isAlive(thread) || this.#fabric.unlinkThread(thread))) await launcher.remove([thread]);
   }
 
-  /** A blocked thread never answers, so the wait is limited. */
+  /** A blocked thread never responds, so the wait is limited. */
   async #drain(thread: string, outlastsPause: () => boolean): Promise<void> {
     // The markers of an earlier drain do not follow the messages that were sent since.
     while (this.#drains.has(thread)) await this.#drains.get(thread)?.done;

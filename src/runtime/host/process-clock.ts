@@ -126,8 +126,8 @@ export class ProcessClock {
     Atomics.store(this.#cells, cell.stoppedAtMs, 0);
   }
 
-  #note(place: number, trueMs: number | null): void {
-    Atomics.store(this.#cells, this.#row + place, trueMs === null ? never : trueMs | 0 || 1);
+  #note(index: number, trueMs: number | null): void {
+    Atomics.store(this.#cells, this.#row + index, trueMs === null ? never : trueMs | 0 || 1);
   }
 
   /**

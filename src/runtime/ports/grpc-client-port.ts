@@ -36,7 +36,7 @@ export type GrpcClientCommand =
   | { readonly type: 'cancel'; readonly call: number };
 
 export type GrpcClientEvent =
-  | { readonly type: 'answered'; readonly call: number; readonly bytes: Uint8Array }
+  | { readonly type: 'replied'; readonly call: number; readonly bytes: Uint8Array }
   | { readonly type: 'received'; readonly call: number; readonly bytes: Uint8Array }
   | {
       readonly type: 'failed';

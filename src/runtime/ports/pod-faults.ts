@@ -123,7 +123,7 @@ function applies({ from, to, except = [] }: PacketRule, sender: string, receiver
 }
 
 /** Where a pod runs. */
-export interface PodPlace {
+export interface PodLocation {
   readonly address: string;
   /** Absent if only the address is known. */
   readonly node?: { readonly name: string; readonly address: string };
@@ -132,19 +132,19 @@ export interface PodPlace {
 /** The links of one pod. */
 export class PodLinks {
   readonly #faults: PodFaults;
-  readonly #place: PodPlace;
+  readonly #location: PodLocation;
   readonly #end: string;
 
-  constructor(faults: PodFaults, place: PodPlace) {
+  constructor(faults: PodFaults, location: PodLocation) {
     this.#faults = faults;
-    this.#place = place;
-    this.#end = this.endAt(place.address);
+    this.#location = location;
+    this.#end = this.endAt(location.address);
   }
 
   /** Returns the path in rules for the address of a pod or a node. */
   endAt(address: string): string {
     const { nodes } = this.#faults;
-    const { node, address: own } = this.#place;
+    const { node, address: own } = this.#location;
     const range = rangeOf(address);
     const isOfOwnNode = address === node?.address || (own !== node?.address && range === rangeOf(own));
     // Only `*` applies to a node that no rule names, so its range can stand for it.

@@ -83,7 +83,7 @@ export class Outside<World, Task = unknown> {
     if (this.#followed !== null) this.#actAgain();
   }
 
-  /** Asks code outside for a value. A repetition uses the recorded answer instead. */
+  /** Asks code outside for a value. A repetition uses the recorded reply instead. */
   ask<T>(reply: () => T): T {
     this.called();
     const given = this.#followed === null ? replyOf(reply) : this.#replies[this.#repeated];

@@ -1,7 +1,7 @@
 /**
  * The client of the replicated store for programs and their actors: keys, transactions, watches and leases. It sends
- * requests to any replica that answers. A write is retried only if it certainly had no effect. Otherwise the caller has
- * to decide (StoreRequestError.definite).
+ * requests to any replica that responds. A write is retried only if it certainly had no effect. Otherwise the caller
+ * has to decide (StoreRequestError.definite).
  */
 
 import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';

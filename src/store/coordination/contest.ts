@@ -8,8 +8,8 @@ import { singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
 import { type RangeQuery, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
 import { campaign, type Fence, readCampaign } from '../replica/recipes/election.ts';
-import { enqueue, enqueueIfFree, lookAhead, readAhead, readPlace } from '../replica/recipes/lock.ts';
-import { campaignFromQueue, campaignOrEnqueue, readCandidatePlace } from '../replica/recipes/queued-election.ts';
+import { enqueue, enqueueIfFree, lookAhead, readAhead, readQueueEntry } from '../replica/recipes/lock.ts';
+import { campaignFromQueue, campaignOrEnqueue, readCandidateEntry } from '../replica/recipes/queued-election.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
 /** A key that existed at `revision`, and must be deleted before the contender can go on. */
@@ -50,7 +50,7 @@ export function lockContest(name: string, { waits }: { readonly waits: boolean }
     title: `lock ${JSON.stringify(name)}`,
     value: '',
     *enter(lease) {
-      const place = readPlace((yield* transact((waits ? enqueue : enqueueIfFree)(queue, lease))).results);
+      const place = readQueueEntry((yield* transact((waits ? enqueue : enqueueIfFree)(queue, lease))).results);
       if (place === null) return { type: 'taken' };
       const { fence, isAlone } = place;
       return isAlone || (yield* waitUntilFirst(queue, fence)) ? { type: 'held', fence } : { type: 'expired' };
@@ -68,7 +68,7 @@ export function electionContest(name: string, candidate: string): Contest {
     value: candidate,
     *enter(lease) {
       const entered = yield* transact(campaignOrEnqueue(key, queue, utf8(candidate), lease));
-      const place = readCandidatePlace(entered);
+      const place = readCandidateEntry(entered);
       if (place === null) {
         const outcome = readCampaign(key, lease, entered);
         assert(outcome.type === 'held', 'a candidate without a place in the queue leads', { key });

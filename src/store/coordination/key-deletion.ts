@@ -27,7 +27,7 @@ import { electionRetryMs, waiterPollMsMax, waiterPollMsMin } from './limits.ts';
 
 /**
  * Emits a revision at which the key is gone, and completes. `renewed$` emits after each renewal of the waiter's lease.
- * If another replica than the watched one has answered that, the watch follows.
+ * If another replica than the watched one has replied that, the watch follows.
  */
 export function deletion$(
   { ahead, revision }: Blocker,

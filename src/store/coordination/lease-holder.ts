@@ -107,17 +107,17 @@ export class LeaseHolder {
     return isUnknown ? 'unknown' : null;
   }
 
-  /** The lifetime of leases while the store answers quickly. */
+  /** The lifetime of leases while the store responds quickly. */
   get usualMs(): number {
     return this.#usualMs;
   }
 
-  /** The lifetime of leases while the store answers slowly. */
+  /** The lifetime of leases while the store responds slowly. */
   get longestMs(): number {
     return this.#options.isTtlFixed ? this.#usualMs : stretchedLeaseSecondsMax * 1000;
   }
 
-  /** Makes the next lease longer, because the store answers slowly. */
+  /** Makes the next lease longer, because the store responds slowly. */
   lengthen(): void {
     this.#ttlMs = Math.max(this.#ttlMs, Math.min(this.#ttlMs * 2, this.longestMs));
   }

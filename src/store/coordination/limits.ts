@@ -23,13 +23,13 @@ export const refusedRetryMs = 10;
 export const renewalsPerLease = 4;
 
 /**
- * If the store answers renewals slowly, or not in time, a leader doubles the duration of its lease, up to this limit.
- * The duration is reset when the store has been fast for a while, and when another candidate leads. On a busy machine,
- * a short lease would be lost repeatedly, and each start of a leader's work makes the machine busier.
+ * If the store responds to renewals slowly, or not in time, a leader doubles the duration of its lease, up to this
+ * limit. The duration is reset when the store has been fast for a while, and when another candidate leads. On a busy
+ * machine, a short lease would be lost repeatedly, and each start of a leader's work makes the machine busier.
  */
 export const stretchedLeaseSecondsMax = 16;
 
-/** After so many quick answers in a row, a leader returns from a longer lease to the usual one. */
+/** After so many quick replies in a row, a leader returns from a longer lease to the usual one. */
 export const calmRenewals = 30;
 
 /**

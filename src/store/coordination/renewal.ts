@@ -62,7 +62,7 @@ class Renewal {
   readonly #pauseMs$: BehaviorSubject<number>;
   /** Until this time, no other candidate can have the lease's keys. */
   readonly #safeUntilMs$: BehaviorSubject<number>;
-  /** The replica that has not answered the last renewal yet. */
+  /** The replica that has not replied to the last renewal yet. */
   #silent: StoreRef | null = null;
 
   constructor(

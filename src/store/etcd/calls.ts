@@ -8,7 +8,7 @@ import { maintenanceCalls } from './maintenance-calls.ts';
 import { memberCalls } from './member-calls.ts';
 import type { StoreCall } from './store-call.ts';
 
-/** A parsed call: requests to the store, a place in a queue, or a failure that answers the call. */
+/** A parsed call: requests to the store, an entry in a queue, or a failure that ends the call. */
 export type ReadCall = StoreCall | Contest | EtcdFailure;
 
 const calls: Readonly<Record<string, (bytes: Uint8Array) => ReadCall>> = {
@@ -34,7 +34,9 @@ export function readCall(method: string, bytes: Uint8Array): ReadCall {
   }
 }
 
-/** Returns whether a member without a vote answers a call. It only tells its status, and serves serializable reads. */
+/**
+ * Returns whether a member without a vote responds to a call. It only tells its status, and serves serializable reads.
+ */
 export function isForLearners(method: string, bytes: Uint8Array): boolean {
   if (method !== '/etcdserverpb.KV/Range') return method === '/etcdserverpb.Maintenance/Status';
   const read = readCall(method, bytes);

@@ -38,7 +38,7 @@ export const snapshotResponse = message({ header, remainingBytes: integer(2), bl
 export const moveLeaderRequest = message({ targetId: integer(1) });
 
 const member = message({ id: integer(1), name: text(2), peerUrls: texts(3), clientUrls: texts(4), isLearner: flag(5) });
-/** Also answers MemberRemove, MemberUpdate and MemberPromote. */
+/** Also responds to MemberRemove, MemberUpdate and MemberPromote. */
 export const memberListResponse = message({ header, members: repeated(2, () => member) });
 
 export const memberAddRequest = message({ peerUrls: texts(1), isLearner: flag(2) });

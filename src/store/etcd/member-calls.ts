@@ -1,4 +1,4 @@
-/** The calls of the service Cluster that one request to the store answers. For the others, see member-changes.ts. */
+/** The calls of the service Cluster that one request to the store responds. For the others, see member-changes.ts. */
 import type { Membership } from '../raft/message.ts';
 import type { Draft, MessageOf } from './codec.ts';
 import { headerOf, type Identity } from './header.ts';

@@ -34,7 +34,7 @@ const checksByPath: Readonly<Record<string, readonly Check[]>> = {
   ],
 };
 
-/** Begins to answer a request. `target` is its path and query. */
+/** Begins to respond to a request. `target` is its path and query. */
 export function readPage(method: string, target: string, isLearner = false): PageStep {
   const [path = '', ...query] = target.split('?');
   const page = pageAt(path, parametersOf(query.join('?')), isLearner);

@@ -25,7 +25,7 @@ export function countAwaited(state: RaftState, ticks: number): void {
   state.awaitedTicks = isAwaited(state) ? state.awaitedTicks + ticks : 0;
 }
 
-/** Makes this leader send usual heartbeats if nobody has answered the last one, until somebody does. */
+/** Makes this leader send usual heartbeats if nobody has replied to the last one, until somebody does. */
 export function pressIfUnanswered(state: RaftState): void {
   if (!isLatestRoundConfirmed(state)) state.awaitedTicks = Math.max(state.awaitedTicks, state.timing.heartbeatTicks);
 }

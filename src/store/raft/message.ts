@@ -89,7 +89,7 @@ export type Message = Envelope &
         readonly previousTerm: Term;
         readonly entries: readonly Entry[];
         readonly commit: LogIndex;
-        /** The message only has a new commit index. The follower answers only if it refuses the append. */
+        /** The message only has a new commit index. The follower responds only if it refuses the append. */
         readonly isNotice?: true;
       }
     | { readonly type: 'appendReply'; readonly index: LogIndex; readonly rejection: AppendRejection | null }

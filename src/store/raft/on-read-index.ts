@@ -1,5 +1,5 @@
 /**
- * Handles reads that followers forward to the leader, and the leader's answers. A replica that no longer leads drops
+ * Handles reads that followers forward to the leader, and the leader's replies. A replica that no longer leads drops
  * them, and the caller times out.
  */
 import { assert } from '../../base/assert.ts';
@@ -21,5 +21,5 @@ export function onReadIndex(state: RaftState, message: Extract<Message, { type: 
  */
 export function onReadIndexReply(state: RaftState, message: Extract<Message, { type: 'readIndexReply' }>): void {
   assert(message.from !== state.id, 'an answer comes from another', { from: message.from });
-  state.outbox.answer(message.contexts, message.index);
+  state.outbox.respond(message.contexts, message.index);
 }

@@ -46,7 +46,7 @@ export class Outbox {
     if (message.index > last.index) this.#messagesAfterPersist[this.#messagesAfterPersist.length - 1] = message;
   }
 
-  answer(contexts: readonly ReadContext[], index: LogIndex): void {
+  respond(contexts: readonly ReadContext[], index: LogIndex): void {
     for (const context of contexts) this.#reads.push({ context, index });
   }
 

@@ -71,7 +71,7 @@ export class ReadRounds {
     this.#batch = [];
   }
 
-  /** Returns the collected batch, to answer it without a round. */
+  /** Returns the collected batch, to respond to it without a round. */
   takeBatch(): readonly ReadContext[] {
     const batch = this.#batch;
     this.#batch = [];

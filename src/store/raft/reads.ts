@@ -36,7 +36,7 @@ export function isReadBatchDue(state: RaftState): boolean {
   return state.role === 'leader' && state.rounds.hasBatch() && hasCommittedInTerm(state);
 }
 
-/** Starts the round for the collected reads. Answers them at once if the leader needs nobody's word. */
+/** Starts the round for the collected reads. Responds to them at once if the leader needs nobody's word. */
 export function serveReadBatch(state: RaftState): void {
   assert(isReadBatchDue(state), 'reads before their time', { role: state.role, committed: state.log.committed });
   if (confirmedRound(state) >= quorumInfinity || (settingsOf(state).readMode === 'lease' && isLeaseValid(state))) {
@@ -46,7 +46,7 @@ export function serveReadBatch(state: RaftState): void {
   state.rounds.bindBatch(state.log.committed);
 }
 
-/** Answers the reads whose round was returned by a quorum. */
+/** Responds to the reads whose round was returned by a quorum. */
 export function confirmReads(state: RaftState): void {
   assert(state.role === 'leader', 'only a leader confirms reads', { role: state.role });
   const round = Math.min(confirmedRound(state), state.rounds.latest);
@@ -54,7 +54,7 @@ export function confirmReads(state: RaftState): void {
 }
 
 /**
- * Returns whether the lease is valid: a quorum has answered heartbeats so recently that it cannot have voted for
+ * Returns whether the lease is valid: a quorum has replied to heartbeats so recently that it cannot have voted for
  * another leader yet.
  */
 function isLeaseValid(state: RaftState): boolean {
@@ -65,7 +65,7 @@ function isLeaseValid(state: RaftState): boolean {
   return confirmedTick !== null && currentTick(state) - confirmedTick < leaseTicks;
 }
 
-/** Returns whether a quorum has answered the heartbeats of the latest round. */
+/** Returns whether a quorum has replied to the heartbeats of the latest round. */
 export function isLatestRoundConfirmed(state: RaftState): boolean {
   return confirmedRound(state) >= state.rounds.latest;
 }
@@ -85,7 +85,7 @@ function serveReads(state: RaftState, contexts: readonly ReadContext[], index: L
     else if (remote.has(context.replica)) remote.get(context.replica)?.push(context);
     else remote.set(context.replica, [context]);
   }
-  state.outbox.answer(own, index);
+  state.outbox.respond(own, index);
   for (const [to, asked] of remote) {
     state.outbox.send({ type: 'readIndexReply', from: state.id, to, term: state.term, contexts: asked, index });
   }

@@ -35,7 +35,7 @@ function isRequestToLeader({ type }: Message): boolean {
 }
 
 /**
- * Answers messages of an earlier term if their sender would be stuck without a reply. A leader of an earlier term
+ * Responds to messages of an earlier term if their sender would be stuck without a reply. A leader of an earlier term
  * must learn that it was replaced, because the lease prevents a candidate from replacing it by requests for votes. A
  * pre-candidate must learn the term that it has missed. The commit index in a reply is valid in any term.
  */

@@ -93,7 +93,7 @@ function tickLeader(state: RaftState): void {
   countAwaited(state, 1);
   const isBeatDue = state.heartbeatElapsed >= heartbeatWait(state);
   if (isBeatDue && !wasPressed) pressIfUnanswered(state);
-  // The followers have had few heartbeats to answer, so the check of the quorum begins anew.
+  // The followers have had few heartbeats to respond, so the check of the quorum begins anew.
   if (isPressed(state) && !wasPressed) beginQuorumCheck(state);
   if (state.electionElapsed >= electionWait(state)) {
     const isActive = isQuorumActive(state);

@@ -1,6 +1,6 @@
 /**
  * Handles requests for votes and pre-votes (Raft §5.2, §5.4.1; dissertation §4.2.3, §9.6). step.ts has already checked
- * terms and the lease. Learners answer, too, because they may be voters of a configuration that they have not applied
+ * terms and the lease. Learners respond, too, because they may be voters of a configuration that they have not applied
  * yet.
  */
 import { assert, must } from '../../base/assert.ts';
@@ -15,7 +15,8 @@ import type { RaftState } from './state.ts';
 type VoteRequest = Extract<Message, { type: 'vote' | 'preVote' }>;
 
 /**
- * Answers a vote request of the current term. Votes once per term, and only for a log that is at least as up to date.
+ * Responds to a vote request of the current term. Votes once per term, and only for a log that is at least as up to
+ * date.
  */
 export function onVote(state: RaftState, message: VoteRequest): void {
   assert(message.term === state.term, 'term of a vote request', { message: message.term, current: state.term });
@@ -31,7 +32,7 @@ export function onVote(state: RaftState, message: VoteRequest): void {
   reply(state, message, message.term, true);
 }
 
-/** Answers a pre-vote request. The reply is not binding, so several candidates can get one. */
+/** Responds to a pre-vote request. The reply is not binding, so several candidates can get one. */
 export function onPreVote(state: RaftState, message: VoteRequest): void {
   assert(message.term >= state.term, 'term of a pre-vote request', { message: message.term, current: state.term });
   const later = message.term > state.term;
@@ -74,7 +75,7 @@ function reply(state: RaftState, request: VoteRequest, term: Term, granted: bool
 type VoteReply = Extract<Message, { type: 'voteReply' | 'preVoteReply' }>;
 
 /**
- * Handles answers to a campaign. Answers to an earlier campaign or of the wrong type are ignored. Every reply has the
+ * Handles replies to a campaign. Replies to an earlier campaign or of the wrong type are ignored. Every reply has the
  * commit index of its sender. Without it, a candidate can be stuck that needs the vote of a leader that removed itself.
  * The candidate does not know that the removal is committed. The removed leader has a longer log, so it does not vote
  * for the candidate, and it cannot campaign itself. etcd-io/raft can stay stuck in this case. raft-rs also sends commit

@@ -15,7 +15,7 @@ export interface Backup {
 /** Yields requests, and is resumed with their replies. The caller gives up if a request fails. */
 export type BackupSteps = Generator<StoreRequest, Backup, StoreReply>;
 
-/** Between two reads, the store can answer other requests. */
+/** Between two reads, the store can respond to other requests. */
 const keysPerRead = 500;
 
 /** With `serializable`, no leader is needed, and all requests must go to the same replica. */

@@ -16,7 +16,7 @@ export class EffectQueue {
     this.add({ type: 'send', message });
   }
 
-  /** Answers a request. The handle is null for a command that the replica proposed itself, which needs no reply. */
+  /** Responds to a request. The handle is null for a command that the replica proposed itself, which needs no reply. */
   reply(handle: RequestHandle | null, reply: StoreReply): void {
     if (handle !== null) this.add({ type: 'reply', handle, reply });
   }

@@ -77,7 +77,7 @@ export class Lessor {
    * does not lead, or if a checkpoint still contains a shorter remaining time. A renewal is acknowledged only when the
    * next leader would also give the lease its full time.
    */
-  answer(ask: LeaderAsk, nowMs: MonotonicMs): StoreReply | null {
+  respond(ask: LeaderAsk, nowMs: MonotonicMs): StoreReply | null {
     if (this.#term === null) return null;
     const remaining = this.#mvcc.leases.get(ask.id)?.remainingTtlSeconds ?? 0;
     const reply = leaderReply(this.#mvcc, this.#clock, ask, nowMs);

@@ -2,7 +2,7 @@
  * Serves linearizable reads, which must see every write that was acknowledged before them. Raft confirms an index for
  * all reads of a turn, and they are answered when the state has applied that index (Raft §6.4, ReadIndex).
  *
- * Requests about leases are sent to the leader first. The leader answers them in the same way, which proves that it
+ * Requests about leases are sent to the leader first. The leader responds to them in the same way, which proves that it
  * still leads.
  */
 import { assert } from '../../base/assert.ts';
@@ -71,8 +71,8 @@ export class LinearizableReads {
   }
 
   /** Takes the leader's reply to request `id`. */
-  answered(id: number, reply: StoreReply): void {
-    this.#options.effects.reply(this.#asks.answered(id), reply);
+  replied(id: number, reply: StoreReply): void {
+    this.#options.effects.reply(this.#asks.replied(id), reply);
   }
 
   /** Sends the due requests to `leader`, and asks Raft for an index for the queued reads. */
@@ -94,7 +94,7 @@ export class LinearizableReads {
     this.#queue.confirm(round, index);
   }
 
-  /** Answers the reads whose index was applied. */
+  /** Responds to the reads whose index was applied. */
   serve(applied: LogIndex, isLeader: boolean, nowMs: MonotonicMs): void {
     const reads = this.#queue.takeServable(applied);
     for (const read of this.#local.length === 0 ? reads : reads.concat(this.#local.takeServable(applied))) {
@@ -104,7 +104,7 @@ export class LinearizableReads {
     }
   }
 
-  /** Repeats all requests and rounds, because the former leader may never answer. */
+  /** Repeats all requests and rounds, because the former leader may never respond. */
   leaderChanged(nowMs: MonotonicMs): void {
     this.#asks.askAgain();
     this.#queue.retry(nowMs);
@@ -127,9 +127,9 @@ export class LinearizableReads {
 
   #reply({ from, id, ask }: Read & { readonly type: 'ask' }, nowMs: MonotonicMs): void {
     const { id: self, effects, lessor } = this.#options;
-    const reply = lessor.answer(ask, nowMs);
+    const reply = lessor.respond(ask, nowMs);
     if (reply === null) return;
-    if (from === self) this.answered(id, reply);
+    if (from === self) this.replied(id, reply);
     else effects.send({ type: 'leaderAnswer', from: self, to: from, id, reply });
   }
 }

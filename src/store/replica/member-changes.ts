@@ -55,7 +55,7 @@ export class MemberChanges {
     this.#nextNumber += 1;
   }
 
-  /** Answers the request for an applied change, if this replica requested it. */
+  /** Responds to the request for an applied change, if this replica requested it. */
   applied(entry: Entry, membership: Membership): void {
     const handle = this.#takePending(entry);
     if (membersOf(membership).includes(this.#origin.replica)) {

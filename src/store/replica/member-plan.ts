@@ -125,7 +125,7 @@ export function lossProblem(replica: ReplicaId, statuses: readonly StoreStatus[]
   return `only ${running.length} of the ${voters.length} other voters run, which is not a majority`;
 }
 
-/** Returns why the replicas that answer are too few or too far behind for a change, or null. */
+/** Returns why the replicas that respond are too few or too far behind for a change, or null. */
 export function healthRefusal(change: MemberChange, statuses: readonly StoreStatus[]): MemberRefusal | null {
   const leader = leaderAmong(statuses);
   if (leader === undefined) return { reason: 'noQuorum', message: 'the store has no leader' };

@@ -1,6 +1,6 @@
 /**
- * Unanswered requests to the leader. They are repeated when the leader changes or does not answer. This is safe, and a
- * second answer is ignored.
+ * Unanswered requests to the leader. They are repeated when the leader changes or does not respond. This is safe, and a
+ * second reply is ignored.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
 import { firstAskNumber } from './ask-numbers.ts';
@@ -63,7 +63,7 @@ export class PendingLeaderRequests {
   }
 
   /** Removes a request and returns the request that caused it, or null if it was already answered or has expired. */
-  answered(id: number): RequestHandle | null {
+  replied(id: number): RequestHandle | null {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     return pending?.handle ?? null;

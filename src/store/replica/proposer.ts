@@ -1,5 +1,5 @@
 /**
- * Writes the commands of one replica to the log. Proposes them to Raft in batches, and answers each one when it is
+ * Writes the commands of one replica to the log. Proposes them to Raft in batches, and responds to each one when it is
  * applied, lost or timed out.
  *
  * A change of leader can lose proposals in flight. To find out which ones, the proposer then proposes an entry without
@@ -105,7 +105,7 @@ export class Proposer {
   }
 
   /**
-   * Answers the commands of an applied batch if they came from this replica, and commands that are known to be lost
+   * Responds to the commands of an applied batch if they came from this replica, and commands that are known to be lost
    * after this batch.
    */
   applied({ batch, outcomes }: AppliedBatch & { readonly type: 'applied' }): void {

@@ -1,8 +1,8 @@
 /**
  * Waiting linearizable reads. Reads are collected during a turn, and form a round for which Raft confirms an index.
  * They are served when the state has applied that index. An index is also good for all earlier rounds, because it was
- * asked for after their reads had arrived. So if no answer comes, a new round begins and the old ones stay open: on a
- * slow link, their answers are still under way.
+ * asked for after their reads had arrived. So if no reply comes, a new round begins and the old ones stay open: on a
+ * slow link, their replies are still under way.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';

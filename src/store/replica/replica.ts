@@ -187,7 +187,7 @@ export class Replica {
         if (this.#isLeader) this.#reads.asked(message.from, message.id, message.ask, this.#nowMs);
         return;
       case 'leaderAnswer':
-        this.#reads.answered(message.id, message.reply);
+        this.#reads.replied(message.id, message.reply);
     }
   }
 

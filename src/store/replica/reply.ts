@@ -37,7 +37,8 @@ export function outcomeReply({ revision, result }: CommandOutcome): StoreReply {
 }
 
 /**
- * Answers a read from the current state. A transaction must be read-only. `isLeader` tells whether this replica leads.
+ * Responds to a read from the current state. A transaction must be read-only. `isLeader` tells whether this replica
+ * leads.
  */
 export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): StoreReply {
   const { revision } = mvcc;
@@ -65,7 +66,7 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
   }
 }
 
-/** Answers a request to the leader. This replica must be the leader. A keep-alive renews the lease. */
+/** Responds to a request to the leader. This replica must be the leader. A keep-alive renews the lease. */
 export function leaderReply(mvcc: Mvcc, clock: LeaseClock, ask: LeaderAsk, nowMs: MonotonicMs): StoreReply {
   const { revision } = mvcc;
   const lease = mvcc.leases.get(ask.id);

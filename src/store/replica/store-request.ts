@@ -10,7 +10,7 @@ import type { StoreError } from './store-error.ts';
 /** Identifies a request. The host chooses it, and the reply contains it. */
 export type RequestHandle = Brand<number, 'RequestHandle'>;
 
-/** Requests that only the leader can answer, because only the leader runs the clock of leases. */
+/** Requests that only the leader can respond, because only the leader runs the clock of leases. */
 export type LeaderAsk =
   | { readonly type: 'leaseKeepAlive'; readonly id: LeaseId }
   | { readonly type: 'leaseTimeToLive'; readonly id: LeaseId; readonly withKeys: boolean };

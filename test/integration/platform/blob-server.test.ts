@@ -62,7 +62,7 @@ test('invalid response headers end only their own exchange', async () => {
   const headers = { 'content-type': 'a\nb' };
   for (const method of ['HEAD', 'GET']) {
     const answered = fetch(url, { method }).then(
-      () => 'answered',
+      () => 'replied',
       () => 'cut',
     );
     const { exchange } = await next('request');

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
-import type { HostPortPlace } from '../../../src/node/network/host-ports.ts';
+import type { HostPortBinding } from '../../../src/node/network/host-ports.ts';
 import { HostPorts } from '../../../src/platform/io/forwarding/host-ports.ts';
 import { freePort } from '../../free-port.ts';
 
@@ -25,7 +25,7 @@ async function greeter(greeting: string): Promise<number> {
   return (server.address() as { port: number }).port;
 }
 
-function place(port: number, endpoint: number, rest: Partial<HostPortPlace> = {}): HostPortPlace {
+function place(port: number, endpoint: number, rest: Partial<HostPortBinding> = {}): HostPortBinding {
   return { protocol: 'tcp', host, port, endpoint: { host, port: endpoint }, isRequired: true, ...rest };
 }
 

@@ -39,7 +39,10 @@ beforeAll(async () => {
   const routes = { isWhole: true, set: [], removed: [], tunnels, relay: address };
   const startup = { address: '127.70.0.2', hasOwnNetwork: true, routes };
   const { port1: port } = new MessageChannel();
-  const faults = new ContainerFaults({ place: startup, faults: noPodFaults, runState: new SharedArrayBuffer(4) }, port);
+  const faults = new ContainerFaults(
+    { location: startup, faults: noPodFaults, runState: new SharedArrayBuffer(4) },
+    port,
+  );
   leadToServices(new ServiceRoutes(startup, port), faults);
 });
 

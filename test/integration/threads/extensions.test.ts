@@ -201,7 +201,7 @@ test('a hung server blocks no other requests, and a missing one is reported as u
   await cluster.waitFor(`apiservice/${version}.${group}`, 'Available');
   const custom = config.makeApiClient(CustomObjectsApi);
   const hanging = custom.listNamespacedCustomObject(flunders).then(
-    () => 'answered',
+    () => 'replied',
     (error: { readonly body: string }) => (JSON.parse(error.body) as Tree).message,
   );
   await isAsked;

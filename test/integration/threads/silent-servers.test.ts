@@ -98,7 +98,7 @@ test('a killed API server closes its connections and refuses new ones, even if i
   await closed;
   await expect(ping(open(url))).rejects.toThrow('ECONNREFUSED');
   await cluster.restart('master-0/apiserver');
-  await expect.poll(() => ping(open(url)).then(() => 'answered')).toBe('answered');
+  await expect.poll(() => ping(open(url)).then(() => 'replied')).toBe('replied');
 });
 
 test('a restarted API server gets its port back from another program', async () => {
@@ -112,7 +112,7 @@ test('a restarted API server gets its port back from another program', async () 
   await cluster.restart('master-0/apiserver');
   await expect.poll(() => logged, { timeout: 20_000 }).toContain('the gateway cannot listen');
   squatter.close();
-  await expect.poll(() => ping(open(url)).then(() => 'answered'), { timeout: 20_000 }).toBe('answered');
+  await expect.poll(() => ping(open(url)).then(() => 'replied'), { timeout: 20_000 }).toBe('replied');
 });
 
 test('the etcd port of a killed replica refuses connections, and serves again after a restart', async () => {

@@ -14,7 +14,7 @@ import type {
   SandboxStatus,
 } from '../../../src/kubernetes/protocol/runtime.ts';
 import type { NodeFacts } from '../../../src/node/kubelet/context/pod-context.ts';
-import { type RuntimeCall, Turn } from '../../../src/node/kubelet/context/turn.ts';
+import { type RuntimeCall, SyncPass } from '../../../src/node/kubelet/context/sync-pass.ts';
 import { kubeletLimits } from '../../../src/node/kubelet/limits.ts';
 import { PodWorker } from '../../../src/node/kubelet/pod/pod-worker.ts';
 
@@ -96,18 +96,18 @@ class World {
       handlerOf: () => null,
       allocateAddress: () => `10.244.0.${(this.#lastAddress += 1)}`,
     };
-    this.worker = new PodWorker(pod, this.#facts, this.#turn());
-    this.#advance(this.#turn());
+    this.worker = new PodWorker(pod, this.#facts, this.#pass());
+    this.#advance(this.#pass());
   }
 
   take(step: Step): void {
-    const turn = this.#turn();
+    const pass = this.#pass();
     switch (step.type) {
       case 'answer':
-        this.#reply(step, turn);
+        this.#reply(step, pass);
         break;
       case 'exit':
-        this.#exit(step, turn);
+        this.#exit(step, pass);
         break;
       case 'vanish': {
         const container = pick([...this.#containers.values()], step.which);
@@ -115,11 +115,11 @@ class World {
         break;
       }
       case 'list':
-        this.worker.observe([...this.#sandboxes.values()], [...this.#containers.values()], turn);
+        this.worker.observe([...this.#sandboxes.values()], [...this.#containers.values()], pass);
         break;
       case 'wait':
         this.nowMs += step.durationMs;
-        return this.#advance(this.#turn());
+        return this.#advance(this.#pass());
       case 'delete':
         this.pod = {
           ...this.pod,
@@ -138,16 +138,16 @@ class World {
       case 'restart':
         return this.#restart();
     }
-    this.#advance(turn);
+    this.#advance(pass);
   }
 
-  #turn(): Turn {
-    return new Turn(this.nowMs as MonotonicMs, (wallStartMs + this.nowMs) as WallMs);
+  #pass(): SyncPass {
+    return new SyncPass(this.nowMs as MonotonicMs, (wallStartMs + this.nowMs) as WallMs);
   }
 
-  #advance(turn: Turn): void {
-    this.worker.advance(turn);
-    this.#calls.push(...turn.calls);
+  #advance(pass: SyncPass): void {
+    this.worker.advance(pass);
+    this.#calls.push(...pass.calls);
     const status = this.worker.status;
     if (status !== undefined) this.pod = { ...this.pod, status };
   }
@@ -155,19 +155,19 @@ class World {
   #restart(): void {
     if (this.isRemoved) return;
     this.#calls = [];
-    const turn = this.#turn();
-    this.worker = new PodWorker(this.pod, this.#facts, turn);
-    this.worker.observe([...this.#sandboxes.values()], [...this.#containers.values()], turn);
-    this.#advance(turn);
+    const pass = this.#pass();
+    this.worker = new PodWorker(this.pod, this.#facts, pass);
+    this.worker.observe([...this.#sandboxes.values()], [...this.#containers.values()], pass);
+    this.#advance(pass);
   }
 
-  #reply({ which: share, how }: Extract<Step, { type: 'answer' }>, turn: Turn): void {
+  #reply({ which: share, how }: Extract<Step, { type: 'answer' }>, pass: SyncPass): void {
     const call = pick(this.#calls, share);
     if (call === undefined) return;
     this.#calls = this.#calls.filter((each) => each !== call);
-    if (how === 'done') call.onReply(this.#carryOut(call), turn);
-    else if (how === 'failed') call.onReply({ type: 'failed', code: 'startFailed', message: 'no' }, turn);
-    else call.onReply({ type: 'unreachable' }, turn);
+    if (how === 'done') call.onReply(this.#carryOut(call), pass);
+    else if (how === 'failed') call.onReply({ type: 'failed', code: 'startFailed', message: 'no' }, pass);
+    else call.onReply({ type: 'unreachable' }, pass);
   }
 
   #carryOut({ type, request }: RuntimeCall): unknown {
@@ -227,10 +227,10 @@ class World {
     return ended;
   }
 
-  #exit({ which: share, exitCode }: Extract<Step, { type: 'exit' }>, turn: Turn): void {
+  #exit({ which: share, exitCode }: Extract<Step, { type: 'exit' }>, pass: SyncPass): void {
     const running = [...this.#containers.values()].filter(({ state }) => state === 'running');
     const container = pick(running, share);
-    if (container !== undefined) this.worker.observeContainer(this.#end(container, exitCode), turn);
+    if (container !== undefined) this.worker.observeContainer(this.#end(container, exitCode), pass);
   }
 }
 

@@ -37,7 +37,7 @@ test('an isolated master does not reach the etcd, and then does again', () => {
   const { plane, client, sent, told, pass, answer } = openClient();
   client.handle({ type: 'call', call: 1 });
   plane.setRules(isolated);
-  answer({ type: 'answered', call: 1 });
+  answer({ type: 'replied', call: 1 });
   client.handle({ type: 'call', call: 2 });
   expect([sent, told]).toEqual([['call 1', 'cancel 1'], []]);
   pass(1_000);
@@ -48,7 +48,7 @@ test('an isolated master does not reach the etcd, and then does again', () => {
   expect(told.at(-1)).toBe('failed 3 false');
   plane.setRules([]);
   client.handle({ type: 'call', call: 4 });
-  answer({ type: 'answered', call: 4 });
+  answer({ type: 'replied', call: 4 });
   expect([sent.at(-1), told.at(-1)]).toEqual(['call 4', 'answered 4']);
 });
 

@@ -138,9 +138,9 @@ test('other requests are answered while the OpenAPI document is made', () => {
     fresh.begin({ type: 'nonResource', path, parameters: {}, accept: '', credentials: component });
   const [document, version] = [ask('/openapi/v2'), ask('/version')];
   expect(fresh.finish(version).status).toBe(200);
-  const answeredMs = fresh.universe.nowMs;
+  const respondedMs = fresh.universe.nowMs;
   expect(fresh.finish(document).body.definitions).toHaveProperty(['io.k8s.api.core.v1.Pod']);
-  expect(fresh.universe.nowMs - answeredMs).toBeGreaterThan(10);
+  expect(fresh.universe.nowMs - respondedMs).toBeGreaterThan(10);
 });
 
 test.each([

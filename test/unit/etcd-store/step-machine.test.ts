@@ -90,7 +90,7 @@ test('a read is retried at the next member, which then gets all requests', () =>
   talk.ask(readRevision);
   talk.fail(4, 'Deadline exceeded', true);
   expect(talk.sent.map(({ endpoint }) => endpoint)).toEqual(['http://a:1', 'http://b:1']);
-  talk.happen({ type: 'answered', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision: 9 } }) });
+  talk.happen({ type: 'replied', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision: 9 } }) });
   expect(talk.replies).toEqual([{ type: 'revision', revision: 9, isLeader: false }]);
   talk.ask(readRevision);
   expect(talk.last.endpoint).toBe('http://b:1');
@@ -134,7 +134,7 @@ test('the store status reports an etcd that is out of space', () => {
   talk.ask({ type: 'status' });
   const errors = ['memberID:8 alarm:NOSPACE '];
   const bytes = statusResponse.encode({ header: { revision: 9 }, errors });
-  talk.happen({ type: 'answered', call: talk.last.call, bytes });
+  talk.happen({ type: 'replied', call: talk.last.call, bytes });
   const trouble = expect.stringContaining('`etcdctl alarm disarm`');
   expect(talk.replies).toMatchObject([{ type: 'status', status: { isFull: true, trouble } }]);
 });
@@ -143,7 +143,7 @@ test('an etcd that goes back to an older snapshot is noticed', () => {
   const talk = new Conversation();
   const reply = (revision: number): void => {
     talk.ask(readRevision);
-    talk.happen({ type: 'answered', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision } }) });
+    talk.happen({ type: 'replied', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision } }) });
   };
   reply(90);
   reply(90);
@@ -154,7 +154,7 @@ test('an etcd that goes back to an older snapshot is noticed', () => {
   expect(talk.logged).toEqual([expect.stringContaining(trouble)]);
   talk.ask({ type: 'status' });
   const bytes = statusResponse.encode({ header: { revision: 41 } });
-  talk.happen({ type: 'answered', call: talk.last.call, bytes });
+  talk.happen({ type: 'replied', call: talk.last.call, bytes });
   expect(talk.replies.at(-1)).toMatchObject({ status: { trouble: expect.stringContaining(trouble) } });
 });
 
@@ -189,7 +189,7 @@ test('a watcher of all keys learns of revisions without events for the cluster',
   const { call } = talk.last;
   talk.happen({ type: 'received', call, bytes: watchResponse.encode({ header: { revision: 5 }, created: true }) });
   talk.ask(readRevision);
-  talk.happen({ type: 'answered', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision: 9 } }) });
+  talk.happen({ type: 'replied', call: talk.last.call, bytes: rangeResponse.encode({ header: { revision: 9 } }) });
   expect(talk.timers).toEqual(['catch up']);
   talk.feed({ type: 'timer', key: 'catch up' });
   expect(transactionRequest.decode(talk.last.bytes).success).toMatchObject([
@@ -199,7 +199,7 @@ test('a watcher of all keys learns of revisions without events for the cluster',
   const event = { keyValue: { key: '/registry.threemaster/revision', modRevision: 10, version: 1 } };
   talk.happen({ type: 'received', call, bytes: watchResponse.encode({ header: { revision: 10 }, events: [event] }) });
   const reply = transactionResponse.encode({ header: { revision: 10 }, succeeded: true });
-  talk.happen({ type: 'answered', call: talk.last.call, bytes: reply });
+  talk.happen({ type: 'replied', call: talk.last.call, bytes: reply });
   expect(talk.items.at(-1)).toMatchObject({ throughRevision: 10 });
   expect(talk.timers).toEqual(['catch up']);
 });

@@ -134,10 +134,10 @@ test.each([
   ['a length', 'Content-Length: 6', 'abcdef', { 'content-length': '6' }],
   ['chunks', 'Transfer-Encoding: chunked', '3\r\nabc\r\n3\r\ndef\r\n0\r\n\r\n', {}],
 ])('an upgrade with a body of %s reaches the port whole', async (_, header, body, headers) => {
-  let isAnswered = false;
+  let hasResponse = false;
   const pod = podThat((heard) => {
-    if (isAnswered || !heard.endsWith(body)) return heard.endsWith('after') ? 'bye' : '';
-    isAnswered = true;
+    if (hasResponse || !heard.endsWith(body)) return heard.endsWith('after') ? 'bye' : '';
+    hasResponse = true;
     return `${switching}\r\n`;
   });
   const socket = say(await listen(pod, headers), `${upgrading}${header}\r\n\r\n${body.slice(0, 4)}`);

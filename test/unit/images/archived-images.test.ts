@@ -13,7 +13,12 @@ import { sessionOf } from '../../../src/node/images/exchange.ts';
 import { compressionOfBytes, indexType, manifestType } from '../../../src/node/images/media-types.ts';
 import { type ImageReference, parseReference } from '../../../src/node/images/reference.ts';
 import { saveImage } from '../../../src/node/images/save-flow.ts';
-import { listImages, type RegistryPlace, uploadBlob, uploadManifests } from '../../../src/node/images/upload-flow.ts';
+import {
+  listImages,
+  type RegistryEndpoint,
+  uploadBlob,
+  uploadManifests,
+} from '../../../src/node/images/upload-flow.ts';
 import { digestOf, MemoryRegistry } from './memory-registry.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -152,7 +157,7 @@ test('an archive is pushed to a registry in chunks and read back', () => {
   const owner = { username: 'admin', password: 'secret' };
   const registry = new MemoryRegistry({ users: {}, owner });
   const url = 'http://127.0.0.1:5000/v2/';
-  const place: RegistryPlace = { registry: '127.0.0.1:5000', url, session: sessionOf([owner], '', url) };
+  const place: RegistryEndpoint = { registry: '127.0.0.1:5000', url, session: sessionOf([owner], '', url) };
   const contents = new Map(
     [...archive(docker).values()].flatMap((each) => (each.type === 'file' ? [[each.digest, each.text] as const] : [])),
   );

@@ -83,8 +83,8 @@ test('a request is forwarded unchanged, with the front proxy certificate', async
   const headers = { 'x-remote-group': ['a', 'b'] };
   client.ask(port, { headers, client: { certificate: identity.cert, key: identity.key } });
   const event = await client.next();
-  expect(event).toMatchObject({ type: 'answered', id: 1, status: 418, headers: { 'x-more': 'yes' } });
-  expect(event.type === 'answered' ? utf8Text(event.bytes) : '').toMatch(
+  expect(event).toMatchObject({ type: 'replied', id: 1, status: 418, headers: { 'x-more': 'yes' } });
+  expect(event.type === 'replied' ? utf8Text(event.bytes) : '').toMatch(
     /^\/apis\/a\/\.\.\/b\?c=%20 api\.default\.svc a, b api\.default\.svc$/,
   );
 });

@@ -285,7 +285,7 @@ export class NodeBench {
   #issueToken(id: number): void {
     this.#lastToken += 1;
     const reply = { type: 'issued', token: `token-${this.#lastToken}`, lifetimeMs: this.tokenLifetimeMs };
-    this.kubelet.answered(id, reply, this.#moment);
+    this.kubelet.replied(id, reply, this.#moment);
   }
 
   #write(uid: string): void {
@@ -336,7 +336,7 @@ export class NodeBench {
     for (const { request, body } of replies) {
       const asker = this.#asked.get(request);
       this.#asked.delete(request);
-      if (asker?.kubelet === this.kubelet) this.kubelet.answered(asker.id, body, this.#moment);
+      if (asker?.kubelet === this.kubelet) this.kubelet.replied(asker.id, body, this.#moment);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** The addresses at which a node listens for the host ports of a pod. */
 import { expect, test } from 'vitest';
 import type { PortMapping } from '../../../src/kubernetes/ports/programs-port.ts';
-import { hostPortPlaces, hostPortRefusal } from '../../../src/node/network/host-ports.ts';
+import { hostPortBindings, hostPortRefusal } from '../../../src/node/network/host-ports.ts';
 
 const node = '127.9.0.1';
 const pod = '127.70.0.2';
@@ -11,8 +11,8 @@ function mapping(rest: Partial<PortMapping>): PortMapping {
 }
 
 /** Returns the places as strings. Those that are not required end with a question mark. */
-function placesOf(mappings: readonly Partial<PortMapping>[], nodeAddress = node): readonly string[] {
-  return hostPortPlaces(mappings.map(mapping), pod, nodeAddress).map(
+function slotsOf(mappings: readonly Partial<PortMapping>[], nodeAddress = node): readonly string[] {
+  return hostPortBindings(mappings.map(mapping), pod, nodeAddress).map(
     ({ protocol, host, port, endpoint, isRequired }) =>
       `${protocol} ${host}:${port} to ${endpoint.host}:${endpoint.port}${isRequired ? '' : '?'}`,
   );
@@ -31,15 +31,15 @@ test.each<[string, readonly Partial<PortMapping>[], readonly string[]]>([
     ['tcp 127.0.0.1:8080 to 127.70.0.2:81', 'tcp 127.9.0.1:8080 to 127.70.0.2:80'],
   ],
 ])('%s', (_name, mappings, places) => {
-  expect(placesOf(mappings)).toEqual(places);
+  expect(slotsOf(mappings)).toEqual(places);
 });
 
 test("the host port on 127.0.0.1 is required if that is the node's address", () => {
-  expect(placesOf([{}], '127.0.0.1')).toEqual(['tcp 127.0.0.1:8080 to 127.70.0.2:80']);
+  expect(slotsOf([{}], '127.0.0.1')).toEqual(['tcp 127.0.0.1:8080 to 127.70.0.2:80']);
 });
 
 test('a refusal names the address and the reason', () => {
-  const [place] = hostPortPlaces([mapping({ hostIp: node })], pod, node);
+  const [place] = hostPortBindings([mapping({ hostIp: node })], pod, node);
   expect(place && hostPortRefusal(place, 'EADDRINUSE')).toMatch(
     /^the hostPort 8080 \(tcp\) is not available at 127\.9\.0\.1: another program has that port/,
   );

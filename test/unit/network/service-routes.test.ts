@@ -4,14 +4,14 @@ import { hasAddress, healthCheckOf, refusalToListen, silentAddresses } from '../
 import {
   machineRoutes,
   nodeRoutes,
-  type ProxyPlace,
+  type ProxyLocation,
   podRoutes,
   type ServiceRoute,
 } from '../../../src/node/network/service-routes.ts';
 import { type EndpointSketch, service, slice, state } from './services.ts';
 
-const node: ProxyPlace = { nodeName: 'node-0', zone: 'a', nodeAddress: '127.1.0.1', hasAddresses: true };
-const machine: ProxyPlace = { nodeName: '', zone: '', nodeAddress: '127.0.0.1', hasAddresses: true };
+const node: ProxyLocation = { nodeName: 'node-0', zone: 'a', nodeAddress: '127.1.0.1', hasAddresses: true };
+const machine: ProxyLocation = { nodeName: '', zone: '', nodeAddress: '127.0.0.1', hasAddresses: true };
 
 /** `HOST:PORT > HOSTS OF ENDPOINTS`. */
 const told = (routes: readonly ServiceRoute[]): string[] =>

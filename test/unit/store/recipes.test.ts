@@ -21,13 +21,13 @@ import {
   lockKey,
   lookAhead,
   readAhead,
-  readPlace,
+  readQueueEntry,
   release,
 } from '../../../src/store/replica/recipes/lock.ts';
 import {
   campaignFromQueue,
   campaignOrEnqueue,
-  readCandidatePlace,
+  readCandidateEntry,
 } from '../../../src/store/replica/recipes/queued-election.ts';
 import { readReply } from '../../../src/store/replica/reply.ts';
 
@@ -94,7 +94,7 @@ test('a late resignation of a deposed holder removes nobody', () => {
 });
 
 function join(mvcc, lease) {
-  return readPlace(run(mvcc, enqueue('lock', lease)).results);
+  return readQueueEntry(run(mvcc, enqueue('lock', lease)).results);
 }
 
 function look(mvcc, { fence }) {
@@ -120,8 +120,8 @@ test('joining twice keeps the place in the queue, and writes nothing', () => {
   join(mvcc, two);
   const { revision } = mvcc;
   expect(join(mvcc, one).fence).toEqual(fence);
-  expect(readPlace(run(mvcc, enqueueIfFree('lock', one)).results).fence).toEqual(fence);
-  expect(readPlace(run(mvcc, enqueueIfFree('lock', three)).results)).toBe(null);
+  expect(readQueueEntry(run(mvcc, enqueueIfFree('lock', one)).results).fence).toEqual(fence);
+  expect(readQueueEntry(run(mvcc, enqueueIfFree('lock', three)).results)).toBe(null);
   expect(mvcc.revision).toBe(revision);
 });
 
@@ -150,7 +150,7 @@ test('a late retry of a move to another lease does not undo the next move', () =
 
 test('a candidate does not overtake the queue, and late retries of its requests write nothing', () => {
   const mvcc = store();
-  const enter = (lease) => readCandidatePlace(run(mvcc, campaignOrEnqueue('leader', 'queue', utf8(''), lease)));
+  const enter = (lease) => readCandidateEntry(run(mvcc, campaignOrEnqueue('leader', 'queue', utf8(''), lease)));
   const win = (lease) =>
     readCampaign('leader', lease, run(mvcc, campaignFromQueue('leader', 'queue', utf8(''), lease))).type;
   expect([enter(one), enter(two)?.isAlone, win(two)]).toEqual([null, true, 'occupied']);

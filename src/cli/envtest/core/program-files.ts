@@ -1,6 +1,6 @@
 /**
  * The files in the folder that `threemaster envtest` prints. Tests ask for the help of both servers before each start,
- * so a shell answers that, which takes a few milliseconds.
+ * so a shell handles that, which takes a few milliseconds.
  */
 
 import { quoted } from '../../../base/shell-word.ts';
@@ -9,7 +9,7 @@ import { effectiveEtcdFlags, effectiveFlags } from './ineffective-flags.ts';
 import type { FlagTable } from './read-flags.ts';
 import { versionText } from './versions.ts';
 
-export interface ProgramPlace {
+export interface ProgramPaths {
   /** The Node.js that runs the programs. */
   readonly node: string;
   /** The bundle of program.ts. */
@@ -29,23 +29,23 @@ export interface ProgramFile {
 }
 
 /** Returns the files. Each server has its help in a file beside it. */
-export function programFiles(place: ProgramPlace): readonly ProgramFile[] {
+export function programFiles(paths: ProgramPaths): readonly ProgramFile[] {
   const isEffective = (name: string): boolean => effectiveFlags.has(name);
   return [
-    { name: 'etcd', text: serverScript(place, 'etcd'), isProgram: true },
+    { name: 'etcd', text: serverScript(paths, 'etcd'), isProgram: true },
     {
       name: 'etcd.help',
-      text: helpOf(etcdFlags, place.version, (name) => effectiveEtcdFlags.has(name)),
+      text: helpOf(etcdFlags, paths.version, (name) => effectiveEtcdFlags.has(name)),
       isProgram: false,
     },
-    { name: 'kube-apiserver', text: serverScript(place, 'kube-apiserver'), isProgram: true },
-    { name: 'kube-apiserver.help', text: helpOf(serverFlags, place.version, isEffective), isProgram: false },
+    { name: 'kube-apiserver', text: serverScript(paths, 'kube-apiserver'), isProgram: true },
+    { name: 'kube-apiserver.help', text: helpOf(serverFlags, paths.version, isEffective), isProgram: false },
     { name: 'kubectl', text: kubectlScript, isProgram: true },
   ];
 }
 
-/** Returns a script that answers requests for the help and the version, and otherwise runs the program. */
-function serverScript({ node, program, folder, release }: ProgramPlace, name: 'etcd' | 'kube-apiserver'): string {
+/** Returns a script that responds to requests for the help and the version, and otherwise runs the program. */
+function serverScript({ node, program, folder, release }: ProgramPaths, name: 'etcd' | 'kube-apiserver'): string {
   const words = name === 'etcd' ? name : `${name} --${binaryVersionFlag}=${release}`;
   return `#!/bin/sh
 for word in "$@"; do

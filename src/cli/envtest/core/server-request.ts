@@ -37,10 +37,10 @@ export interface ServerRequest {
   readonly serving: ServingFlags;
   /** The flags that have no effect. */
   readonly ineffective: readonly string[];
-  readonly etcd: EtcdPlace;
+  readonly etcd: EtcdSettings;
 }
 
-interface EtcdPlace {
+interface EtcdSettings {
   readonly servers: readonly string[];
   readonly prefix: string;
   readonly caFile?: string;

@@ -117,8 +117,8 @@ function faultOf(step: Values, path: string): FaultName {
   const named = faultNames.filter((name) => step[name] !== undefined);
   const [fault] = named;
   if (fault !== undefined && named.length === 1) return fault;
-  const came = named.length === 0 ? `only ${Object.keys(step).join(', ') || 'an empty step'}` : named.join(' and ');
-  throw new FaultPlanError(path, `exactly one of the faults ${faultNames.join(', ')}`, came);
+  const actual = named.length === 0 ? `only ${Object.keys(step).join(', ') || 'an empty step'}` : named.join(' and ');
+  throw new FaultPlanError(path, `exactly one of the faults ${faultNames.join(', ')}`, actual);
 }
 
 /** Fields that are undefined count as absent. */

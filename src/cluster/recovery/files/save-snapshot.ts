@@ -59,7 +59,7 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
   return { revision, keys: moved.length, ...(survivor === null ? {} : { survivor }) };
 }
 
-/** Resolves with null if a majority answers, and otherwise with the master that has applied the most. */
+/** Resolves with null if a majority responds, and otherwise with the master that has applied the most. */
 async function findSurvivor({ store, status }: SnapshotSources): Promise<string | null> {
   try {
     await store.revision();

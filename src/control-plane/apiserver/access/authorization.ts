@@ -108,6 +108,6 @@ function refusalOf(user: User, { verb, group, resource, subresource, namespace }
 function attributesOf(request: ResourceRequest): ResourceAttributes {
   const { verb, group, resource, subresource, namespace, name, parameters } = request;
   const selector = name === '' ? parameters['fieldSelector'] : undefined;
-  const place = { verb, group, resource, subresource, namespace, name: requestedName(request) };
-  return { type: 'resource', ...place, ...(selector === undefined ? {} : { fieldSelector: selector }) };
+  const target = { verb, group, resource, subresource, namespace, name: requestedName(request) };
+  return { type: 'resource', ...target, ...(selector === undefined ? {} : { fieldSelector: selector }) };
 }

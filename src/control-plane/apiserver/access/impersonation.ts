@@ -1,6 +1,6 @@
 /**
- * Impersonation: a request is made as another user. The sender needs the right to `impersonate` that user and each of
- * the groups and extras. Models apiserver pkg/endpoints/filters/impersonation.
+ * Impersonation: a request is made as another user. The sender needs the permission to `impersonate` that user and each
+ * of the groups and extras. Models apiserver pkg/endpoints/filters/impersonation.
  */
 
 import { badRequest } from '../../../kubernetes/api/status-errors.ts';
@@ -52,19 +52,19 @@ function permissionsFor({ user, groups, uid, extra }: Impersonation): readonly R
   const account = splitServiceAccountUser(user);
   const who =
     account === undefined
-      ? right('', 'users', user)
-      : { ...right('', 'serviceaccounts', account.name), namespace: account.namespace };
+      ? permission('', 'users', user)
+      : { ...permission('', 'serviceaccounts', account.name), namespace: account.namespace };
   const extras = Object.entries(extra).flatMap(([key, values]) =>
-    values.map((value) => ({ ...right(authenticationGroup, 'userextras', value), subresource: key })),
+    values.map((value) => ({ ...permission(authenticationGroup, 'userextras', value), subresource: key })),
   );
   return [
     who,
-    ...groups.map((group) => right('', 'groups', group)),
+    ...groups.map((group) => permission('', 'groups', group)),
     ...extras,
-    ...(uid === '' ? [] : [right(authenticationGroup, 'uids', uid)]),
+    ...(uid === '' ? [] : [permission(authenticationGroup, 'uids', uid)]),
   ];
 }
 
-function right(group: string, resource: string, name: string): ResourceAttributes {
+function permission(group: string, resource: string, name: string): ResourceAttributes {
   return { type: 'resource', verb: 'impersonate', group, resource, subresource: '', namespace: '', name };
 }

@@ -1,6 +1,6 @@
 /**
- * To approve or sign a CertificateSigningRequest, a user needs the right to `approve` or `sign` for its signer, in
- * addition to the right to write the subresource. Models kubernetes
+ * To approve or sign a CertificateSigningRequest, a user needs the permission to `approve` or `sign` for its signer, in
+ * addition to the permission to write the subresource. Models kubernetes
  * plugin/pkg/admission/certificates/{approval,signing}.
  */
 
@@ -14,7 +14,7 @@ import type { AccessEnvironment } from './environment.ts';
 
 type Handler<Environment> = (environment: Environment, call: Call) => Flow<HandlerResult>;
 
-/** Returns a handler that first checks the user's right to the signer, by the signer's name or its domain. */
+/** Returns a handler that first checks the user's permission to the signer, by the signer's name or its domain. */
 export function asSigner<Environment extends AccessEnvironment>(
   verb: 'approve' | 'sign',
   handler: Handler<Environment>,

@@ -1,7 +1,7 @@
 /**
  * Checks the additional permissions that a user needs to write the status of a ResourceClaim. To allocate devices, the
- * user needs the right to `resourceclaims/binding`. To report the state of a device, the user needs the right to
- * `resourceclaims/driver` for the driver of the device. Models kubernetes pkg/registry/resource/utils.go
+ * user needs the permission to `resourceclaims/binding`. To report the state of a device, the user needs the permission
+ * to `resourceclaims/driver` for the driver of the device. Models kubernetes pkg/registry/resource/utils.go
  * AuthorizedForBinding and AuthorizedForDeviceStatus.
  */
 
@@ -101,10 +101,10 @@ function* refusalOfAll(
   permissions: readonly ResourceAttributes[],
 ): Flow<string | null> {
   let first: string | null = null;
-  for (const right of permissions) {
-    const { isAllowed, reason } = yield* decide(environment, user, right);
+  for (const permission of permissions) {
+    const { isAllowed, reason } = yield* decide(environment, user, permission);
     if (isAllowed) return null;
-    first ??= refusal(user, right, reason).message;
+    first ??= refusal(user, permission, reason).message;
   }
   return first;
 }

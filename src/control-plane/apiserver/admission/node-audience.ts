@@ -1,6 +1,6 @@
 /**
  * Checks the audiences of tokens that a kubelet requests. A kubelet may request the audiences that its pods name in a
- * projected volume, and those of the CSI drivers of their volumes. For other audiences, it needs the right to
+ * projected volume, and those of the CSI drivers of their volumes. For other audiences, it needs the permission to
  * `request-serviceaccounts-token-audience`. Models kubernetes plugin/pkg/admission/noderestriction
  * validateNodeServiceAccountAudience.
  */
@@ -39,8 +39,16 @@ export function* audienceProblem(
     if (driver !== '' && (yield* wantsAudience(environment, driver, audience))) return null;
   }
   const verb = 'request-serviceaccounts-token-audience';
-  const right = { type: 'resource', verb, group: '', resource: audience, subresource: '', namespace, name } as const;
-  if ((yield* decide(environment, user, right)).isAllowed) return null;
+  const permission = {
+    type: 'resource',
+    verb,
+    group: '',
+    resource: audience,
+    subresource: '',
+    namespace,
+    name,
+  } as const;
+  if ((yield* decide(environment, user, permission)).isAllowed) return null;
   return `${user.name} is not authorized to request tokens for audience ${quoted(audience)}`;
 }
 

@@ -12,7 +12,7 @@ import type { AdmissionAttributes } from './attributes.ts';
 import type { AdmissionEnvironment } from './environment.ts';
 import { refusedName } from './refused-name.ts';
 
-/** Throws StatusError Forbidden if the user lacks a right. */
+/** Throws StatusError Forbidden if the user lacks a permission. */
 export function checkOwnerPermissions(environment: AdmissionEnvironment, attributes: AdmissionAttributes): void {
   const problem = ownerProblem(environment, attributes);
   if (problem !== null) throw forbidden(attributes.served.info, refusedName(attributes), problem);
@@ -26,9 +26,9 @@ function ownerProblem(environment: AdmissionEnvironment, attributes: AdmissionAt
   const owners = object.metadata?.ownerReferences ?? [];
   const former = oldObject?.metadata.ownerReferences ?? [];
   if (equalSemantic(owners, former)) return null;
-  /** Returns the reason of the authorizer as Kubernetes shows it, or null if the user has the right. */
-  const denial = (right: Omit<ResourceAttributes, 'type'>): string | null => {
-    const { isAllowed, reason } = decideAtOnce(environment, user, { type: 'resource', ...right });
+  /** Returns the reason of the authorizer as Kubernetes shows it, or null if the user has the permission. */
+  const denial = (permission: Omit<ResourceAttributes, 'type'>): string | null => {
+    const { isAllowed, reason } = decideAtOnce(environment, user, { type: 'resource', ...permission });
     return isAllowed ? null : `${reason}, <nil>`;
   };
   const cannotDelete =
@@ -46,8 +46,8 @@ function ownerProblem(environment: AdmissionEnvironment, attributes: AdmissionAt
       const cause = `cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
       return `cannot set blockOwnerDeletion in this case because ${cause}: no matches for kind "${kind}" in version "${apiVersion}"`;
     }
-    const place = { group: info.group, resource: info.resource, namespace: info.isNamespaced ? namespace : '' };
-    const cannotBlock = denial({ ...finalizing, ...place, name: owner });
+    const target = { group: info.group, resource: info.resource, namespace: info.isNamespaced ? namespace : '' };
+    const cannotBlock = denial({ ...finalizing, ...target, name: owner });
     if (cannotBlock === null) continue;
     const cause = "an ownerReference refers to a resource you can't set finalizers on";
     return `cannot set blockOwnerDeletion if ${cause}: ${cannotBlock}`;

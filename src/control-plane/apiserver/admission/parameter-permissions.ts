@@ -97,11 +97,12 @@ function mayRead(
   what: Parameters,
 ): boolean {
   const { kind = '', apiVersion = '' } = paramKind ?? {};
-  const place = paramKind === undefined ? undefined : parseApiVersion(apiVersion);
-  const resource = place === undefined ? undefined : environment.catalog.registry.kind({ ...place, kind })?.resource;
+  const groupVersion = paramKind === undefined ? undefined : parseApiVersion(apiVersion);
+  const resource =
+    groupVersion === undefined ? undefined : environment.catalog.registry.kind({ ...groupVersion, kind })?.resource;
   const attributes = {
     type: 'resource',
-    group: place?.group ?? '*',
+    group: groupVersion?.group ?? '*',
     resource: resource ?? '*',
     subresource: '',
   } as const;

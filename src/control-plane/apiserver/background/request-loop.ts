@@ -104,7 +104,7 @@ export class Requests {
     const admitted = this.#levels.admit(api, flow, sinceMs, limitMs);
     const { id, effects } = this.#runner.start(admitted, limitMs, (end) => {
       const isOverdue = end.type === 'cancelled' && end.reason === 'deadline' && limitMs === allottedMs;
-      return this.#answered(request, api, sinceMs, isOverdue ? { type: 'returned', result: overdue() } : end);
+      return this.#replied(request, api, sinceMs, isOverdue ? { type: 'returned', result: overdue() } : end);
     });
     if (id === 0) return effects;
     this.#calls.set(request, { flow: id, sinceMs, isInternal: isInternal(api) });
@@ -220,16 +220,16 @@ export class Requests {
     return effects;
   }
 
-  #answered(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<HandlerResult>): readonly Effect[] {
+  #replied(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#calls.delete(request);
     const response = responseOf(this.#environment, api, end);
     this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
     if (response === null) return [];
-    const answer = this.#slowCalls.respond(
+    const reply = this.#slowCalls.respond(
       request,
-      this.#warnings.addTo(api, this.#environment.audit?.answered(api, response) ?? response),
+      this.#warnings.addTo(api, this.#environment.audit?.replied(api, response) ?? response),
     );
-    return end.type === 'returned' ? answer : [...answer, ...exceptionLog(end, api)];
+    return end.type === 'returned' ? reply : [...reply, ...exceptionLog(end, api)];
   }
 
   #opened(stream: StreamId, api: ResourceRequest, opening: Opening, end: FlowEnd<HandlerResult>): readonly Effect[] {
@@ -249,8 +249,8 @@ export class Requests {
     }
     const response = responseOf(this.#environment, api, end);
     if (response === null) return [];
-    requestMetrics.answered(api, sinceMs, response.status);
-    return refuse(stream, audit?.answered(api, response) ?? response);
+    requestMetrics.replied(api, sinceMs, response.status);
+    return refuse(stream, audit?.replied(api, response) ?? response);
   }
 }
 
@@ -271,7 +271,7 @@ function* handlePath(
   const forwarded = yield* handleExtensionPath(environment, request);
   if (forwarded !== null) return forwarded;
   if (request.path.startsWith('/openapi/')) yield* environment.openapiDescriptions.load();
-  return { type: 'complete', response: yield* paths.answer(request) };
+  return { type: 'complete', response: yield* paths.respond(request) };
 }
 
 /** Returns the response to a request that has no stream; null if the client has disconnected. */
@@ -310,7 +310,7 @@ function reply(request: RequestId, body: ApiResponse): Effect {
   return { type: 'reply', request, body };
 }
 
-/** Answers a stream that cannot be opened: a head with the status code, and one chunk with the Status. */
+/** Responds to a stream that cannot be opened: a head with the status code, and one chunk with the Status. */
 function refuse(stream: StreamId, { status, contentType, headers, warnings, bytes }: ApiResponse): readonly Effect[] {
   const head: ApiStreamItem = { type: 'head', status, contentType, headers, warnings };
   const chunk: ApiStreamItem = { type: 'chunk', bytes };

@@ -62,7 +62,7 @@ export interface FlagSettings extends FeatureSettings {
   readonly goawayChance?: number;
   /** The audit log and its policy. Absent: there is none. */
   readonly audit?: AuditSettings;
-  /** Texts for `Warning` headers in the first answers to each client. */
+  /** Texts for `Warning` headers in the first replies to each client. */
   readonly warnings?: readonly string[];
   /** Every user may do everything. */
   readonly allowsAll?: boolean;

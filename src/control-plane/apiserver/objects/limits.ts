@@ -30,7 +30,7 @@ export const followRetryMs = 50;
  */
 export const storeLostMs = 500;
 
-/** A replica that did not answer is avoided for this time, unless no other replica can be used. */
+/** A replica that did not respond is avoided for this time, unless no other replica can be used. */
 export const replicaSuspicionMs = 1_000;
 
 /**
@@ -40,7 +40,7 @@ export const replicaSuspicionMs = 1_000;
 export const storeProbeMs = 1_000;
 
 /**
- * If the store has not answered an API server for this time, the API server reports this, so that its clients move to
+ * If the store has not replied to an API server for this time, the API server reports this, so that its clients move to
  * another one.
  */
 export const storeSilenceMs = 3_000;
@@ -48,7 +48,7 @@ export const storeSilenceMs = 3_000;
 /** kube-apiserver closes a connection to etcd that has been silent for this time. */
 export const keepaliveMs = 40_000;
 
-/** The time in which the store must answer a health check, as in kube-apiserver. */
+/** The time in which the store must respond to a health check, as in kube-apiserver. */
 export const healthTimeoutMs = 2_000;
 
 /** kube-apiserver gives up its cache when etcd has refused its watch for this time, for lack of a leader. */

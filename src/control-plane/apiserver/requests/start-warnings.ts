@@ -1,6 +1,6 @@
 /**
  * Sends the warnings about the flags of an API server to its clients, because tests hide what the server prints. Only
- * the first answers for each program and verb have them, so that they do not fill its log.
+ * the first replies for each program and verb have them, so that they do not fill its log.
  */
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import { isOpenPath } from '../access/authorization.ts';

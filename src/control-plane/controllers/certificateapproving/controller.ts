@@ -1,5 +1,5 @@
 /**
- * Approves requests of kubelets for client certificates if the sender has the right to create
+ * Approves requests of kubelets for client certificates if the sender has the permission to create
  * `certificatesigningrequests/selfnodeclient`, or `nodeclient` for another node. The same applies to `machine` and the
  * certificates of machines that join. Keys are names.
  * Models kubernetes pkg/controller/certificates/approver/sarapprove.go.
@@ -25,9 +25,9 @@ const reviewResource = { group: 'authorization.k8s.io', version: 'v1', resource:
 
 interface Right {
   readonly subresource: string;
-  /** The reason of the approval if the sender has the right. */
+  /** The reason of the approval if the sender has the permission. */
   readonly message: string;
-  /** The right counts only for a certificate in the name of the sender. */
+  /** The permission counts only for a certificate in the name of the sender. */
   readonly isForSelf?: boolean;
 }
 

@@ -22,14 +22,14 @@ export interface DaemonSetKinds {
 export function daemonSetKeys(change: CacheChange<DaemonSetKinds>, caches: Caches<DaemonSetKinds>): readonly string[] {
   if (change.cache === 'daemonSets') return sidesOf(change).slice(0, 1).map(objectKey);
   if (change.cache === 'nodes') {
-    if (isSamePlace(change.old, change.object)) return [];
+    if (isSameForScheduling(change.old, change.object)) return [];
     return [...caches.daemonSets.values()].map(objectKey);
   }
   return ownerKeys(change, 'DaemonSet', caches.daemonSets, selectorOf);
 }
 
 /** Tells whether a change of a node, such as a heartbeat, has no effect on where pods may run. */
-function isSamePlace(old: Node | null, node: Node | null): boolean {
+function isSameForScheduling(old: Node | null, node: Node | null): boolean {
   if (old === null || node === null) return false;
   const { taints: oldTaints, unschedulable: wasUnschedulable } = old.spec ?? {};
   const { taints, unschedulable } = node.spec ?? {};

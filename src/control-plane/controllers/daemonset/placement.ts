@@ -33,7 +33,7 @@ export interface PlaceChange {
 const asItIs: PlaceChange = { isMissing: false, finished: [], excess: [] };
 
 /** Groups pods by the node that they are meant for. Nodes that need no pod and have none are left out. */
-export function placesOf(
+export function slotsOf(
   nodes: readonly Node[],
   pods: readonly Pod[],
   judge: (node: Node) => Eligibility,
@@ -59,13 +59,13 @@ export function strandedPods(nodes: readonly Node[], pods: readonly Pod[]): read
 }
 
 export function placeChange(
-  place: NodeSlot,
+  slot: NodeSlot,
   daemonSet: DaemonSet,
   hash: string,
   surges: boolean,
   nowMs: WallMs,
 ): PlaceChange {
-  const { eligibility, pods } = place;
+  const { eligibility, pods } = slot;
   if (eligibility.shouldRun && pods.length === 0) return { ...asItIs, isMissing: true };
   const staying = pods.filter((pod) => !isBeingDeleted(pod));
   if (!eligibility.mayStay) return { ...asItIs, excess: staying };

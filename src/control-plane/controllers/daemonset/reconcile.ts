@@ -27,7 +27,7 @@ import { controllerRevisionResource, daemonSetResource, podResource } from '../r
 import { prunedRevisions, type RevisionHistory, revisionHistory } from '../revision-history.ts';
 import { nodeJudge, templateForNode } from './eligibility.ts';
 import type { DaemonSetObserved } from './observe.ts';
-import { hashLabel, type NodeSlot, placeChange, placesOf, strandedPods, targetNode } from './placement.ts';
+import { hashLabel, type NodeSlot, placeChange, slotsOf, strandedPods, targetNode } from './placement.ts';
 import { allowsSurge, updateStep } from './rolling-update.ts';
 import { daemonSetStatus, isSameStatus } from './status.ts';
 
@@ -56,11 +56,11 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
   // again.
   const present = pods.filter((pod) => !isStopped(pod));
   const stopped = pods.filter(isStopped);
-  const places = placesOf(observed.nodes, present, nodeJudge(daemonSet));
+  const slots = slotsOf(observed.nodes, present, nodeJudge(daemonSet));
   const history = historyOf(observed);
   const hash = history.updateRevision === null ? '' : (labelsOf(history.updateRevision)[hashLabel] ?? '');
   const { wallMs } = context;
-  const status = daemonSetStatus(daemonSet, places, { hash, collisionCount: history.collisionCount, wallMs });
+  const status = daemonSetStatus(daemonSet, slots, { hash, collisionCount: history.collisionCount, wallMs });
   const isSame = isSameStatus(daemonSet.status, status);
   const head: readonly ApiCall[] = [
     ...claimWrites(daemonSet, podResource, observed.pods),
@@ -69,7 +69,7 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
     ...(isSame ? [] : [update(daemonSetResource, { ...daemonSet, status } as DaemonSet, 'status')]),
   ];
   if (history.updateRevision === null) return plan([head]);
-  const change = changeOf(observed, places, hash, context);
+  const change = changeOf(observed, slots, hash, context);
   const made = change.creations.slice(0, daemonBurst).map((name) => daemonPod(daemonSet, name, hash, context));
   const doomed = change.deletions.slice(0, daemonBurst);
   const failure = podFailure(context);
@@ -106,7 +106,7 @@ function historyOf({ daemonSet, revisions, isRevisionNameTaken }: DaemonSetObser
 
 function changeOf(
   observed: DaemonSetObserved,
-  places: readonly NodeSlot[],
+  slots: readonly NodeSlot[],
   hash: string,
   context: ReconcileContext<Backoffs>,
 ): Change {
@@ -116,9 +116,9 @@ function changeOf(
   const deletions: Pod[] = [...strandedPods(nodes, pods.owned)];
   const events: EventRecord[] = [];
   let waitMs = Number.POSITIVE_INFINITY;
-  for (const place of places) {
-    const { isMissing, finished, excess } = placeChange(place, daemonSet, hash, surges, context.wallMs);
-    if (isMissing) creations.push(place.name);
+  for (const slot of slots) {
+    const { isMissing, finished, excess } = placeChange(slot, daemonSet, hash, surges, context.wallMs);
+    if (isMissing) creations.push(slot.name);
     deletions.push(...excess);
     for (const pod of finished) {
       const leftMs = finishedInMs(daemonSet, pod, context);
@@ -131,7 +131,7 @@ function changeOf(
   if (creations.length + deletions.length > 0 || daemonSet.spec.updateStrategy?.type === 'OnDelete') {
     return { creations, deletions, events, waitMs };
   }
-  return { ...updateStep(daemonSet, places, hash, context.wallMs), events, waitMs };
+  return { ...updateStep(daemonSet, slots, hash, context.wallMs), events, waitMs };
 }
 
 /** Returns the milliseconds until a failed pod is replaced: 0 for the first, then a back-off that doubles each time. */
@@ -147,19 +147,19 @@ function finishedInMs(daemonSet: DaemonSet, pod: Pod, { memory, monotonicMs }: R
 }
 
 function finishedEvent(daemonSet: DaemonSet, pod: Pod): EventRecord {
-  const place = `${namespaceOf(pod)}/${nameOf(pod)} on node ${targetNode(pod)}`;
+  const label = `${namespaceOf(pod)}/${nameOf(pod)} on node ${targetNode(pod)}`;
   return pod.status?.phase === 'Failed'
     ? {
         object: daemonSet,
         type: 'Warning',
         reason: 'FailedDaemonPod',
-        message: `Found failed daemon pod ${place}, will try to kill it`,
+        message: `Found failed daemon pod ${label}, will try to kill it`,
       }
     : {
         object: daemonSet,
         type: 'Normal',
         reason: 'SucceededDaemonPod',
-        message: `Found succeeded daemon pod ${place}, will try to delete it`,
+        message: `Found succeeded daemon pod ${label}, will try to delete it`,
       };
 }
 

@@ -37,12 +37,12 @@ export function allowsSurge({ spec }: DaemonSet): boolean {
   return type === 'RollingUpdate' && (scaledValue(rollingUpdate?.maxSurge ?? 0, 100, 'up') ?? 0) > 0;
 }
 
-export function updateStep(daemonSet: DaemonSet, places: readonly NodeSlot[], hash: string, nowMs: WallMs): UpdateStep {
-  const desired = places.filter(({ eligibility }) => eligibility.shouldRun).length;
+export function updateStep(daemonSet: DaemonSet, slots: readonly NodeSlot[], hash: string, nowMs: WallMs): UpdateStep {
+  const desired = slots.filter(({ eligibility }) => eligibility.shouldRun).length;
   const limits = updateLimits(daemonSet, desired);
   const minReadySeconds = daemonSet.spec.minReadySeconds ?? 0;
   const isAvailable = (pod: Pod): boolean => availableInMs(pod, minReadySeconds, nowMs) === 0;
-  const pairs = places.map((place) => pairOn(place, hash));
+  const pairs = slots.map((slot) => pairOn(slot, hash));
   if (limits.surge === 0) return replaced(pairs, limits.unavailable, isAvailable);
   const leaving = pairs.filter(isLeaving);
   const step = surged(

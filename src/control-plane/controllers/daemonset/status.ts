@@ -13,17 +13,17 @@ import { isOfRevision, type NodeSlot } from './placement.ts';
 /** Counts each node once, by the oldest of its pods. */
 export function daemonSetStatus(
   daemonSet: DaemonSet,
-  places: readonly NodeSlot[],
+  slots: readonly NodeSlot[],
   { hash, collisionCount, wallMs }: { readonly hash: string; readonly collisionCount: number; readonly wallMs: WallMs },
 ): DaemonSetStatus {
   const minReadySeconds = daemonSet.spec.minReadySeconds ?? 0;
-  const wanted = places.filter(({ eligibility }) => eligibility.shouldRun);
+  const wanted = slots.filter(({ eligibility }) => eligibility.shouldRun);
   const oldest = wanted.flatMap(({ pods }) => pods.slice(0, 1));
   const available = oldest.filter((pod) => availableInMs(pod, minReadySeconds, wallMs) === 0).length;
   const { conditions } = daemonSet.status ?? {};
   return {
     currentNumberScheduled: oldest.length,
-    numberMisscheduled: places.filter(({ eligibility, pods }) => !eligibility.shouldRun && pods.length > 0).length,
+    numberMisscheduled: slots.filter(({ eligibility, pods }) => !eligibility.shouldRun && pods.length > 0).length,
     desiredNumberScheduled: wanted.length,
     numberReady: oldest.filter(isReady).length,
     observedGeneration: generationOf(daemonSet),

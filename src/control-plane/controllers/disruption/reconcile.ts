@@ -152,8 +152,8 @@ function pendingDisruptions(
     if (time === undefined || isBeingDeleted(pod)) continue;
     if (dueMs(time) >= nowMs) pending.set(nameOf(pod), time);
     else {
-      const place = `${namespaceOf(budget)}/${nameOf(budget)}`;
-      const message = `Pod was expected by PDB ${place} to be deleted but it wasn't`;
+      const label = `${namespaceOf(budget)}/${nameOf(budget)}`;
+      const message = `Pod was expected by PDB ${label} to be deleted but it wasn't`;
       events.push({ object: pod, type: 'Warning', reason: 'NotDeleted', message });
     }
   }

@@ -9,7 +9,7 @@ import { type SliceKinds, sliceKeys } from './keys.ts';
 import { observeSlices, reconcileSlices, type SliceObserved } from './reconcile.ts';
 
 /** Returns the part of a node that matters here: its zone, CPU and readiness. */
-function placeOf({ apiVersion, kind, metadata, status }: Node): Node {
+function trimmedNode({ apiVersion, kind, metadata, status }: Node): Node {
   const ready = findCondition(status?.conditions, 'Ready');
   const { allocatable } = status ?? {};
   return {
@@ -29,7 +29,7 @@ export const endpointSliceController: Controller<SliceKinds, SliceObserved> = {
   watches: {
     services: { resource: serviceResource, output: 'object', indexes: { namespace: byNamespace } },
     pods: { resource: podResource, output: 'object', indexes: { namespace: byNamespace } },
-    nodes: { resource: nodeResource, output: 'object', indexes: {}, keep: placeOf },
+    nodes: { resource: nodeResource, output: 'object', indexes: {}, keep: trimmedNode },
     slices: { resource: endpointSliceResource, output: 'object', indexes: { service: byLabel(serviceNameLabel) } },
   },
   remember: () => null,

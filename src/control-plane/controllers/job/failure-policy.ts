@@ -41,8 +41,8 @@ function matchExitCodes(
     return values.includes(code) === (operator === 'In');
   });
   if (found === undefined) return null;
-  const place = `${namespaceOf(pod)}/${nameOf(pod)}`;
-  return `Container ${found.name} for pod ${place} failed with exit code ${failedWith(found)} matching ${action} rule at index ${index}`;
+  const label = `${namespaceOf(pod)}/${nameOf(pod)}`;
+  return `Container ${found.name} for pod ${label} failed with exit code ${failedWith(found)} matching ${action} rule at index ${index}`;
 }
 
 /** Returns the exit code; undefined for 0, which matches no rule, whatever its operator. */

@@ -70,8 +70,8 @@ export function namespaceController(
 function contentWatches(caches: Caches<NamespaceKinds>, builtIn: readonly ServedResource[]): Record<string, Watched> {
   const [first, second] = cacheOf(caches, namespaces).by(emptying, emptying);
   if (first === undefined) return {};
-  const place = second === undefined ? { namespace: nameOf(first) } : {};
-  const common = { output: 'metadata', indexes: contentIndexes, ...place } as const;
+  const target = second === undefined ? { namespace: nameOf(first) } : {};
+  const common = { output: 'metadata', indexes: contentIndexes, ...target } as const;
   const watches: Record<string, Watched> = {};
   for (const info of customContents(caches)) watches[cacheName(info)] = { resource: bareResource(info), ...common };
   for (const info of builtIn) watches[cacheName(info)] = { resource: bareResource(info), isOptional: false, ...common };

@@ -16,7 +16,7 @@ export interface Remaining {
 }
 
 export interface ExtensionContents {
-  /** All resources that can be deleted, of the servers that have answered. */
+  /** All resources that can be deleted, of the servers that have replied. */
   readonly resources: readonly ExtendedResource[];
   /** Remaining objects of the resources that were known before. */
   readonly remaining: readonly Remaining[];

@@ -3,7 +3,7 @@
  * may need other objects, and other objects may protect against them (KEP-5080). Then all other resources are deleted
  * as collections, whatever the caches show. Nothing can be created in a namespace that is being deleted, so this leaves
  * only objects with finalizers. Later reconciles delete again where unmarked objects are left. When the namespace is
- * empty, its finalizer is removed through the finalize subresource. While an extension API server does not answer, the
+ * empty, its finalizer is removed through the finalize subresource. While an extension API server does not respond, the
  * namespace does not count as empty.
  */
 

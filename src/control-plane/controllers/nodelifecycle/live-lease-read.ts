@@ -14,7 +14,7 @@ export function leaseRequest(node: Node): RequestSubject {
   return { verb: 'get', resource: leaseResource, namespace: leaseNamespace, name: nameOf(node) };
 }
 
-/** Tells whether the API shows no later renewal than the cache; false if it does not answer. */
+/** Tells whether the API shows no later renewal than the cache; false if it does not respond. */
 export function confirmsSilence(response: ApiOutcome | undefined, cached: Lease | undefined): boolean {
   if (response === undefined || response.type === 'unanswered') return false;
   // Any other error says nothing about the node.

@@ -163,8 +163,8 @@ function judgeExternal(
 ): MetricVerdict {
   const selector = formatLabelSelector(compileLabelSelector(metric.selector ?? {}));
   const fail = (cause: string): MetricVerdict => {
-    const place = `${situation.pods[0]?.metadata.namespace ?? ''}/${metric.name}/${selector}`;
-    const message = `unable to get external metric ${place}: ${cause}`;
+    const label = `${situation.pods[0]?.metadata.namespace ?? ''}/${metric.name}/${selector}`;
+    const message = `unable to get external metric ${label}: ${cause}`;
     const outer = `failed to get ${metric.name} external metric value: ${message}`;
     return { type: 'failed', reason: 'FailedGetExternalMetric', message, outer };
   };

@@ -95,8 +95,8 @@ function resourceOf(
       return { ...groupVersion, resource: spec.names.plural };
     }
   }
-  const place = `${kind}" in version "${apiVersionOf(groupVersion)}`;
-  return `unable to determine resource for scale target reference: no matches for kind "${place}"`;
+  const label = `${kind}" in version "${apiVersionOf(groupVersion)}`;
+  return `unable to determine resource for scale target reference: no matches for kind "${label}"`;
 }
 
 function requestsOf(
@@ -106,9 +106,9 @@ function requestsOf(
 ): readonly Query[] {
   const namespace = namespaceOf(autoscaler);
   const { scaleTargetRef, metrics = [] } = autoscaler.spec;
-  const place = { namespace, name: scaleTargetRef.name };
+  const location = { namespace, name: scaleTargetRef.name };
   const requests: Query[] = [
-    { purpose: { type: 'scale' }, subject: { verb: 'get', resource: target, subresource: 'scale', ...place } },
+    { purpose: { type: 'scale' }, subject: { verb: 'get', resource: target, subresource: 'scale', ...location } },
   ];
   if (metrics.some(({ type }) => type === 'Resource' || type === 'ContainerResource')) {
     const subject: RequestSubject = { verb: 'list', resource: metricsResource, namespace };

@@ -120,7 +120,7 @@ function draftOf({ status }: HorizontalPodAutoscaler, { wallMs }: Context): Draf
   };
 }
 
-/** Returns an error message if there is no scale, and `later` if the API server did not answer. */
+/** Returns an error message if there is no scale, and `later` if the API server did not respond. */
 function scaleResponse({ target, requests }: AutoscalerObserved, { responses }: Context): Scale | string {
   if (typeof target === 'string') return target;
   const response = responses[requests.findIndex(({ purpose }) => purpose.type === 'scale')];

@@ -127,14 +127,14 @@ function concernedKeys(
 function observe(key: string, caches: Caches<ResourceClaimKinds>): ResourceClaimObserved | null {
   const { pods, slices } = caches as Later;
   const [type, namespace, name] = key.split('/');
-  const place = `${namespace}/${name}`;
+  const label = `${namespace}/${name}`;
   if (type === 'claim') {
-    const claim = caches.claims.get(place);
+    const claim = caches.claims.get(label);
     if (claim === undefined) return null;
     const own = poolsOf(claim).flatMap((pool) => slices?.by('pool', pool) ?? []);
     return { type: 'claim', claim, pods: podsOf(claim, pods), taints: taintsOf(devicesOf(claim), own) };
   }
-  const pod = pods?.get(place);
+  const pod = pods?.get(label);
   if (pod?.spec.resourceClaims === undefined) return null;
   const named = claimNamesOf(pod).flatMap((each) => caches.claims.get(`${namespace}/${each}`) ?? []);
   const claims = [...caches.claims.by('owner', pod.metadata.uid ?? ''), ...named];

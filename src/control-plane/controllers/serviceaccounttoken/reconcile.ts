@@ -51,8 +51,8 @@ export function tokenReads({ secret, name, account }: TokenSecretObserved): read
     metadata: {},
     spec: { audiences: [], expirationSeconds: lifetimeSeconds, boundObjectRef },
   };
-  const place = { resource: serviceAccountResource, subresource: 'token', namespace: namespaceOf(secret), name };
-  return [{ verb: 'create', ...place, body }];
+  const target = { resource: serviceAccountResource, subresource: 'token', namespace: namespaceOf(secret), name };
+  return [{ verb: 'create', ...target, body }];
 }
 
 export function reconcileTokenSecret(

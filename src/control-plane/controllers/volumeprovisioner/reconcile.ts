@@ -10,7 +10,7 @@ import type { VolumeAttachment } from '../../../kubernetes/kinds/volumeattachmen
 import { create, type EventRecord, nothingToDo, type Plan, patch, plan, remove } from '../plan.ts';
 import { persistentVolumeClaimResource, persistentVolumeResource } from '../resources.ts';
 import { cloudProvisioner, isOurs, localProvisioner, provisionedByAnnotation } from '../storage.ts';
-import { placeFor, type VolumeTopology } from './topology.ts';
+import { topologyFor, type VolumeTopology } from './topology.ts';
 import { volumeFor } from './volume.ts';
 
 export type ProvisionerObserved =
@@ -47,18 +47,18 @@ function provision(observed: ClaimObserved): Plan {
   }
   const problem = problemWith(claim, storageClass);
   if (problem !== null) return refuse(claim, problem, false);
-  const place = placeFor(claim, storageClass, selected, observed.nodes);
-  if (place.type === 'none') return refuse(claim, place.message, selected !== undefined);
-  return make(claim, storageClass, volumeName, place);
+  const topology = topologyFor(claim, storageClass, selected, observed.nodes);
+  if (topology.type === 'none') return refuse(claim, topology.message, selected !== undefined);
+  return make(claim, storageClass, volumeName, topology);
 }
 
 function make(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   volumeName: string,
-  place: VolumeTopology,
+  topology: VolumeTopology,
 ): Plan {
-  const volume = volumeFor(claim, storageClass, volumeName, place);
+  const volume = volumeFor(claim, storageClass, volumeName, topology);
   const key = JSON.stringify(`${namespaceOf(claim)}/${nameOf(claim)}`);
   const tell = (reason: string, message: string): EventRecord => ({ object: claim, type: 'Normal', reason, message });
   return plan([[create(persistentVolumeResource, volume, [409])]], {

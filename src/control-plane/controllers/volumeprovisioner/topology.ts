@@ -26,13 +26,13 @@ interface Selected {
   readonly node: Node | undefined;
 }
 
-export function placeFor(
+export function topologyFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   selected: Selected | undefined,
   nodes: () => readonly Node[],
 ): VolumeTopology | NoTopology {
-  if (selected !== undefined) return placeOf(selected, storageClass);
+  if (selected !== undefined) return topologyOfNode(selected, storageClass);
   const { provisioner } = storageClass;
   const allowed = nodes().filter((node) => isAllowed(node, storageClass));
   if (provisioner === minikubeProvisioner && allowed.length > 0) {
@@ -47,7 +47,7 @@ export function placeFor(
   return zone === '' ? { type: 'anywhere' } : { type: 'zone', zone };
 }
 
-function placeOf({ name, node }: Selected, storageClass: StorageClass): VolumeTopology | NoTopology {
+function topologyOfNode({ name, node }: Selected, storageClass: StorageClass): VolumeTopology | NoTopology {
   if (node === undefined)
     return { type: 'none', message: `error getting selected node: node ${JSON.stringify(name)} not found` };
   if (!isAllowed(node, storageClass)) {

@@ -17,7 +17,7 @@ export function volumeFor(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   name: string,
-  place: VolumeTopology,
+  topology: VolumeTopology,
 ): PersistentVolume {
   const { provisioner, reclaimPolicy = 'Delete', mountOptions } = storageClass;
   return {
@@ -26,7 +26,7 @@ export function volumeFor(
     metadata: {
       name,
       annotations: { [provisionedByAnnotation]: provisioner },
-      ...(place.type === 'zone' ? { labels: { [zoneLabel]: place.zone } } : {}),
+      ...(topology.type === 'zone' ? { labels: { [zoneLabel]: topology.zone } } : {}),
     },
     spec: {
       capacity: { storage: claim.spec.resources?.requests?.['storage'] ?? '0' },
@@ -42,7 +42,7 @@ export function volumeFor(
       storageClassName: nameOf(storageClass),
       volumeMode: claim.spec.volumeMode ?? 'Filesystem',
       ...(mountOptions === undefined ? {} : { mountOptions }),
-      ...sourceOf(claim, storageClass, name, place),
+      ...sourceOf(claim, storageClass, name, topology),
     },
   };
 }
@@ -51,15 +51,15 @@ function sourceOf(
   claim: PersistentVolumeClaim,
   { parameters }: StorageClass,
   name: string,
-  place: VolumeTopology,
+  topology: VolumeTopology,
 ): PersistentVolumeSpec {
-  if (place.type === 'node') {
+  if (topology.type === 'node') {
     const path = `${localFolder}/${name}_${namespaceOf(claim)}_${nameOf(claim)}`;
-    return { local: { path }, nodeAffinity: onlyWhere(hostnameLabel, place.hostname) };
+    return { local: { path }, nodeAffinity: onlyWhere(hostnameLabel, topology.hostname) };
   }
   const attributes = parameters === undefined ? {} : { volumeAttributes: parameters };
   const csi = { driver: cloudDriver, volumeHandle: name, ...attributes };
-  return place.type === 'zone' ? { csi, nodeAffinity: onlyWhere(zoneLabel, place.zone) } : { csi };
+  return topology.type === 'zone' ? { csi, nodeAffinity: onlyWhere(zoneLabel, topology.zone) } : { csi };
 }
 
 function onlyWhere(key: string, value: string): VolumeNodeAffinity {

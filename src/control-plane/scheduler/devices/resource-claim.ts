@@ -90,10 +90,10 @@ interface Want {
 function requestsFor({ spec }: Pod, { name, deviceClass }: ServedResource): Found {
   const wants = [...(spec.initContainers ?? []), ...spec.containers].flatMap((container, index): readonly Want[] => {
     const count = amountsOf(container.resources?.requests).get(name) ?? 0;
-    const place = Object.keys(container.resources?.requests ?? {})
+    const position = Object.keys(container.resources?.requests ?? {})
       .sort()
       .indexOf(name);
-    return count === 0 ? [] : [{ container, index, count, requestName: `container-${index}-request-${place}` }];
+    return count === 0 ? [] : [{ container, index, count, requestName: `container-${index}-request-${position}` }];
   });
   const initCount = spec.initContainers?.length ?? 0;
   const isPlainInit = ({ container, index }: Want): boolean =>

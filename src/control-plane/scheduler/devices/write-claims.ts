@@ -174,8 +174,8 @@ type Change = {
 };
 
 function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): Flow<Written | null> {
-  const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const response = yield* persist(() => api.call({ ...place, ...change, fence }));
+  const target = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
+  const response = yield* persist(() => api.call({ ...target, ...change, fence }));
   if (response.type === 'done') return response.object as ResourceClaim;
   if (response.type === 'unanswered') return `claim ${wordOf(claim)}: no API server answers`;
   if (response.status.code === 409 && !isFenceRefusal(response.status)) return null;
@@ -183,8 +183,8 @@ function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): F
 }
 
 function* read(claim: ResourceClaim, { api }: Writer): Flow<Written> {
-  const place = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
-  const response = yield* persist(() => api.call({ ...place, verb: 'get' }));
+  const target = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
+  const response = yield* persist(() => api.call({ ...target, verb: 'get' }));
   if (response.type === 'done') return response.object as ResourceClaim;
   const cause = response.type === 'refused' ? (response.status.message ?? '') : 'no API server answers';
   return `get updated claim ${wordOf(claim)} after conflict: ${cause}`;

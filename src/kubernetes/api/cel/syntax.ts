@@ -55,7 +55,7 @@ export function parseExpression(text: string): Node {
 
 class Parser {
   readonly #tokens: readonly Token[];
-  #place = 0;
+  #position = 0;
   #nodes = 0;
   #depth = 0;
 
@@ -70,7 +70,7 @@ class Parser {
   }
 
   get #token(): Token {
-    return this.#tokens[this.#place] as Token;
+    return this.#tokens[this.#position] as Token;
   }
 
   #expression(): Node {
@@ -227,7 +227,7 @@ class Parser {
 
   #next(): Token {
     const token = this.#token;
-    this.#place += 1;
+    this.#position += 1;
     return token;
   }
 

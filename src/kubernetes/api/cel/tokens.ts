@@ -15,9 +15,9 @@ export interface Token {
 /** An error in an expression, with its position. */
 export class CompileError extends Error {
   readonly place: number;
-  constructor(message: string, place: number) {
+  constructor(message: string, index: number) {
     super(message);
-    this.place = place;
+    this.place = index;
   }
 }
 
@@ -72,13 +72,13 @@ function matched(pattern: RegExp, expression: string, start: number): string {
   return pattern.exec(expression)?.[0] ?? '';
 }
 
-function numberValue(digits: string, place: number): CelValue {
+function numberValue(digits: string, index: number): CelValue {
   if (/^\d*\.|^\d+[eE]/.test(digits)) return Number(digits);
   const isUnsigned = /[uU]$/.test(digits);
   const value = BigInt(isUnsigned ? digits.slice(0, -1) : digits);
   // 2^63 is allowed, because a minus can precede it. The minus is an operator of its own.
   if (value > (isUnsigned ? 2n ** 64n - 1n : 2n ** 63n)) {
-    throw new CompileError(`invalid ${isUnsigned ? 'uint' : 'int'} literal`, place);
+    throw new CompileError(`invalid ${isUnsigned ? 'uint' : 'int'} literal`, index);
   }
   return isUnsigned ? new Uint(value) : value;
 }
@@ -96,14 +96,14 @@ const escape =
   /\\(?:[xX]([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-3][0-7]{2})|([abfnrtv])|([\\?"'`])|([\s\S]))/g;
 
 /** Returns the value of a string or bytes literal. In bytes, a numeric escape sequence is one byte. */
-function textValue(literal: string, isRaw: boolean, place: number): CelValue {
+function textValue(literal: string, isRaw: boolean, index: number): CelValue {
   const [, prefix = '', quotes = '', body = ''] = /^([a-zA-Z]*)("""|'''|"|')([\s\S]*)\2$/.exec(literal) ?? [];
   const isBytes = /b/i.test(prefix);
   if (isRaw || (quotes !== '' && !body.includes('\\'))) return isBytes ? utf8(body) : body;
   const pieces: (string | number)[] = [];
   let last = 0;
   for (const found of body.matchAll(escape)) {
-    pieces.push(body.slice(last, found.index), unescaped(found, isBytes, place));
+    pieces.push(body.slice(last, found.index), unescaped(found, isBytes, index));
     last = found.index + found[0].length;
   }
   pieces.push(body.slice(last));
@@ -111,7 +111,7 @@ function textValue(literal: string, isRaw: boolean, place: number): CelValue {
   return new Uint8Array(pieces.flatMap((piece) => (typeof piece === 'number' ? [piece] : [...utf8(piece)])));
 }
 
-function unescaped(found: RegExpExecArray, isBytes: boolean, place: number): string | number {
+function unescaped(found: RegExpExecArray, isBytes: boolean, index: number): string | number {
   const [all, pair, four, eight, octal, letter, itself] = found;
   if (letter !== undefined) return escapes[letter] as string;
   if (itself !== undefined) return itself;
@@ -119,7 +119,7 @@ function unescaped(found: RegExpExecArray, isBytes: boolean, place: number): str
   const isByte = pair !== undefined || octal !== undefined;
   const isPoint = code <= 0x10_ff_ff && !(code >= 0xd8_00 && code < 0xe0_00);
   if (Number.isNaN(code) || (isBytes ? !isByte : !isPoint)) {
-    throw new CompileError(`Syntax error: unable to unescape string: ${all}`, place);
+    throw new CompileError(`Syntax error: unable to unescape string: ${all}`, index);
   }
   return isBytes ? code : String.fromCodePoint(code);
 }

@@ -60,27 +60,27 @@ export function typeOf(made: StaticType): StaticType {
 /** Parses `string.(int, list<A>) bool`, or `(string) bool` for a global function. */
 export function parseSignature(text: string): Signature {
   const words = text.match(/[\w.]*\w|[(),<>]|\./g) ?? [];
-  let place = 0;
+  let index = 0;
   const next = (): string => {
-    place += 1;
-    return words[place - 1] ?? '';
+    index += 1;
+    return words[index - 1] ?? '';
   };
   const type = (): StaticType => {
     const name = next();
     const inner: StaticType[] = [];
-    if (words[place] !== '<') return { name, inner };
+    if (words[index] !== '<') return { name, inner };
     while (next() !== '>') inner.push(type());
     return { name, inner };
   };
   const parameters: StaticType[] = [];
-  const isMember = words[place] !== '(';
+  const isMember = words[index] !== '(';
   if (isMember) {
     parameters.push(type());
     next();
   }
   next();
-  while (words[place] !== ')') {
-    if (words[place] === ',') next();
+  while (words[index] !== ')') {
+    if (words[index] === ',') next();
     parameters.push(type());
   }
   next();

@@ -33,7 +33,7 @@ class Scanner {
   /** Numbers with a decimal point or an exponent: their original spelling by path. */
   readonly fractions = new Map<string, string>();
   readonly #text: string;
-  #place = 0;
+  #offset = 0;
   #depth = 0;
 
   constructor(text: string) {
@@ -43,12 +43,12 @@ class Scanner {
   document(): void {
     this.#value('');
     this.#skipSpace();
-    if (this.#place < this.#text.length) this.#fail('after top-level value');
+    if (this.#offset < this.#text.length) this.#fail('after top-level value');
   }
 
   #value(path: string): void {
     this.#skipSpace();
-    const character = this.#text[this.#place];
+    const character = this.#text[this.#offset];
     if (this.#depth > depthMax) throw new Malformed('exceeded max depth');
     this.#depth += 1;
     if (character === '{') this.#object(path);
@@ -63,25 +63,25 @@ class Scanner {
   }
 
   #object(path: string): void {
-    this.#place += 1;
+    this.#offset += 1;
     const names = new Set<string>();
     if (this.#takes('}')) return;
     for (;;) {
       this.#skipSpace();
-      if (this.#text[this.#place] !== '"') this.#fail('looking for beginning of object key string');
+      if (this.#text[this.#offset] !== '"') this.#fail('looking for beginning of object key string');
       const name = this.#string();
-      const place = path === '' ? name : `${path}.${name}`;
-      if (names.has(name) && this.duplicates.length < duplicatesMax) this.duplicates.push(place);
+      const fieldPath = path === '' ? name : `${path}.${name}`;
+      if (names.has(name) && this.duplicates.length < duplicatesMax) this.duplicates.push(fieldPath);
       names.add(name);
       if (!this.#takes(':')) this.#fail('after object key');
-      this.#value(place);
+      this.#value(fieldPath);
       if (this.#takes('}')) return;
       if (!this.#takes(',')) this.#fail('after object key:value pair');
     }
   }
 
   #array(path: string): void {
-    this.#place += 1;
+    this.#offset += 1;
     if (this.#takes(']')) return;
     for (let index = 0; ; index += 1) {
       this.#value(`${path}[${index}]`);
@@ -92,71 +92,71 @@ class Scanner {
 
   /** Returns the text between the quotes, with escape sequences decoded. */
   #string(): string {
-    const start = this.#place;
-    this.#place += 1;
+    const start = this.#offset;
+    this.#offset += 1;
     for (;;) {
-      const character = this.#text[this.#place];
+      const character = this.#text[this.#offset];
       if (character === undefined || character < ' ') this.#fail('in string literal');
-      this.#place += 1;
-      if (character === '"') return JSON.parse(this.#text.slice(start, this.#place)) as string;
+      this.#offset += 1;
+      if (character === '"') return JSON.parse(this.#text.slice(start, this.#offset)) as string;
       if (character === '\\') this.#escape();
     }
   }
 
   #escape(): void {
-    const character = this.#text[this.#place];
+    const character = this.#text[this.#offset];
     if (character === undefined || !'"\\/bfnrtu'.includes(character)) this.#fail('in string escape code');
-    this.#place += 1;
+    this.#offset += 1;
     if (character !== 'u') return;
     for (let digit = 0; digit < 4; digit += 1) {
-      if (!/^[0-9a-fA-F]$/.test(this.#text[this.#place] ?? '')) this.#fail('in \\u hexadecimal character escape');
-      this.#place += 1;
+      if (!/^[0-9a-fA-F]$/.test(this.#text[this.#offset] ?? '')) this.#fail('in \\u hexadecimal character escape');
+      this.#offset += 1;
     }
   }
 
   #number(path: string): void {
-    const start = this.#place;
-    if (this.#text[this.#place] === '-') this.#place += 1;
-    if (this.#text[this.#place] === '0') this.#place += 1;
+    const start = this.#offset;
+    if (this.#text[this.#offset] === '-') this.#offset += 1;
+    if (this.#text[this.#offset] === '0') this.#offset += 1;
     else this.#digits('in numeric literal');
-    if (this.#text[this.#place] === '.') {
-      this.#place += 1;
+    if (this.#text[this.#offset] === '.') {
+      this.#offset += 1;
       this.#digits('after decimal point in numeric literal');
     }
-    if (this.#text[this.#place] === 'e' || this.#text[this.#place] === 'E') {
-      this.#place += 1;
-      if (this.#text[this.#place] === '+' || this.#text[this.#place] === '-') this.#place += 1;
+    if (this.#text[this.#offset] === 'e' || this.#text[this.#offset] === 'E') {
+      this.#offset += 1;
+      if (this.#text[this.#offset] === '+' || this.#text[this.#offset] === '-') this.#offset += 1;
       this.#digits('in exponent of numeric literal');
     }
-    const written = this.#text.slice(start, this.#place);
+    const written = this.#text.slice(start, this.#offset);
     if (/[.eE]/.test(written)) this.fractions.set(path, written);
   }
 
   #digits(context: string): void {
-    if (!isDigit(this.#text[this.#place])) this.#fail(context);
-    while (isDigit(this.#text[this.#place])) this.#place += 1;
+    if (!isDigit(this.#text[this.#offset])) this.#fail(context);
+    while (isDigit(this.#text[this.#offset])) this.#offset += 1;
   }
 
   #literal(word: string): void {
     for (const expected of word) {
-      if (this.#text[this.#place] !== expected) this.#fail(`in literal ${word} (expecting '${expected}')`);
-      this.#place += 1;
+      if (this.#text[this.#offset] !== expected) this.#fail(`in literal ${word} (expecting '${expected}')`);
+      this.#offset += 1;
     }
   }
 
   #takes(character: string): boolean {
     this.#skipSpace();
-    if (this.#text[this.#place] !== character) return false;
-    this.#place += 1;
+    if (this.#text[this.#offset] !== character) return false;
+    this.#offset += 1;
     return true;
   }
 
   #skipSpace(): void {
-    while (' \t\r\n'.includes(this.#text[this.#place] ?? 'x')) this.#place += 1;
+    while (' \t\r\n'.includes(this.#text[this.#offset] ?? 'x')) this.#offset += 1;
   }
 
   #fail(context: string): never {
-    const code = this.#text.codePointAt(this.#place);
+    const code = this.#text.codePointAt(this.#offset);
     if (code === undefined) throw new Malformed('unexpected end of JSON input');
     const character = String.fromCodePoint(code);
     const shown = character === "'" ? "\\'" : character === '"' ? '"' : JSON.stringify(character).slice(1, -1);

@@ -55,11 +55,11 @@ const after = /[\s,\]}]/;
  * effect is a slower parser.
  */
 export function mayHoldLongNumber(text: string): boolean {
-  for (let place = digitsMin - 1; place < text.length; place += digitsMin) {
-    if (!isDigit(text, place)) continue;
-    let first = place;
+  for (let index = digitsMin - 1; index < text.length; index += digitsMin) {
+    if (!isDigit(text, index)) continue;
+    let first = index;
     while (isDigit(text, first - 1)) first -= 1;
-    let end = place + 1;
+    let end = index + 1;
     while (isDigit(text, end)) end += 1;
     if (end - first >= digitsMin && isInteger(text, first, end)) return true;
   }
@@ -74,8 +74,8 @@ function isInteger(text: string, first: number, end: number): boolean {
   );
 }
 
-function isDigit(text: string, place: number): boolean {
-  const code = text.charCodeAt(place);
+function isDigit(text: string, index: number): boolean {
+  const code = text.charCodeAt(index);
   return code >= zero && code <= nine;
 }
 
@@ -85,7 +85,7 @@ const token = /[\s,:]*([{}[\]]|"[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:{}[\]"]+)/y;
 /** Reads a string that JSON.parse has accepted, so it is valid. */
 class ExactReader {
   readonly #text: string;
-  #place = 0;
+  #offset = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -116,9 +116,9 @@ class ExactReader {
   }
 
   #next(): string {
-    token.lastIndex = this.#place;
+    token.lastIndex = this.#offset;
     const word = token.exec(this.#text)?.[1] ?? '';
-    this.#place = token.lastIndex;
+    this.#offset = token.lastIndex;
     return word;
   }
 }

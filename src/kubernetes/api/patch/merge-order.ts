@@ -38,10 +38,10 @@ export function orderMerged(
   const result: Json[] = [];
   let next = 0;
   for (const { item, identity } of named) {
-    const place = serverRank.get(identity) ?? -1;
+    const index = serverRank.get(identity) ?? -1;
     for (; next < others.length; next += 1) {
       const other = others[next] as (typeof others)[number];
-      if ((serverRank.get(other.identity) ?? Number.POSITIVE_INFINITY) > place) break;
+      if ((serverRank.get(other.identity) ?? Number.POSITIVE_INFINITY) > index) break;
       result.push(other.item);
     }
     result.push(item);

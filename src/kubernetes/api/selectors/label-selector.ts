@@ -178,8 +178,8 @@ export function validateRequirement(expression: LabelSelectorExpression, path: s
   const key = expression.key ?? '';
   errors.push(...checkQualifiedName(key).map((problem) => invalid(child(path, 'key'), key, problem)));
   for (const [index, value] of values.entries()) {
-    const place = at(child(path, 'values'), index);
-    errors.push(...checkLabelValue(value).map((problem) => invalid(place, value, problem)));
+    const fieldPath = at(child(path, 'values'), index);
+    errors.push(...checkLabelValue(value).map((problem) => invalid(fieldPath, value, problem)));
   }
   return errors;
 }

@@ -77,12 +77,12 @@ class Editor {
   result(): string {
     this.#addFields();
     let result = '';
-    let place = 0;
+    let index = 0;
     for (const { start, end, text } of this.#edits.toSorted((one, other) => one.start - other.start)) {
-      result += this.#text.slice(place, start) + text;
-      place = end;
+      result += this.#text.slice(index, start) + text;
+      index = end;
     }
-    return result + this.#text.slice(place);
+    return result + this.#text.slice(index);
   }
 
   get #isFlow(): boolean {
@@ -156,8 +156,8 @@ class Editor {
       return;
     }
     const indent = ' '.repeat(this.#columnOf(this.#root.range?.[0] ?? 0));
-    const place = this.#placeBeside(last?.key.range?.[0] ?? end, end);
-    this.#insertLines(place, indented(writeYaml(this.#added).trimEnd(), indent, this.#lineEnd));
+    const index = this.#placeBeside(last?.key.range?.[0] ?? end, end);
+    this.#insertLines(index, indented(writeYaml(this.#added).trimEnd(), indent, this.#lineEnd));
   }
 
   /**
@@ -165,16 +165,16 @@ class Editor {
    * feed, returns the place before the node: more lines would add a line feed to the text.
    */
   #placeBeside(start: number, end: number): number {
-    const place = this.#behindLine(end);
-    const isOpen = place === this.#text.length && !this.#text.endsWith('\n');
-    return isOpen && endsInTextBlock(this.#root) ? this.#lineStart(start) : place;
+    const index = this.#behindLine(end);
+    const isOpen = index === this.#text.length && !this.#text.endsWith('\n');
+    return isOpen && endsInTextBlock(this.#root) ? this.#lineStart(start) : index;
   }
 
-  #insertLines(place: number, lines: string): void {
-    const isLineStart = place === 0 || this.#text[place - 1] === '\n';
+  #insertLines(index: number, lines: string): void {
+    const isLineStart = index === 0 || this.#text[index - 1] === '\n';
     this.#edits.push({
-      start: place,
-      end: place,
+      start: index,
+      end: index,
       text: isLineStart ? `${lines}${this.#lineEnd}` : `${this.#lineEnd}${lines}`,
     });
   }
@@ -203,17 +203,17 @@ class Editor {
     return start + this.#text.slice(start, end).trimEnd().length;
   }
 
-  #lineStart(place: number): number {
-    return place === 0 ? 0 : this.#text.lastIndexOf('\n', place - 1) + 1;
+  #lineStart(index: number): number {
+    return index === 0 ? 0 : this.#text.lastIndexOf('\n', index - 1) + 1;
   }
 
-  #columnOf(place: number): number {
-    return place - this.#lineStart(place);
+  #columnOf(index: number): number {
+    return index - this.#lineStart(index);
   }
 
   /** Returns the beginning of the next line, or the end of the text. */
-  #behindLine(place: number): number {
-    const end = this.#text.indexOf('\n', place);
+  #behindLine(index: number): number {
+    const end = this.#text.indexOf('\n', index);
     return end < 0 ? this.#text.length : end + 1;
   }
 }

@@ -22,12 +22,12 @@ export class YamlError extends Error {
   readonly line: number;
   readonly column: number;
 
-  constructor(message: string, place: { readonly line: number; readonly column: number }, code = '') {
+  constructor(message: string, position: { readonly line: number; readonly column: number }, code = '') {
     super(message);
     this.name = 'YamlError';
     this.code = code;
-    this.line = place.line;
-    this.column = place.column;
+    this.line = position.line;
+    this.column = position.column;
   }
 }
 
@@ -57,7 +57,7 @@ export function parsedDocument(text: string, lines: LineCounter = new LineCounte
   const document = firstDocument(text, lines);
   if (document === undefined) return undefined;
   const error = document.errors.find(({ message }) => !message.startsWith(gluedComment));
-  if (error !== undefined) throw new YamlError(error.message, placeOf(lines, error.pos[0]), error.code);
+  if (error !== undefined) throw new YamlError(error.message, positionOf(lines, error.pos[0]), error.code);
   const { explicit, version } = document.directives.yaml;
   if (explicit === true && version !== '1.1')
     throw new YamlError(`%YAML ${version} is not supported, only 1.1`, { line: 1, column: 1 });
@@ -101,11 +101,11 @@ function* tokensOf(lexemes: readonly string[], lines: LineCounter): Generator<CS
 function refusal(text: string, { problem, offset }: Extract<Lexemes, { type: 'refused' }>): YamlError {
   if (problem === 'depth') return new YamlError('exceeded max depth', { line: 0, column: 0 });
   const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
-  const place = { line: text.slice(0, lineStart).split('\n').length, column: offset - lineStart + 1 };
-  return new YamlError('a tab where only spaces can be', place, 'TAB_AS_INDENT');
+  const position = { line: text.slice(0, lineStart).split('\n').length, column: offset - lineStart + 1 };
+  return new YamlError('a tab where only spaces can be', position, 'TAB_AS_INDENT');
 }
 
-function placeOf(lines: LineCounter, offset: number): { readonly line: number; readonly column: number } {
+function positionOf(lines: LineCounter, offset: number): { readonly line: number; readonly column: number } {
   const { line, col } = lines.linePos(offset);
   return { line, column: col };
 }

@@ -12,22 +12,22 @@ export function readStream(text: string): readonly Json[] {
   if (rest === text.length) return objects;
   // A string that begins with several JSON objects is JSON. After a single one, or none, the braces can be those of
   // YAML.
-  if (objects.length > 1) throw new YamlError('what follows the JSON objects is not JSON', placeAt(text, rest));
+  if (objects.length > 1) throw new YamlError('what follows the JSON objects is not JSON', positionAt(text, rest));
   return [...objects, ...documentsFrom(text, rest)].filter((document) => document !== null);
 }
 
 /** Returns the JSON objects at the beginning of a string, and the place behind them and the spaces that follow. */
 function leadingObjects(text: string): { readonly objects: readonly Json[]; readonly rest: number } {
   const objects: Json[] = [];
-  let place = skipSpaces(text, 0);
-  while (text[place] === '{') {
-    const end = endOfObject(text, place);
-    const object = end === null ? undefined : jsonIn(text.slice(place, end));
+  let index = skipSpaces(text, 0);
+  while (text[index] === '{') {
+    const end = endOfObject(text, index);
+    const object = end === null ? undefined : jsonIn(text.slice(index, end));
     if (end === null || object === undefined) break;
     objects.push(object);
-    place = skipSpaces(text, end);
+    index = skipSpaces(text, end);
   }
-  return { objects, rest: objects.length === 0 && place < text.length ? 0 : place };
+  return { objects, rest: objects.length === 0 && index < text.length ? 0 : index };
 }
 
 function skipSpaces(text: string, from: number): number {
@@ -90,7 +90,7 @@ function documentIn(lines: readonly string[], linesBefore: number): Json {
   }
 }
 
-function placeAt(text: string, offset: number): { readonly line: number; readonly column: number } {
+function positionAt(text: string, offset: number): { readonly line: number; readonly column: number } {
   const before = text.slice(0, offset).split('\n');
   return { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
 }

@@ -83,13 +83,13 @@ function validateSelector(attributes: ReviewedResource, name: 'fieldSelector' | 
     );
   }
   for (const [index, requirement] of requirements.entries()) {
-    const place = at(child(path, 'requirements'), index);
+    const fieldPath = at(child(path, 'requirements'), index);
     if (name === 'fieldSelector' && requirement.key === '')
-      errors.push(required(child(place, 'key'), 'must be specified'));
+      errors.push(required(child(fieldPath, 'key'), 'must be specified'));
     // A newer client may send an operator that this server does not know. Fields and their values can be any text.
     const counts = ({ field }: FieldError): boolean =>
-      name === 'labelSelector' ? field !== child(place, 'operator') : field === child(place, 'values');
-    errors.push(...validateRequirement(requirement, place).filter(counts));
+      name === 'labelSelector' ? field !== child(fieldPath, 'operator') : field === child(fieldPath, 'values');
+    errors.push(...validateRequirement(requirement, fieldPath).filter(counts));
   }
   return errors;
 }

@@ -52,10 +52,10 @@ export function checkTypes(
   const params = typeOfParams(policy);
   const warnings: ExpressionWarning[] = [];
   for (const [index, { expression, messageExpression = '' }] of (policy.spec?.validations ?? []).entries()) {
-    const place = at('spec.validations', index);
+    const fieldPath = at('spec.validations', index);
     for (const [name, text] of Object.entries({ expression, messageExpression })) {
       const warning = text === '' ? '' : types.flatMap((type) => problem(policy, type, params, text)).join('\n');
-      if (warning !== '') warnings.push({ fieldRef: child(place, name), warning });
+      if (warning !== '') warnings.push({ fieldRef: child(fieldPath, name), warning });
     }
   }
   return warnings;

@@ -49,9 +49,9 @@ function validateNamedRule(rule: RuleWithOperations, path: string): FieldError[]
   const names = rule.resourceNames ?? [];
   const repeated = duplicatesIn(names);
   const errors = names.flatMap((name, index) => {
-    const place = at(child(path, 'resourceNames'), index);
-    const own = checkedName(place, name, checkPathSegment);
-    return repeated.has(index) ? [...own, duplicate(place, name)] : own;
+    const fieldPath = at(child(path, 'resourceNames'), index);
+    const own = checkedName(fieldPath, name, checkPathSegment);
+    return repeated.has(index) ? [...own, duplicate(fieldPath, name)] : own;
   });
   return [...errors, ...validateRule(rule, path)];
 }
@@ -112,11 +112,11 @@ export function validateMatchConditions(
   const errors = conditions.length > conditionsMax ? [tooMany(path, conditions.length, conditionsMax)] : [];
   const names = new Set<string>();
   for (const [index, { name = '', expression = '' }] of conditions.entries()) {
-    const place = at(path, index);
-    errors.push(...validateExpression(expression.trim(), child(place, 'expression'), known, ['bool']));
-    if (name === '') errors.push(required(child(place, 'name')));
-    else errors.push(...checkedName(child(place, 'name'), name, checkQualifiedName));
-    if (names.has(name)) errors.push(duplicate(child(place, 'name'), name));
+    const fieldPath = at(path, index);
+    errors.push(...validateExpression(expression.trim(), child(fieldPath, 'expression'), known, ['bool']));
+    if (name === '') errors.push(required(child(fieldPath, 'name')));
+    else errors.push(...checkedName(child(fieldPath, 'name'), name, checkQualifiedName));
+    if (names.has(name)) errors.push(duplicate(child(fieldPath, 'name'), name));
     if (name !== '') names.add(name);
   }
   return errors;

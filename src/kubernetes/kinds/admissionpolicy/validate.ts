@@ -72,10 +72,10 @@ export function validateValidatingPolicy({ metadata, spec = {} }: ValidatingAdmi
   }
   const repeated = duplicatesIn(auditAnnotations.map(({ key }) => key));
   for (const [index, annotation] of auditAnnotations.entries()) {
-    const place = at('spec.auditAnnotations', index);
-    errors.push(...validateAnnotation(annotation, place, metadata.name ?? '', declared));
+    const fieldPath = at('spec.auditAnnotations', index);
+    errors.push(...validateAnnotation(annotation, fieldPath, metadata.name ?? '', declared));
     if (repeated.has(index)) {
-      errors.push(duplicate(child(place, 'key'), annotation.key));
+      errors.push(duplicate(child(fieldPath, 'key'), annotation.key));
     }
   }
   return errors;
@@ -146,11 +146,11 @@ function validatePolicy(spec: PolicySpec): { readonly errors: FieldError[]; read
   errors.push(...validateMatchConditions(matchConditions, 'spec.matchConditions', conditions));
   const { inOrder, declared } = compileVariables(spec);
   for (const [index, variable] of variables.entries()) {
-    const place = at('spec.variables', index);
-    errors.push(...validateVariable(variable, place));
+    const fieldPath = at('spec.variables', index);
+    errors.push(...validateVariable(variable, fieldPath));
     const compiled = inOrder[index];
     if (variable.expression.trim() !== '' && compiled?.type === 'malformed') {
-      errors.push(invalid(child(place, 'expression'), variable.expression, compiled.message));
+      errors.push(invalid(child(fieldPath, 'expression'), variable.expression, compiled.message));
     }
   }
   return { errors, declared };
@@ -167,16 +167,16 @@ function validateVariable({ name, expression }: PolicyVariable, path: string): F
 }
 
 function validateParamKind({ apiVersion = '', kind = '' }: ParamKind, path: string): FieldError[] {
-  const place = child(path, 'apiVersion');
+  const fieldPath = child(path, 'apiVersion');
   const version = parseApiVersion(apiVersion);
   const errors: FieldError[] = [];
-  if (apiVersion === '') errors.push(required(place));
+  if (apiVersion === '') errors.push(required(fieldPath));
   else if (version === undefined) {
-    errors.push(invalid(place, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
+    errors.push(invalid(fieldPath, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   } else {
-    if (version.group !== '') errors.push(...checkedName(place, version.group, checkSubdomain));
-    if (version.version === '') errors.push(invalid(place, apiVersion, 'version must be specified'));
-    else errors.push(...checkedName(place, version.version, checkDns1035Label));
+    if (version.group !== '') errors.push(...checkedName(fieldPath, version.group, checkSubdomain));
+    if (version.version === '') errors.push(invalid(fieldPath, apiVersion, 'version must be specified'));
+    else errors.push(...checkedName(fieldPath, version.version, checkDns1035Label));
   }
   if (kind === '') return [...errors, required(child(path, 'kind'))];
   const problems = checkDns1035Label(kind.toLowerCase());
@@ -190,12 +190,12 @@ function validateValidation(validation: Validation, path: string, declared: Decl
   const known = admissionVariables(declared);
   const problem = 'expression is not specified';
   const errors = validateExpression(expression, child(path, 'expression'), known, ['bool'], problem);
-  const place = child(path, 'messageExpression');
+  const fieldPath = child(path, 'messageExpression');
   if (messageExpression !== '' && messageExpression.trim() === '') {
-    errors.push(invalid(place, messageExpression, 'must be non-empty if specified'));
+    errors.push(invalid(fieldPath, messageExpression, 'must be non-empty if specified'));
   } else if (messageExpression !== '') {
     const own = admissionVariables({ ...declared, hasAuthorizer: false });
-    errors.push(...validateExpression(messageExpression, place, own, ['string']));
+    errors.push(...validateExpression(messageExpression, fieldPath, own, ['string']));
   }
   if (message !== '' && message.trim() === '') {
     errors.push(invalid(child(path, 'message'), message, 'message must be non-empty if specified'));
@@ -215,13 +215,13 @@ function validateAnnotation(
     policy === ''
       ? [invalid(child(path, 'key'), key, 'requires metadata.name be non-empty')]
       : checkedName(child(path, 'key'), `${policy}/${key}`, checkQualifiedName);
-  const place = child(path, 'valueExpression');
+  const fieldPath = child(path, 'valueExpression');
   if (utf8(valueExpression.trim()).length > annotationBytesMax) {
-    return [...errors, required(place, `must not exceed ${annotationBytesMax} bytes in length`)];
+    return [...errors, required(fieldPath, `must not exceed ${annotationBytesMax} bytes in length`)];
   }
   const wanted = ['string', 'null_type'];
   const problem = 'valueExpression is not specified';
-  return [...errors, ...validateExpression(valueExpression, place, admissionVariables(declared), wanted, problem)];
+  return [...errors, ...validateExpression(valueExpression, fieldPath, admissionVariables(declared), wanted, problem)];
 }
 
 function validateMutation(mutation: Mutation, path: string, declared: Declared): FieldError[] {
@@ -236,8 +236,8 @@ function validateMutation(mutation: Mutation, path: string, declared: Declared):
   else {
     const known = admissionVariables({ ...declared, isPatch: true });
     const wanted = isPatch ? ['list(JSONPatch)'] : ['Object'];
-    const place = child(child(path, name), 'expression');
-    errors.push(...validateExpression((own.expression ?? '').trim(), place, known, wanted));
+    const fieldPath = child(child(path, name), 'expression');
+    errors.push(...validateExpression((own.expression ?? '').trim(), fieldPath, known, wanted));
   }
   if (other !== undefined) {
     const detail = `must not be specified when patchType is ${patchType}`;
@@ -248,11 +248,11 @@ function validateMutation(mutation: Mutation, path: string, declared: Declared):
 
 /** Mutating policies support only the operations CREATE and UPDATE. */
 function validateMutatedOperations({ resourceRules = [] }: MatchResources = {}, path: string): FieldError[] {
-  const place = child(child(path, 'resourceRules'), 'operations');
+  const fieldPath = child(child(path, 'resourceRules'), 'operations');
   return resourceRules
     .flatMap(({ operations = [] }) => operations)
     .filter((operation) => !mutatedOperations.includes(operation))
-    .map((operation) => notSupported(place, operation, mutatedOperations));
+    .map((operation) => notSupported(fieldPath, operation, mutatedOperations));
 }
 
 function validateBinding({ spec = {} }: PolicyBinding): FieldError[] {
@@ -273,7 +273,7 @@ function validateParamRef({ name = '', selector, parameterNotFoundAction = '' }:
     if (name !== '') errors.push(forbiddenField(child(path, 'selector'), exclusive));
   }
   if (name === '' && selector === undefined) errors.push(required(path, 'one of name or selector must be specified'));
-  const place = child(path, 'parameterNotFoundAction');
-  if (parameterNotFoundAction === '') return [...errors, required(place)];
-  return [...errors, ...checkedChoice(place, parameterNotFoundAction, ['Deny', 'Allow'])];
+  const fieldPath = child(path, 'parameterNotFoundAction');
+  if (parameterNotFoundAction === '') return [...errors, required(fieldPath)];
+  return [...errors, ...checkedChoice(fieldPath, parameterNotFoundAction, ['Deny', 'Allow'])];
 }

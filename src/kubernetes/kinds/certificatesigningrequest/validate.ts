@@ -109,12 +109,12 @@ function validateConditions(
   const types = conditions.map(({ type }) => type);
   const duplicateTypes = duplicatesIn(types);
   for (const [index, { type = '', status }] of conditions.entries()) {
-    const place = at(path, index);
-    if (type === '') errors.push(required(child(place, 'type')));
+    const fieldPath = at(path, index);
+    if (type === '') errors.push(required(child(fieldPath, 'type')));
     const allowed = finalTypes.includes(type) ? ['True'] : ['False', 'True', 'Unknown'];
-    if (((status as string | undefined) ?? '') === '') errors.push(required(child(place, 'status')));
-    else if (!allowed.includes(status)) errors.push(notSupported(child(place, 'status'), status, allowed));
-    if (duplicateTypes.has(index)) errors.push(duplicate(child(place, 'type'), type));
+    if (((status as string | undefined) ?? '') === '') errors.push(required(child(fieldPath, 'status')));
+    else if (!allowed.includes(status)) errors.push(notSupported(child(fieldPath, 'status'), status, allowed));
+    if (duplicateTypes.has(index)) errors.push(duplicate(child(fieldPath, 'type'), type));
   }
   if (!types.includes('Approved') || !types.includes('Denied')) return errors;
   const later = types.slice(Math.max(types.indexOf('Approved'), types.indexOf('Denied')));

@@ -79,6 +79,6 @@ export function addressCells({ spec }: AllocatedAddress): Row {
   const parent = spec?.parentRef;
   if (parent === undefined) return { ParentRef: none };
   const { group = '', resource = '', namespace = '', name = '' } = parent;
-  const place = group === '' ? resource : `${resource}.${group}`;
-  return { ParentRef: [place.toLowerCase(), ...(namespace === '' ? [] : [namespace]), name].join('/') };
+  const qualified = group === '' ? resource : `${resource}.${group}`;
+  return { ParentRef: [qualified.toLowerCase(), ...(namespace === '' ? [] : [namespace]), name].join('/') };
 }

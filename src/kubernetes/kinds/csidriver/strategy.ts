@@ -81,11 +81,11 @@ function validateTokenRequests(requests: NonNullable<CSIDriverSpec['tokenRequest
     const path = at('spec.tokenRequests', index);
     if (audiences.has(audience)) return [duplicate(child(path, 'audience'), audience)];
     audiences.add(audience);
-    const place = child(path, 'expirationSeconds');
+    const fieldPath = child(path, 'expirationSeconds');
     if (seconds !== undefined && seconds < expirationSecondsMin) {
-      return [invalid(place, seconds, 'may not specify a duration less than 10 minutes')];
+      return [invalid(fieldPath, seconds, 'may not specify a duration less than 10 minutes')];
     }
     if (seconds === undefined || seconds <= expirationSecondsMax) return [];
-    return [invalid(place, seconds, 'may not specify a duration larger than 2^32 seconds')];
+    return [invalid(fieldPath, seconds, 'may not specify a duration larger than 2^32 seconds')];
   });
 }

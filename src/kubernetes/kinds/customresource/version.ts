@@ -129,9 +129,9 @@ function infoOf(definition: CustomResourceDefinition, version: DefinitionVersion
   // valid.
   const accepted = status?.acceptedNames;
   const names: DefinitionNames = accepted === undefined || accepted.kind === '' ? spec.names : accepted;
-  const place = { group: spec.group, version: version.name };
+  const target = { group: spec.group, version: version.name };
   return {
-    ...place,
+    ...target,
     resource: spec.names.plural,
     kind: names.kind,
     isNamespaced: spec.scope === 'Namespaced',
@@ -139,7 +139,7 @@ function infoOf(definition: CustomResourceDefinition, version: DefinitionVersion
     shortNames: names.shortNames ?? [],
     categories: names.categories ?? [],
     verbs: hasCondition(definition, 'Terminating') ? lastVerbs : allVerbs,
-    subresources: subresourcesOf(version, { ...place, kind: names.kind }),
+    subresources: subresourcesOf(version, { ...target, kind: names.kind }),
     storageVersion: spec.versions.find(({ storage }) => storage)?.name ?? version.name,
   };
 }

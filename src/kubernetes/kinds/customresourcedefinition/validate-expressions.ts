@@ -75,12 +75,12 @@ class Walk {
     this.#stored = stored;
   }
 
-  *visit(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
+  *visit(tree: JsonObject, schema: StructuralSchema, position: SchemaPosition, isRoot: boolean): Sliced<void> {
     if (!schema.hasRules) return;
-    const { path, uncorrelated, known } = place;
-    const occurrences = times(place.occurrences, occurrencesWithin(schema));
-    const isBelowRules = place.isBelowRules || schema.rules.length > 0;
-    const typeProblem = place.typeProblem ?? (isBelowRules && !hasCelType(schema) ? untyped : undefined);
+    const { path, uncorrelated, known } = position;
+    const occurrences = times(position.occurrences, occurrencesWithin(schema));
+    const isBelowRules = position.isBelowRules || schema.rules.length > 0;
+    const typeProblem = position.typeProblem ?? (isBelowRules && !hasCelType(schema) ? untyped : undefined);
     const below = { occurrences, uncorrelated, known, isBelowRules, typeProblem };
     const problemOfMembers = (container: 'array' | 'object'): string | undefined =>
       typeProblem ?? (isBelowRules && (schema.isIntOrString || schema.type !== container) ? misplaced : undefined);
@@ -110,53 +110,55 @@ class Walk {
       });
     }
     if (schema.rules.length === 0 || known.some(({ field }) => field.startsWith(`${path}.`))) return;
-    yield* this.#rules(tree, schema, place, isRoot);
+    yield* this.#rules(tree, schema, position, isRoot);
   }
 
-  *#enter(tree: unknown, schema: StructuralSchema, place: SchemaPosition): Sliced<void> {
-    if (isJsonObject(tree)) yield* this.visit(tree, schema, place, schema.isEmbeddedResource);
+  *#enter(tree: unknown, schema: StructuralSchema, position: SchemaPosition): Sliced<void> {
+    if (isJsonObject(tree)) yield* this.visit(tree, schema, position, schema.isEmbeddedResource);
   }
 
-  *#rules(tree: JsonObject, schema: StructuralSchema, place: SchemaPosition, isRoot: boolean): Sliced<void> {
+  *#rules(tree: JsonObject, schema: StructuralSchema, position: SchemaPosition, isRoot: boolean): Sliced<void> {
     const self = celTypeOf(schema, isRoot);
-    if (self === undefined || place.typeProblem !== undefined) {
-      this.errors.push(internalFieldError(child(place.path, 'x-kubernetes-validations'), place.typeProblem ?? untyped));
+    if (self === undefined || position.typeProblem !== undefined) {
+      this.errors.push(
+        internalFieldError(child(position.path, 'x-kubernetes-validations'), position.typeProblem ?? untyped),
+      );
       return;
     }
     const sent = fieldOf(tree, 'x-kubernetes-validations') as readonly JsonObject[];
     for (const [index, rule] of schema.rules.entries()) {
-      const path = at(child(place.path, 'x-kubernetes-validations'), index);
-      this.#rule(rule, sent[index] as JsonObject, { ...place, path }, self);
+      const path = at(child(position.path, 'x-kubernetes-validations'), index);
+      this.#rule(rule, sent[index] as JsonObject, { ...position, path }, self);
       yield (rule.rule.length + rule.messageExpression.length) * bytesPerCharacter;
     }
   }
 
-  #rule(rule: ValidationRule, sent: JsonObject, place: SchemaPosition, self: SizedType): void {
+  #rule(rule: ValidationRule, sent: JsonObject, position: SchemaPosition, self: SizedType): void {
     const variables = ruleVariables(rule, self);
-    const path = child(place.path, 'rule');
+    const path = child(position.path, 'rule');
     const program = this.#compiled(rule.rule, variables, 'bool', path, sent);
     if (rule.messageExpression !== '' && program !== undefined)
-      this.#message(rule.messageExpression, variables, place, sent, self);
+      this.#message(rule.messageExpression, variables, position, sent, self);
     if (program?.usesOldSelf !== true && fieldOf(sent, 'optionalOldSelf') !== undefined) {
       const detail = 'may not be set if oldSelf is not used in rule';
-      this.errors.push(invalid(child(place.path, 'optionalOldSelf'), rule.optionalOldSelf, detail));
+      this.errors.push(invalid(child(position.path, 'optionalOldSelf'), rule.optionalOldSelf, detail));
     }
     if (program === undefined) return;
     // If the schema sets no limit, the size of a request does.
-    const most = Number.isFinite(place.occurrences)
-      ? place.occurrences
+    const most = Number.isFinite(position.occurrences)
+      ? position.occurrences
       : Math.floor(requestBytesMax / (self.bytesMin + 1));
     const cost = times(program.costMax(self), most);
     this.errors.push(...this.costs.count(path, cost, 'estimated rule cost'));
-    const { uncorrelated } = place;
+    const { uncorrelated } = position;
     if (program.usesOldSelf && uncorrelated !== undefined) {
       const detail = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelated}`;
       this.errors.push(invalid(path, rule.rule, detail));
     }
   }
 
-  #message(text: string, variables: Variables, place: SchemaPosition, sent: JsonObject, self: SizedType): void {
-    const path = child(place.path, 'messageExpression');
+  #message(text: string, variables: Variables, position: SchemaPosition, sent: JsonObject, self: SizedType): void {
+    const path = child(position.path, 'messageExpression');
     const program = this.#compiled(text, variables, 'string', path, sent);
     if (program === undefined) return;
     this.errors.push(...this.costs.count(path, program.costMax(self), 'estimated messageExpression cost'));

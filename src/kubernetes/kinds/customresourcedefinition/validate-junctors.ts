@@ -72,9 +72,9 @@ function undefinedFields(tree: JsonObject, path: string, outside: JsonObject, ou
   const members = memberSchemas(tree, path).flatMap(({ keyword, name, ...inner }) => {
     if (keyword === 'additionalProperties') return [];
     const own = keyword === 'items' ? outside['items'] : propertySchema(outside, name);
-    const place = outsidePath + inner.path.slice(path.length);
-    if (isJsonObject(own)) return undefinedFields(inner.tree, inner.path, own, place);
-    return [required(place, `because it is defined in ${inner.path}`)];
+    const fieldPath = outsidePath + inner.path.slice(path.length);
+    if (isJsonObject(own)) return undefinedFields(inner.tree, inner.path, own, fieldPath);
+    return [required(fieldPath, `because it is defined in ${inner.path}`)];
   });
   return [...nested, ...members];
 }

@@ -48,11 +48,11 @@ function validateChoice(
 
 function validateMap(tree: JsonObject, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const place = child(path, keysField);
+  const fieldPath = child(path, keysField);
   const itemsPath = child(path, 'items');
   const keys = itemsOf(tree[keysField]).map(String);
   const { items } = tree;
-  if (keys.length === 0) errors.push(required(place, `must not be empty if ${listTypeField} is map`));
+  if (keys.length === 0) errors.push(required(fieldPath, `must not be empty if ${listTypeField} is map`));
   if (items === undefined) return [...errors, required(itemsPath, `must have a schema if ${listTypeField} is map`)];
   if (!isJsonObject(items)) {
     return [...errors, invalid(itemsPath, items, `must only have a single schema if ${listTypeField} is map`)];
@@ -62,9 +62,9 @@ function validateMap(tree: JsonObject, path: string): FieldError[] {
     errors.push(invalid(child(itemsPath, 'type'), type, `must be object if parent array's ${listTypeField} is map`));
   } else {
     if (keys.some((key) => propertySchema(items, key) === undefined)) {
-      errors.push(invalid(place, keys, 'entries must all be names of item properties'));
+      errors.push(invalid(fieldPath, keys, 'entries must all be names of item properties'));
     }
-    if (new Set(keys).size < keys.length) errors.push(invalid(place, keys, 'must not contain duplicate entries'));
+    if (new Set(keys).size < keys.length) errors.push(invalid(fieldPath, keys, 'must not contain duplicate entries'));
   }
   return errors.concat(keys.flatMap((key) => validateKey(items, key, at(child(itemsPath, 'properties'), key))));
 }

@@ -21,10 +21,10 @@ const breakProblem = 'must not contain line breaks';
 export function validateRules(tree: JsonObject, path: string, isReadable: () => boolean): FieldError[] {
   const rules = fieldOf(tree, 'x-kubernetes-validations');
   if (!Array.isArray(rules)) return [];
-  const place = child(path, 'x-kubernetes-validations');
+  const fieldPath = child(path, 'x-kubernetes-validations');
   const isKnown = (field: string): boolean =>
     findField(field, structuralSchema(tree)).type !== 'invalid' || !isReadable();
-  return rules.flatMap((rule, index) => (isJsonObject(rule) ? validateRule(rule, at(place, index), isKnown) : []));
+  return rules.flatMap((rule, index) => (isJsonObject(rule) ? validateRule(rule, at(fieldPath, index), isKnown) : []));
 }
 
 function validateRule(rule: JsonObject, path: string, isKnown: (field: string) => boolean): FieldError[] {
@@ -39,20 +39,20 @@ function validateRule(rule: JsonObject, path: string, isKnown: (field: string) =
   }
   const fieldPath = textOf(rule, 'fieldPath');
   if (fieldPath === '') return errors;
-  const place = child(path, 'fieldPath');
-  if (fieldPath.trim() === '') errors.push(invalid(place, fieldPath, emptyProblem));
-  if (lineBreak.test(fieldPath)) errors.push(invalid(place, fieldPath, breakProblem));
-  if (!isKnown(fieldPath)) errors.push(invalid(place, fieldPath, 'must be a valid path'));
+  const nestedPath = child(path, 'fieldPath');
+  if (fieldPath.trim() === '') errors.push(invalid(nestedPath, fieldPath, emptyProblem));
+  if (lineBreak.test(fieldPath)) errors.push(invalid(nestedPath, fieldPath, breakProblem));
+  if (!isKnown(fieldPath)) errors.push(invalid(nestedPath, fieldPath, 'must be a valid path'));
   return errors;
 }
 
 function validateMessage(rule: string, message: string, path: string): FieldError[] {
-  const place = child(path, 'message');
+  const fieldPath = child(path, 'message');
   if (rule === '') return [required(child(path, 'rule'), 'rule is not specified')];
-  if (message !== '' && message.trim() === '') return [invalid(place, message, emptyProblem)];
-  if (lineBreak.test(message.trim())) return [invalid(place, message, breakProblem)];
+  if (message !== '' && message.trim() === '') return [invalid(fieldPath, message, emptyProblem)];
+  if (lineBreak.test(message.trim())) return [invalid(fieldPath, message, breakProblem)];
   if (!lineBreak.test(rule) || message !== '') return [];
-  return [required(place, 'message must be specified if rule contains line breaks')];
+  return [required(fieldPath, 'message must be specified if rule contains line breaks')];
 }
 
 function textOf(rule: JsonObject, name: string): string {

@@ -150,12 +150,12 @@ function validateScale(scale: ScalePaths, path: string): FieldError[] {
   ];
   return places.flatMap(([field, roots]) => {
     const text = scale[field] ?? '';
-    const place = child(path, field);
+    const fieldPath = child(path, field);
     if (roots.some((root) => text.startsWith(root)) || (text === '' && field === 'labelSelectorPath')) return [];
     const wanted = `${roots.length > 1 ? 'either ' : ''}${roots.map((root) => root.slice(0, -1)).join(' or ')}`;
     return text.startsWith('.')
-      ? [invalid(place, text, `should be a json path under ${wanted}`)]
-      : validatePath(text, place);
+      ? [invalid(fieldPath, text, `should be a json path under ${wanted}`)]
+      : validatePath(text, fieldPath);
   });
 }
 
@@ -165,14 +165,15 @@ function validateSelectableFields({ selectableFields = [], schema }: DefinitionV
   const root = structuralSchema(tree);
   const seen = new Set<string>();
   const errors = selectableFields.flatMap(({ jsonPath }, index) => {
-    const place = child(at(path, index), 'jsonPath');
-    if (jsonPath === '') return [required(place)];
+    const fieldPath = child(at(path, index), 'jsonPath');
+    if (jsonPath === '') return [required(fieldPath)];
     const field = findField(jsonPath, root, false);
-    if (field.type === 'invalid') return [invalid(place, jsonPath, `is an invalid path: ${field.message}`)];
+    if (field.type === 'invalid') return [invalid(fieldPath, jsonPath, `is an invalid path: ${field.message}`)];
     const own: FieldError[] = [];
-    if (/^metadata\b/.test(field.path)) own.push(invalid(place, jsonPath, 'must not point to fields in metadata'));
-    if (!/^(string|boolean|integer)$/.test(field.schema.type ?? '')) own.push(invalid(place, jsonPath, notSelectable));
-    if (seen.has(field.path)) own.push(duplicate(place, jsonPath));
+    if (/^metadata\b/.test(field.path)) own.push(invalid(fieldPath, jsonPath, 'must not point to fields in metadata'));
+    if (!/^(string|boolean|integer)$/.test(field.schema.type ?? ''))
+      own.push(invalid(fieldPath, jsonPath, notSelectable));
+    if (seen.has(field.path)) own.push(duplicate(fieldPath, jsonPath));
     seen.add(field.path);
     return own;
   });

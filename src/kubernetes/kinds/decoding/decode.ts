@@ -187,25 +187,27 @@ class Walk {
     return field.omitsEmpty && field.type.type !== 'quantity' ? undefined : zeroOf(field.type);
   }
 
-  #value(raw: Json, type: FieldType, place: FieldPosition): Json {
+  #value(raw: Json, type: FieldType, position: FieldPosition): Json {
     switch (type.type) {
       case 'struct':
-        if (!isJsonObject(raw)) return this.#mismatch(raw, localTypeName(type.name), place);
-        return this.struct(raw, this.#structOf(type.name), place.path);
+        if (!isJsonObject(raw)) return this.#mismatch(raw, localTypeName(type.name), position);
+        return this.struct(raw, this.#structOf(type.name), position.path);
       case 'list':
-        if (!Array.isArray(raw)) return this.#mismatch(raw, goName(type), place);
-        return raw.map((item, index) => this.#item(item, type.item, { ...place, path: `${place.path}[${index}]` }));
+        if (!Array.isArray(raw)) return this.#mismatch(raw, goName(type), position);
+        return raw.map((item, index) =>
+          this.#item(item, type.item, { ...position, path: `${position.path}[${index}]` }),
+        );
       case 'map':
-        if (!isJsonObject(raw)) return this.#mismatch(raw, goName(type), place);
-        return this.#map(raw, type.value, place);
+        if (!isJsonObject(raw)) return this.#mismatch(raw, goName(type), position);
+        return this.#map(raw, type.value, position);
       case 'either':
-        return this.#either(raw, type, place);
+        return this.#either(raw, type, position);
       default: {
         const isWhole = type.type === 'int32' || type.type === 'int64';
-        if (isWhole && this.#fractions.size > 0 && this.#fractions.has(place.path))
-          return this.#mismatch(raw, type.type, place);
+        if (isWhole && this.#fractions.size > 0 && this.#fractions.has(position.path))
+          return this.#mismatch(raw, type.type, position);
         const decoded = decodeScalar(raw, type.type);
-        return decoded.type === 'value' ? decoded.value : this.#scalarProblem(raw, decoded, place);
+        return decoded.type === 'value' ? decoded.value : this.#scalarProblem(raw, decoded, position);
       }
     }
   }
@@ -215,7 +217,7 @@ class Walk {
    * is null.
    * Models apiextensions-apiserver pkg/apis/apiextensions/v1/marshal.go.
    */
-  #either(raw: Json, { struct, other }: FieldType & { readonly type: 'either' }, place: FieldPosition): Json {
+  #either(raw: Json, { struct, other }: FieldType & { readonly type: 'either' }, position: FieldPosition): Json {
     const isStruct = isJsonObject(raw);
     if (!isStruct && other.type !== 'list' && typeof raw !== 'boolean') {
       this.problem ??= 'boolean or JSON schema expected';
@@ -223,41 +225,41 @@ class Walk {
     }
     if (!isStruct && other.type === 'list' && !(Array.isArray(raw) && raw.length > 0)) return null;
     const walk = new Walk(this.#schemas);
-    const value = walk.#value(raw, isStruct ? { type: 'struct', name: struct } : other, place);
+    const value = walk.#value(raw, isStruct ? { type: 'struct', name: struct } : other, position);
     this.problem ??= walk.problem;
     this.tolerated.push(...[...walk.unknown, ...walk.tolerated].slice(0, unknownFieldsMax - this.tolerated.length));
     return value;
   }
 
-  #map(raw: JsonObject, type: FieldType, place: FieldPosition): JsonObject {
+  #map(raw: JsonObject, type: FieldType, position: FieldPosition): JsonObject {
     const result: JsonObject = {};
     for (const key of Object.keys(raw).sort()) {
       setField(
         result,
         key,
-        this.#item(raw[key] as Json, type, { field: place.path, ...place, path: join(place.path, key) }),
+        this.#item(raw[key] as Json, type, { field: position.path, ...position, path: join(position.path, key) }),
       );
     }
     return result;
   }
 
-  #item(raw: Json, type: FieldType, place: FieldPosition): Json {
-    if (raw !== null) return this.#value(raw, type, place);
+  #item(raw: Json, type: FieldType, position: FieldPosition): Json {
+    if (raw !== null) return this.#value(raw, type, position);
     return type.type === 'struct'
-      ? this.struct({}, this.#structOf(type.name), place.path)
+      ? this.struct({}, this.#structOf(type.name), position.path)
       : (zeroOf(type) ?? (type.type === 'bytes' ? '' : null));
   }
 
-  #mismatch(raw: Json, goType: string, place: FieldPosition): Json {
-    const path = (place.field ?? place.path).replace(/\[\d+\]/g, '');
+  #mismatch(raw: Json, goType: string, position: FieldPosition): Json {
+    const path = (position.field ?? position.path).replace(/\[\d+\]/g, '');
     const isNumber = typeof raw === 'number' && /^(?:int|float)\d/.test(goType);
-    const written = isNumber ? `number ${this.#fractions.get(place.path) ?? raw}` : jsonTypeOf(raw);
-    this.problem ??= `json: cannot unmarshal ${written} into Go struct field ${localName(place.owner)}.${path} of type ${goType}`;
+    const written = isNumber ? `number ${this.#fractions.get(position.path) ?? raw}` : jsonTypeOf(raw);
+    this.problem ??= `json: cannot unmarshal ${written} into Go struct field ${localName(position.owner)}.${path} of type ${goType}`;
     return null;
   }
 
-  #scalarProblem(raw: Json, problem: ScalarProblem, place: FieldPosition): Json {
-    if (problem.type === 'wrongType') return this.#mismatch(raw, problem.goType, place);
+  #scalarProblem(raw: Json, problem: ScalarProblem, position: FieldPosition): Json {
+    if (problem.type === 'wrongType') return this.#mismatch(raw, problem.goType, position);
     this.problem ??= problem.message;
     return null;
   }

@@ -120,9 +120,9 @@ export function checkedSelectors(
   former?: readonly DeviceSelector[],
 ): FieldError[] {
   const isStored = former !== undefined && equalSemantic(selectors, former);
-  return checkedItems(path, selectors, selectorsMax, ({ cel }, place) => {
-    if (cel === undefined) return [required(child(place, 'cel'))];
-    return isStored ? [] : checkedExpression(child(child(place, 'cel'), 'expression'), cel.expression);
+  return checkedItems(path, selectors, selectorsMax, ({ cel }, fieldPath) => {
+    if (cel === undefined) return [required(child(fieldPath, 'cel'))];
+    return isStored ? [] : checkedExpression(child(child(fieldPath, 'cel'), 'expression'), cel.expression);
   });
 }
 
@@ -136,11 +136,11 @@ function checkedExpression(path: string, expression: string): FieldError[] {
 }
 
 export function checkedConfiguration(path: string, { opaque }: DeviceConfiguration): FieldError[] {
-  const place = child(path, 'opaque');
-  if (opaque === undefined) return [required(place)];
+  const fieldPath = child(path, 'opaque');
+  if (opaque === undefined) return [required(fieldPath)];
   return [
-    ...checkedDriver(child(place, 'driver'), opaque.driver),
-    ...checkedParameters(child(place, 'parameters'), opaque.parameters, parametersBytesMax),
+    ...checkedDriver(child(fieldPath, 'driver'), opaque.driver),
+    ...checkedParameters(child(fieldPath, 'parameters'), opaque.parameters, parametersBytesMax),
   ];
 }
 
@@ -184,7 +184,7 @@ export function checkedBinding(path: string, binding: Binding): FieldError[] {
   const { bindingConditions: awaited = [], bindingFailureConditions: feared = [] } = binding;
   const awaitedPath = child(path, 'bindingConditions');
   const fearedPath = child(path, 'bindingFailureConditions');
-  const check: ItemCheck<string> = (name, place) => checkedName(place, name, checkQualifiedName);
+  const check: ItemCheck<string> = (name, fieldPath) => checkedName(fieldPath, name, checkQualifiedName);
   const errors = [
     ...checkedSet(awaitedPath, awaited, conditionsMax, check, String),
     ...checkedSet(fearedPath, feared, conditionsMax, check, String),

@@ -1,16 +1,16 @@
 /** The names of devices across all drivers. */
 
-export interface DevicePlace {
+export interface DeviceAddress {
   readonly driver: string;
   readonly pool: string;
   readonly device: string;
 }
 
-export function deviceKey({ driver, pool, device }: DevicePlace): string {
+export function deviceKey({ driver, pool, device }: DeviceAddress): string {
   return `${driver}/${pool}/${device}`;
 }
 
 /** Returns a name for the share of a device that one claim has. Several claims can share such a device. */
-export function shareKey(place: DevicePlace & { readonly shareID?: string }): string {
-  return place.shareID === undefined ? deviceKey(place) : `${deviceKey(place)}/${place.shareID}`;
+export function shareKey(device: DeviceAddress & { readonly shareID?: string }): string {
+  return device.shareID === undefined ? deviceKey(device) : `${deviceKey(device)}/${device.shareID}`;
 }

@@ -66,11 +66,11 @@ function validateEndpoints({ addressType, endpoints }: EndpointSlice, features: 
 function validateEndpoint(
   { addresses = [], hostname, nodeName, hints = {} }: Endpoint,
   addressType: EndpointSlice['addressType'],
-  place: string,
+  fieldPath: string,
   features: Features,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const path = child(place, 'addresses');
+  const path = child(fieldPath, 'addresses');
   if (addresses.length === 0) errors.push(required(path, 'must contain at least 1 address'));
   if (addresses.length > addressesMax) errors.push(tooMany(path, addresses.length, addressesMax));
   for (const [index, address] of addresses.entries()) {
@@ -83,11 +83,11 @@ function validateEndpoint(
       errors.push(invalid(path, address, `must be an ${addressType} address`));
     errors.push(...checkedEndpointAddress(at(path, index), address));
   }
-  if (nodeName !== undefined) errors.push(...checkedName(child(place, 'nodeName'), nodeName, checkSubdomain));
-  if (hostname !== undefined) errors.push(...checkedName(child(place, 'hostname'), hostname, checkLabel));
+  if (nodeName !== undefined) errors.push(...checkedName(child(fieldPath, 'nodeName'), nodeName, checkSubdomain));
+  if (hostname !== undefined) errors.push(...checkedName(child(fieldPath, 'hostname'), hostname, checkLabel));
   return errors.concat(
-    validateHints(hints.forZones ?? [], child(place, 'hints.forZones'), checkLabelValue),
-    validateHints(hints.forNodes ?? [], child(place, 'hints.forNodes'), checkSubdomain),
+    validateHints(hints.forZones ?? [], child(fieldPath, 'hints.forZones'), checkLabelValue),
+    validateHints(hints.forNodes ?? [], child(fieldPath, 'hints.forNodes'), checkSubdomain),
   );
 }
 
@@ -108,9 +108,9 @@ function validateDomainName(address: string, path: string): FieldError[] {
 function validateHints(hints: readonly { readonly name: string }[], path: string, check: NameCheck): FieldError[] {
   if (hints.length > hintsMax) return [tooMany(path, hints.length, hintsMax)];
   return hints.flatMap(({ name }, index) => {
-    const place = child(at(path, index), 'name');
+    const fieldPath = child(at(path, index), 'name');
     const isRepeated = hints.slice(0, index).some((other) => other.name === name);
-    return [...(isRepeated ? [duplicate(place, name)] : []), ...checkedName(place, name, check)];
+    return [...(isRepeated ? [duplicate(fieldPath, name)] : []), ...checkedName(fieldPath, name, check)];
   });
 }
 

@@ -44,7 +44,9 @@ export const eventStrategy: RestStrategy<Event> = {
     return fields;
   },
   validate(event) {
-    return event.eventTime === undefined ? validatePlace(event) : [...validatePlace(event), ...validateTexts(event)];
+    return event.eventTime === undefined
+      ? validateNamespaces(event)
+      : [...validateNamespaces(event), ...validateTexts(event)];
   },
 };
 
@@ -52,7 +54,7 @@ export const eventStrategy: RestStrategy<Event> = {
  * Validates the namespace. Events about cluster-scoped objects are in `default`. An event with eventTime can also have
  * them in `kube-system`, and can be about an object of another namespace.
  */
-function validatePlace(event: Event): FieldError[] {
+function validateNamespaces(event: Event): FieldError[] {
   const wanted = event.involvedObject?.namespace ?? '';
   const namespace = namespaceOf(event);
   const isNewForm = event.eventTime !== undefined;

@@ -30,22 +30,22 @@ export const flowSchemaStrategy: RestStrategy<FlowSchema> = {
 
 function validateSchema(schema: FlowSchema): FieldError[] {
   const { matchingPrecedence = 0, distinguisherMethod, priorityLevelConfiguration, rules = [] } = schema.spec ?? {};
-  const place = 'spec.matchingPrecedence';
+  const fieldPath = 'spec.matchingPrecedence';
   const errors: FieldError[] = [];
-  if (matchingPrecedence <= 0) errors.push(invalid(place, matchingPrecedence, 'must be a positive value'));
+  if (matchingPrecedence <= 0) errors.push(invalid(fieldPath, matchingPrecedence, 'must be a positive value'));
   if (matchingPrecedence > precedenceMax) {
-    errors.push(invalid(place, matchingPrecedence, `must not be greater than ${precedenceMax}`));
+    errors.push(invalid(fieldPath, matchingPrecedence, `must not be greater than ${precedenceMax}`));
   }
   if (matchingPrecedence === 1 && nameOf(schema) !== 'exempt') {
-    errors.push(invalid(place, 1, "only the schema named 'exempt' may have matchingPrecedence 1"));
+    errors.push(invalid(fieldPath, 1, "only the schema named 'exempt' may have matchingPrecedence 1"));
   }
   if (distinguisherMethod !== undefined && !methods.includes(distinguisherMethod.type ?? '')) {
     errors.push(notSupported('spec.distinguisherMethod.type', distinguisherMethod, methods));
   }
   const level = priorityLevelConfiguration?.name ?? '';
-  const levelPlace = 'spec.priorityLevelConfiguration.name';
-  if (level === '') errors.push(required(levelPlace, 'must reference a priority level'));
-  else errors.push(...checkedName(levelPlace, level, checkSubdomain));
+  const levelPath = 'spec.priorityLevelConfiguration.name';
+  if (level === '') errors.push(required(levelPath, 'must reference a priority level'));
+  else errors.push(...checkedName(levelPath, level, checkSubdomain));
   return errors.concat(rules.flatMap((rule, index) => validateRule(rule, at('spec.rules', index))));
 }
 
@@ -71,21 +71,21 @@ function validateSubject(subject: FlowSubject, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [field, owner] of Object.entries({ serviceAccount: 'ServiceAccount', user: 'User', group: 'Group' })) {
     const given = subject[field as 'user' | 'group' | 'serviceAccount'];
-    const place = child(path, field);
+    const fieldPath = child(path, field);
     if (owner !== kind) {
       if (given !== undefined) {
-        errors.push(forbiddenField(place, `${field} is forbidden when subject kind is not '${owner}'`));
+        errors.push(forbiddenField(fieldPath, `${field} is forbidden when subject kind is not '${owner}'`));
       }
     } else if (given === undefined) {
-      errors.push(required(place, `${field} is required when subject kind is '${owner}'`));
-    } else if ((given.name ?? '') === '') errors.push(required(child(place, 'name')));
+      errors.push(required(fieldPath, `${field} is required when subject kind is '${owner}'`));
+    } else if ((given.name ?? '') === '') errors.push(required(child(fieldPath, 'name')));
   }
   if (kind !== 'ServiceAccount' || subject.serviceAccount === undefined) return errors;
   const { name = '', namespace = '' } = subject.serviceAccount;
-  const place = child(path, 'serviceAccount');
-  if (name !== '' && name !== '*') errors.push(...checkedName(child(place, 'name'), name, checkSubdomain));
-  if (namespace !== '') return [...errors, ...checkedName(child(place, 'namespace'), namespace, checkLabel)];
-  return [...errors, required(child(place, 'namespace'), 'must specify namespace for service account')];
+  const fieldPath = child(path, 'serviceAccount');
+  if (name !== '' && name !== '*') errors.push(...checkedName(child(fieldPath, 'name'), name, checkSubdomain));
+  if (namespace !== '') return [...errors, ...checkedName(child(fieldPath, 'namespace'), namespace, checkLabel)];
+  return [...errors, required(child(fieldPath, 'namespace'), 'must specify namespace for service account')];
 }
 
 function validateResources(rule: ResourcePolicyRule, path: string): FieldError[] {
@@ -96,27 +96,30 @@ function validateResources(rule: ResourcePolicyRule, path: string): FieldError[]
     ...validateList(rule.apiGroups, child(path, 'apiGroups'), 'api groups', `${few} api group`),
     ...validateList(rule.resources, child(path, 'resources'), 'resources', `${few} resource`),
   ];
-  const place = child(path, 'namespaces');
+  const fieldPath = child(path, 'namespaces');
   if (namespaces.length === 0) {
     const detail = 'resource rules that are not cluster scoped must supply at least one namespace';
-    return clusterScope ? errors : [...errors, required(place, detail)];
+    return clusterScope ? errors : [...errors, required(fieldPath, detail)];
   }
-  if (namespaces.includes('*')) return [...errors, ...validateList(namespaces, place, 'namespaces', '')];
+  if (namespaces.includes('*')) return [...errors, ...validateList(namespaces, fieldPath, 'namespaces', '')];
   const intro = "each member of this list must be '*' or a DNS-1123 label; ";
   const own = namespaces.flatMap((name, index) =>
-    checkLabel(name).map((problem) => invalid(at(place, index), name, intro + problem)),
+    checkLabel(name).map((problem) => invalid(at(fieldPath, index), name, intro + problem)),
   );
   return [...errors, ...own];
 }
 
 function validatePaths({ verbs: given, nonResourceURLs = [] }: NonResourcePolicyRule, path: string): FieldError[] {
-  const place = child(path, 'nonResourceURLs');
+  const fieldPath = child(path, 'nonResourceURLs');
   const none = 'nonResourceURLs must contain at least one value';
-  const errors = [...validateVerbs(given, path), ...validateList(nonResourceURLs, place, 'non-resource URLs', none)];
+  const errors = [
+    ...validateVerbs(given, path),
+    ...validateList(nonResourceURLs, fieldPath, 'non-resource URLs', none),
+  ];
   if (nonResourceURLs.includes('*')) return errors;
   const own = nonResourceURLs.flatMap((url, index) => {
     const problem = pathProblem(url);
-    return problem === null ? [] : [invalid(at(place, index), url, problem)];
+    return problem === null ? [] : [invalid(at(fieldPath, index), url, problem)];
   });
   return [...errors, ...own];
 }
@@ -134,10 +137,10 @@ function pathProblem(path: string): string | null {
 }
 
 function validateVerbs(given: readonly string[] | undefined, path: string): FieldError[] {
-  const place = child(path, 'verbs');
-  const errors = validateList(given, place, 'verbs', 'verbs must contain at least one value');
+  const fieldPath = child(path, 'verbs');
+  const errors = validateList(given, fieldPath, 'verbs', 'verbs must contain at least one value');
   const isKnown = (given ?? []).includes('*') || (given ?? []).every((verb) => verbs.includes(verb));
-  return isKnown ? errors : [...errors, notSupported(place, given, verbs)];
+  return isKnown ? errors : [...errors, notSupported(fieldPath, given, verbs)];
 }
 
 /** Validates a list of names. A star matches everything, so it must be the only item. */

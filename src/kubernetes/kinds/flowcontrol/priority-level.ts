@@ -60,8 +60,8 @@ function validateShares(
 ): FieldError[] {
   const errors: FieldError[] = [];
   if (nominalConcurrencyShares < 0) {
-    const place = child(path, 'nominalConcurrencyShares');
-    errors.push(invalid(place, nominalConcurrencyShares, 'must be a non-negative integer'));
+    const fieldPath = child(path, 'nominalConcurrencyShares');
+    errors.push(invalid(fieldPath, nominalConcurrencyShares, 'must be a non-negative integer'));
   }
   if (lendablePercent < 0 || lendablePercent > 100) {
     errors.push(invalid(child(path, 'lendablePercent'), lendablePercent, 'must be between 0 and 100, inclusive'));
@@ -72,16 +72,16 @@ function validateShares(
 function validateLimited(limited: LimitedPriorityLevel, path: string): FieldError[] {
   const { limitResponse = {}, borrowingLimitPercent = 0 } = limited;
   const errors = validateShares(limited, path);
-  const place = child(path, 'limitResponse');
+  const fieldPath = child(path, 'limitResponse');
   const { type = '', queuing } = limitResponse;
-  if (!responses.includes(type)) errors.push(notSupported(child(place, 'type'), type, responses));
+  if (!responses.includes(type)) errors.push(notSupported(child(fieldPath, 'type'), type, responses));
   else if (type === 'Reject' && queuing !== undefined) {
     const detail = 'must be nil if limited.limitResponse.type is not Limited';
-    errors.push(forbiddenField(child(place, 'queuing'), detail));
+    errors.push(forbiddenField(child(fieldPath, 'queuing'), detail));
   } else if (type === 'Queue' && queuing === undefined) {
     const detail = 'must not be empty if limited.limitResponse.type is Limited';
-    errors.push(required(child(place, 'queuing'), detail));
-  } else if (queuing !== undefined) errors.push(...validateQueuing(queuing, child(place, 'queuing')));
+    errors.push(required(child(fieldPath, 'queuing'), detail));
+  } else if (queuing !== undefined) errors.push(...validateQueuing(queuing, child(fieldPath, 'queuing')));
   if (borrowingLimitPercent >= 0) return errors;
   const detail = 'if specified, must be a non-negative integer';
   return [...errors, invalid(child(path, 'borrowingLimitPercent'), borrowingLimitPercent, detail)];
@@ -93,11 +93,12 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
     .filter(([, value]) => value <= 0)
     .map(([name, value]) => invalid(child(path, name), value, 'must be positive'));
   if (queues > queuesMax) errors.push(invalid(child(path, 'queues'), queues, `must not be greater than ${queuesMax}`));
-  const place = child(path, 'handSize');
-  if (handSize > queues) return [...errors, invalid(place, handSize, `should not be greater than queues (${queues})`)];
+  const fieldPath = child(path, 'handSize');
+  if (handSize > queues)
+    return [...errors, invalid(fieldPath, handSize, `should not be greater than queues (${queues})`)];
   // A hash must have enough bits to deal a hand of queues.
   const bits = queues > 0 ? Math.ceil(Math.log2(queues) * handSize) : 0;
   if (bits <= hashBitsMax) return errors;
   const need = `required entropy bits of deckSize ${queues} and handSize ${handSize}`;
-  return [...errors, invalid(place, handSize, `${need} should not be greater than ${hashBitsMax}`)];
+  return [...errors, invalid(fieldPath, handSize, `${need} should not be greater than ${hashBitsMax}`)];
 }

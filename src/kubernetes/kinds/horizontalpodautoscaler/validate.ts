@@ -113,33 +113,42 @@ function validateMetric(metric: MetricSpec, path: string): FieldError[] {
 
 function validateSource(metric: MetricSpec, source: Source, path: string): FieldError[] {
   const target = metric[source]?.target;
-  const place = child(path, 'target');
+  const fieldPath = child(path, 'target');
   switch (source) {
     case 'object':
       return [
         ...validateReference(metric.object?.describedObject ?? {}, child(path, 'describedObject'), true),
         ...validateIdentifier(metric.object?.metric, child(path, 'metric')),
-        ...validateTarget(target, place),
-        ...requiredValue(target, place, 'must set either a target value or averageValue'),
+        ...validateTarget(target, fieldPath),
+        ...requiredValue(target, fieldPath, 'must set either a target value or averageValue'),
       ];
     case 'external':
       return [
         ...validateIdentifier(metric.external?.metric, child(path, 'metric')),
-        ...validateTarget(target, place),
-        ...requiredValue(target, place, 'must set either a target value for metric or a per-pod target'),
+        ...validateTarget(target, fieldPath),
+        ...requiredValue(target, fieldPath, 'must set either a target value for metric or a per-pod target'),
         ...(target?.value !== undefined && target.averageValue !== undefined
-          ? [forbiddenField(child(place, 'value'), 'may not set both a target value for metric and a per-pod target')]
+          ? [
+              forbiddenField(
+                child(fieldPath, 'value'),
+                'may not set both a target value for metric and a per-pod target',
+              ),
+            ]
           : []),
       ];
     case 'pods':
       return [
         ...validateIdentifier(metric.pods?.metric, child(path, 'metric')),
-        ...validateTarget(target, place),
-        ...requiredValue({ ...target, value: undefined }, place, 'must specify a positive target averageValue'),
+        ...validateTarget(target, fieldPath),
+        ...requiredValue({ ...target, value: undefined }, fieldPath, 'must specify a positive target averageValue'),
       ];
     case 'resource':
     case 'containerResource':
-      return [...validateResource(metric, source, path), ...validateTarget(target, place), ...oneOfBoth(target, place)];
+      return [
+        ...validateResource(metric, source, path),
+        ...validateTarget(target, fieldPath),
+        ...oneOfBoth(target, fieldPath),
+      ];
   }
 }
 
@@ -151,9 +160,9 @@ function validateResource(metric: MetricSpec, source: 'resource' | 'containerRes
   else if (isOfContainer) errors.push(...checkedContainerResourceName(child(path, 'name'), name));
   if (!isOfContainer) return errors;
   const container = metric.containerResource?.container ?? '';
-  const place = child(path, 'container');
+  const fieldPath = child(path, 'container');
   return errors.concat(
-    container === '' ? required(place, 'must specify a container') : checkedName(place, container, checkLabel),
+    container === '' ? required(fieldPath, 'must specify a container') : checkedName(fieldPath, container, checkLabel),
   );
 }
 

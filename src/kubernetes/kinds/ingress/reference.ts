@@ -15,9 +15,9 @@ export interface TypedReference {
 export function validateReference({ apiGroup, kind = '', name = '' }: TypedReference, path: string): FieldError[] {
   const errors = apiGroup === undefined ? [] : checkedName(child(path, 'apiGroup'), apiGroup, checkSubdomain);
   for (const [field, value] of Object.entries({ kind, name })) {
-    const place = child(path, field);
-    if (value === '') errors.push(required(place));
-    else errors.push(...checkedName(place, value, checkPathSegment));
+    const fieldPath = child(path, field);
+    if (value === '') errors.push(required(fieldPath));
+    else errors.push(...checkedName(fieldPath, value, checkPathSegment));
   }
   return errors;
 }

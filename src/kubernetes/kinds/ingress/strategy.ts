@@ -33,10 +33,10 @@ export const ingressStrategy: RestStrategy<Ingress> = {
   },
   validateStatusUpdate: ({ status }, _old, _write, features) =>
     (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '', hostname = '' }, index) => {
-      const place = at('status.loadBalancer.ingress', index);
+      const fieldPath = at('status.loadBalancer.ingress', index);
       return [
-        ...(ip === '' ? [] : checkedLegacyAddress(child(place, 'ip'), ip, features)),
-        ...validateBalancerHost(hostname, child(place, 'hostname')),
+        ...(ip === '' ? [] : checkedLegacyAddress(child(fieldPath, 'ip'), ip, features)),
+        ...validateBalancerHost(hostname, child(fieldPath, 'hostname')),
       ];
     }),
 };
@@ -49,17 +49,17 @@ function validateIngress({ spec = {} }: Ingress, features: Features): FieldError
   }
   if (defaultBackend !== undefined) errors.push(...validateBackend(defaultBackend, 'spec.defaultBackend', features));
   for (const [index, { host = '', http }] of rules.entries()) {
-    const place = at('spec.rules', index);
-    if (host !== '') errors.push(...validateHost(host, child(place, 'host')));
+    const fieldPath = at('spec.rules', index);
+    if (host !== '') errors.push(...validateHost(host, child(fieldPath, 'host')));
     if (http !== undefined)
-      errors.push(...validatePaths(http.paths ?? [], child(child(place, 'http'), 'paths'), features));
+      errors.push(...validatePaths(http.paths ?? [], child(child(fieldPath, 'http'), 'paths'), features));
   }
   for (const [index, { hosts = [], secretName = '' }] of tls.entries()) {
-    const place = at('spec.tls', index);
+    const fieldPath = at('spec.tls', index);
     for (const [each, host] of hosts.entries()) {
-      errors.push(...checkedName(at(child(place, 'hosts'), each), host, nameCheckOf(host)));
+      errors.push(...checkedName(at(child(fieldPath, 'hosts'), each), host, nameCheckOf(host)));
     }
-    if (secretName !== '') errors.push(...checkedName(child(place, 'secretName'), secretName, checkSubdomain));
+    if (secretName !== '') errors.push(...checkedName(child(fieldPath, 'secretName'), secretName, checkSubdomain));
   }
   if (ingressClassName === undefined) return errors;
   return [...errors, ...checkedName('spec.ingressClassName', ingressClassName, checkSubdomain)];
@@ -86,16 +86,16 @@ function validatePath(
   features: Features,
 ): FieldError[] {
   if (pathType === undefined) return [required(child(path, 'pathType'), 'pathType must be specified')];
-  const place = child(path, 'path');
+  const fieldPath = child(path, 'path');
   const errors: FieldError[] = [];
   if (!pathTypes.includes(pathType)) errors.push(notSupported(child(path, 'pathType'), pathType, pathTypes));
   else if (!text.startsWith('/') && (text !== '' || pathType !== 'ImplementationSpecific')) {
-    errors.push(invalid(place, text, 'must be an absolute path'));
+    errors.push(invalid(fieldPath, text, 'must be an absolute path'));
   }
   if (pathType === 'Exact' || pathType === 'Prefix') {
     const inside = misleading.filter((part) => text.includes(part)).map((part) => `must not contain '${part}'`);
     const atEnd = misleadingEnds.filter((part) => text.endsWith(part)).map((part) => `cannot end with '${part}'`);
-    errors.push(...[...inside, ...atEnd].map((detail) => invalid(place, text, detail)));
+    errors.push(...[...inside, ...atEnd].map((detail) => invalid(fieldPath, text, detail)));
   }
   return [...errors, ...validateBackend(backend ?? {}, child(path, 'backend'), features)];
 }
@@ -106,18 +106,19 @@ function validateBackend({ service, resource }: IngressBackend, path: string, fe
   }
   if (resource !== undefined) return validateReference(resource, child(path, 'resource'));
   if (service === undefined) return [invalid(path, '', 'resource or service backend is required')];
-  const place = child(path, 'service');
+  const fieldPath = child(path, 'service');
   const { name = '', port = {} } = service;
   const errors =
     name === ''
-      ? [required(child(place, 'name'))]
-      : checkedName(child(place, 'name'), name, (text) => checkServiceName(text, features));
+      ? [required(child(fieldPath, 'name'))]
+      : checkedName(child(fieldPath, 'name'), name, (text) => checkServiceName(text, features));
   const { name: portName = '', number = 0 } = port;
   if (portName !== '' && number !== 0) {
     errors.push(invalid(path, '', 'cannot set both port name & port number'));
   } else if (portName !== '') {
-    errors.push(...checkedName(child(place, 'port.name'), portName, checkPortName));
+    errors.push(...checkedName(child(fieldPath, 'port.name'), portName, checkPortName));
   } else if (number === 0) errors.push(required(path, 'port name or number is required'));
-  else errors.push(...checkPortNumber(number).map((detail) => invalid(child(place, 'port.number'), number, detail)));
+  else
+    errors.push(...checkPortNumber(number).map((detail) => invalid(child(fieldPath, 'port.number'), number, detail)));
   return errors;
 }

@@ -47,13 +47,13 @@ function validateController(controller: string, path: string): FieldError[] {
 function validateParameters(parameters: IngressClassParameters, path: string): FieldError[] {
   const { scope, namespace } = parameters;
   const errors = validateReference(parameters, path);
-  const place = child(path, 'namespace');
+  const fieldPath = child(path, 'namespace');
   if (scope === undefined) errors.push(required(child(path, 'scope')));
   else if (!scopes.includes(scope)) errors.push(notSupported(child(path, 'scope'), scope, scopes));
   else if (scope === 'Cluster' && namespace !== undefined) {
-    errors.push(forbiddenField(place, "`parameters.scope` is set to 'Cluster'"));
+    errors.push(forbiddenField(fieldPath, "`parameters.scope` is set to 'Cluster'"));
   } else if (scope === 'Namespace' && namespace === undefined) {
-    errors.push(required(place, "`parameters.scope` is set to 'Namespace'"));
-  } else if (namespace !== undefined) errors.push(...checkedName(place, namespace, checkLabel));
+    errors.push(required(fieldPath, "`parameters.scope` is set to 'Namespace'"));
+  } else if (namespace !== undefined) errors.push(...checkedName(fieldPath, namespace, checkLabel));
   return errors;
 }

@@ -33,10 +33,10 @@ export function indexesProblem(text: string, end: number): string | null {
     const bounds = part.split('-');
     if (bounds.length > 2)
       return `the fragment ${quoted(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
-    for (const [place, bound] of bounds.entries()) {
+    for (const [index, bound] of bounds.entries()) {
       if (!/^\+?\d+$/.test(bound)) return `cannot convert string to integer for index: ${quoted(bound)}`;
       if (Number(bound) >= end) return `too large index: ${quoted(bound)}`;
-      if (place === 1 && Number(bounds[0]) >= Number(bound))
+      if (index === 1 && Number(bounds[0]) >= Number(bound))
         return `non-increasing order, previous: ${Number(bounds[0])}, current: ${Number(bound)}`;
     }
     if (previous !== undefined && previous >= Number(bounds[0]))
@@ -90,10 +90,10 @@ export function countCommon(left: IndexSet, right: IndexSet): number {
 
 /** Returns the lowest index that is in both sets. */
 export function firstCommon(left: IndexSet, right: IndexSet): number | undefined {
-  let place = 0;
+  let index = 0;
   for (const one of left) {
-    while ((right[place]?.last ?? one.first) < one.first) place += 1;
-    const other = right[place];
+    while ((right[index]?.last ?? one.first) < one.first) index += 1;
+    const other = right[index];
     if (other !== undefined && other.first <= one.last) return Math.max(one.first, other.first);
   }
   return undefined;

@@ -28,17 +28,17 @@ export function validateFailurePolicy(spec: JobSpec, path: string): FieldError[]
   const rules = spec.podFailurePolicy?.rules ?? [];
   const errors = rules.length > rulesMax ? [tooMany(`${path}.rules`, rules.length, rulesMax)] : [];
   for (const [index, rule] of rules.entries()) {
-    const place = at(`${path}.rules`, index);
-    errors.push(...validateAction(rule, spec, `${place}.action`));
+    const fieldPath = at(`${path}.rules`, index);
+    errors.push(...validateAction(rule, spec, `${fieldPath}.action`));
     if (rule.onExitCodes !== undefined) {
-      errors.push(...validateExitCodes(rule.onExitCodes, spec, `${place}.onExitCodes`));
+      errors.push(...validateExitCodes(rule.onExitCodes, spec, `${fieldPath}.onExitCodes`));
     }
-    errors.push(...validateConditions(rule, `${place}.onPodConditions`));
+    errors.push(...validateConditions(rule, `${fieldPath}.onPodConditions`));
     const hasConditions = (rule.onPodConditions ?? []).length > 0;
     if (rule.onExitCodes !== undefined && hasConditions) {
-      errors.push(invalidWhole(place, 'specifying both OnExitCodes and OnPodConditions is not supported'));
+      errors.push(invalidWhole(fieldPath, 'specifying both OnExitCodes and OnPodConditions is not supported'));
     } else if (rule.onExitCodes === undefined && !hasConditions) {
-      errors.push(invalidWhole(place, 'specifying one of OnExitCodes and OnPodConditions is required'));
+      errors.push(invalidWhole(fieldPath, 'specifying one of OnExitCodes and OnPodConditions is required'));
     }
   }
   return errors;
@@ -72,9 +72,9 @@ function validateExitCodes(
   else if (values.length > exitCodesMax) errors.push(tooMany(`${path}.values`, values.length, exitCodesMax));
   const repeated = duplicatesIn(values);
   for (const [index, code] of values.entries()) {
-    const place = at(`${path}.values`, index);
-    if (operator === 'In' && code === 0) errors.push(invalid(place, code, 'must not be 0 for the In operator'));
-    if (repeated.has(index)) errors.push(duplicate(place, code));
+    const fieldPath = at(`${path}.values`, index);
+    if (operator === 'In' && code === 0) errors.push(invalid(fieldPath, code, 'must not be 0 for the In operator'));
+    if (repeated.has(index)) errors.push(duplicate(fieldPath, code));
   }
   if (values.some((code, index) => index > 0 && code < (values[index - 1] ?? 0))) {
     errors.push(invalid(`${path}.values`, values, 'must be ordered'));
@@ -87,9 +87,9 @@ function validateConditions({ onPodConditions = [] }: PodFailurePolicyRule, path
   const statuses = ['False', 'True', 'Unknown'];
   for (const [index, { type, status = '' }] of onPodConditions.entries()) {
     errors.push(...checkedName(`${at(path, index)}.type`, type, checkQualifiedName));
-    const place = `${at(path, index)}.status`;
-    if (status === '') errors.push(required(place, 'valid values: ["False" "True" "Unknown"]'));
-    else if (!statuses.includes(status)) errors.push(notSupported(place, status, statuses));
+    const fieldPath = `${at(path, index)}.status`;
+    if (status === '') errors.push(required(fieldPath, 'valid values: ["False" "True" "Unknown"]'));
+    else if (!statuses.includes(status)) errors.push(notSupported(fieldPath, status, statuses));
   }
   return errors;
 }
@@ -103,16 +103,18 @@ export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[]
     return [required(`${path}.rules`, 'at least one rules must be specified when the successPolicy is specified')];
   const errors = rules.length > rulesMax ? [tooMany(`${path}.rules`, rules.length, rulesMax)] : [];
   for (const [index, { succeededIndexes, succeededCount }] of rules.entries()) {
-    const place = at(`${path}.rules`, index);
+    const fieldPath = at(`${path}.rules`, index);
     if (succeededIndexes === undefined && succeededCount === undefined) {
-      errors.push(required(place, 'at least one of succeededCount or succeededIndexes must be specified'));
+      errors.push(required(fieldPath, 'at least one of succeededCount or succeededIndexes must be specified'));
     }
     const problem = indexesProblem(succeededIndexes ?? '', completions);
     if (problem !== null) {
-      errors.push(invalid(`${place}.succeededIndexes`, succeededIndexes, `error parsing succeededIndexes: ${problem}`));
+      errors.push(
+        invalid(`${fieldPath}.succeededIndexes`, succeededIndexes, `error parsing succeededIndexes: ${problem}`),
+      );
     }
     if (succeededCount === undefined) continue;
-    errors.push(...checkedNonNegative(`${place}.succeededCount`, succeededCount));
+    errors.push(...checkedNonNegative(`${fieldPath}.succeededCount`, succeededCount));
     const limits: (readonly [number, string])[] = [[completions, 'specified completions']];
     if (succeededIndexes !== undefined) {
       const count = problem === null ? countIndexes(parseIndexes(succeededIndexes, completions)) : 0;
@@ -121,7 +123,7 @@ export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[]
     for (const [max, what] of limits.filter(([each]) => succeededCount > each)) {
       errors.push(
         invalid(
-          `${place}.succeededCount`,
+          `${fieldPath}.succeededCount`,
           succeededCount,
           `must be less than or equal to ${max} (the number of ${what})`,
         ),

@@ -97,10 +97,10 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
     const detail = `must be less than or equal to ${parallelismMaxIfIndexed} when completion mode is Indexed`;
     errors.push(invalid(`${path}.parallelism`, parallelism, detail));
   }
-  const place = `${path}.maxFailedIndexes`;
+  const fieldPath = `${path}.maxFailedIndexes`;
   if ((completions ?? 0) > manyCompletions && backoffLimitPerIndex !== undefined) {
     if (maxFailedIndexes === undefined)
-      errors.push(required(place, `must be specified when completions is above ${manyCompletions}`));
+      errors.push(required(fieldPath, `must be specified when completions is above ${manyCompletions}`));
     const detail = `must be less than or equal to ${limitIfManyCompletions} when completions are above ${manyCompletions} and used with backoff limit per index`;
     for (const [name, value = 0] of Object.entries({ parallelism, maxFailedIndexes })) {
       if (value > limitIfManyCompletions) errors.push(invalid(child(path, name), value, detail));
@@ -108,10 +108,10 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
   }
   if (maxFailedIndexes === undefined) return errors;
   if (completions !== undefined && maxFailedIndexes > completions) {
-    errors.push(invalid(place, maxFailedIndexes, 'must be less than or equal to completions'));
+    errors.push(invalid(fieldPath, maxFailedIndexes, 'must be less than or equal to completions'));
   }
   if (maxFailedIndexes > failedIndexesMax) {
-    errors.push(invalid(place, maxFailedIndexes, `must be less than or equal to ${failedIndexesMax}`));
+    errors.push(invalid(fieldPath, maxFailedIndexes, `must be less than or equal to ${failedIndexesMax}`));
   }
   return errors;
 }
@@ -144,13 +144,13 @@ function validateReplacement({ podReplacementPolicy, podFailurePolicy }: JobSpec
 function validateTemplate(spec: JobSpec, path: string): FieldError[] {
   const errors = validatePodTemplate(spec.template, path);
   const { restartPolicy = '' } = spec.template.spec;
-  const place = `${path}.spec.restartPolicy`;
+  const fieldPath = `${path}.spec.restartPolicy`;
   if (restartPolicy === 'Always' || (restartPolicy as string) === '') {
-    errors.push(required(place, 'valid values: "OnFailure", "Never"'));
+    errors.push(required(fieldPath, 'valid values: "OnFailure", "Never"'));
   } else if (restartPolicy !== 'OnFailure' && restartPolicy !== 'Never') {
-    errors.push(notSupported(place, restartPolicy, ['OnFailure', 'Never']));
+    errors.push(notSupported(fieldPath, restartPolicy, ['OnFailure', 'Never']));
   } else if (spec.podFailurePolicy !== undefined && restartPolicy !== 'Never') {
-    errors.push(invalid(place, restartPolicy, 'only "Never" is supported when podFailurePolicy is specified'));
+    errors.push(invalid(fieldPath, restartPolicy, 'only "Never" is supported when podFailurePolicy is specified'));
   }
   return errors;
 }
@@ -205,7 +205,7 @@ function validateTemplateUpdate(next: PodTemplateSpec, old: Job, features: Featu
   const canMove = features.isEnabled('MutableSchedulingDirectivesForSuspendedJobs')
     ? isIdle(old)
     : suspend === true && old.status?.startTime === undefined;
-  const placed = canMove ? withPlace(next, former) : next;
+  const placed = canMove ? withScheduling(next, former) : next;
   if (isIdle(old) && features.isEnabled('MutablePodResourcesForSuspendedJobs')) {
     return checkedImmutable('spec.template.spec', withResources(placed, former).spec, former.spec);
   }
@@ -213,12 +213,12 @@ function validateTemplateUpdate(next: PodTemplateSpec, old: Job, features: Featu
 }
 
 /** Returns the next template with the scheduling constraints of the old one. */
-function withPlace(next: PodTemplateSpec, old: PodTemplateSpec): PodTemplateSpec {
+function withScheduling(next: PodTemplateSpec, old: PodTemplateSpec): PodTemplateSpec {
   const { nodeSelector, tolerations, schedulingGates, affinity } = old.spec;
   const { podAffinity, podAntiAffinity } = next.spec.affinity ?? {};
   const isSameAffinity =
     equalSemantic(podAffinity, affinity?.podAffinity) && equalSemantic(podAntiAffinity, affinity?.podAntiAffinity);
-  const place = {
+  const placement = {
     nodeSelector,
     tolerations,
     schedulingGates,
@@ -227,7 +227,7 @@ function withPlace(next: PodTemplateSpec, old: PodTemplateSpec): PodTemplateSpec
   const { labels, annotations } = old.metadata ?? {};
   return {
     metadata: { ...next.metadata, labels, annotations } as ObjectMeta,
-    spec: { ...next.spec, ...place } as PodTemplateSpec['spec'],
+    spec: { ...next.spec, ...placement } as PodTemplateSpec['spec'],
   };
 }
 

@@ -101,13 +101,13 @@ function validatePort({ protocol, port, endPort }: NetworkPolicyPort, path: stri
   const errors = isKnown ? [] : [notSupported(child(path, 'protocol'), protocol, protocols)];
   if (port !== undefined) errors.push(...checkedPort(child(path, 'port'), port));
   if (endPort === undefined) return errors;
-  const place = child(path, 'endPort');
+  const fieldPath = child(path, 'endPort');
   if (typeof port !== 'number') {
     const cause = port === undefined ? 'not specified' : 'non-numeric';
-    return [...errors, invalid(place, endPort, `may not be specified when \`port\` is ${cause}`)];
+    return [...errors, invalid(fieldPath, endPort, `may not be specified when \`port\` is ${cause}`)];
   }
-  if (endPort < port) errors.push(invalid(place, port, 'must be greater than or equal to `port`'));
-  return [...errors, ...checkPortNumber(endPort).map((detail) => invalid(place, endPort, detail))];
+  if (endPort < port) errors.push(invalid(fieldPath, port, 'must be greater than or equal to `port`'));
+  return [...errors, ...checkPortNumber(endPort).map((detail) => invalid(fieldPath, endPort, detail))];
 }
 
 function validatePeer(
@@ -132,11 +132,11 @@ function validateBlock({ cidr = '', except = [] }: IpBlock, path: string, featur
   const whole = parseSloppyCidr(cidr);
   if (whole === undefined) return errors;
   for (const [index, range] of except.entries()) {
-    const place = at(child(path, 'except'), index);
-    errors.push(...checkedLegacyCidr(place, range, features));
+    const fieldPath = at(child(path, 'except'), index);
+    errors.push(...checkedLegacyCidr(fieldPath, range, features));
     const part = parseSloppyCidr(range);
     const isWithin = part === undefined || (part.length > whole.length && contains(whole, part.address));
-    if (!isWithin) errors.push(invalid(place, range, 'must be a strict subset of `cidr`'));
+    if (!isWithin) errors.push(invalid(fieldPath, range, 'must be a strict subset of `cidr`'));
   }
   return errors;
 }

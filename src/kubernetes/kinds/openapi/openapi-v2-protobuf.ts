@@ -99,21 +99,21 @@ function writeOperation(out: ProtobufWriter, operation: Json): void {
  */
 function writeParameter(out: ProtobufWriter, parameter: Json): void {
   if (!isJsonObject(parameter)) return;
-  const place = textOf(parameter['in']);
+  const location = textOf(parameter['in']);
   const isRequired = parameter['required'] === true;
   const name = textOf(parameter['name']);
   out.message(1, () => {
-    if (place === 'body') {
+    if (location === 'body') {
       out.message(1, () => {
-        out.text(2, name).text(3, place).bool(4, isRequired);
+        out.text(2, name).text(3, location).bool(4, isRequired);
         out.message(5, () => writeSchema(out, parameter['schema'] ?? null));
       });
       return;
     }
-    const isQuery = place === 'query';
+    const isQuery = location === 'query';
     out.message(2, () =>
       out.message(isQuery ? 3 : 4, () => {
-        out.bool(1, isRequired).text(2, place).text(4, name);
+        out.bool(1, isRequired).text(2, location).text(4, name);
         out.text(isQuery ? 6 : 5, textOf(parameter['type']));
       }),
     );

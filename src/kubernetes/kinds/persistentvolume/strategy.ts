@@ -84,8 +84,8 @@ function withBetaLabelsOf(old: PersistentVolumeSpec, { nodeAffinity }: Persisten
   if (nodeAffinity?.required === undefined) return nodeAffinity;
   const nodeSelectorTerms = nodeAffinity.required.nodeSelectorTerms?.map((term, index) => ({
     ...term,
-    matchExpressions: term.matchExpressions?.map((expression, place) => {
-      const key = old.nodeAffinity?.required?.nodeSelectorTerms?.[index]?.matchExpressions?.[place]?.key ?? '';
+    matchExpressions: term.matchExpressions?.map((expression, position) => {
+      const key = old.nodeAffinity?.required?.nodeSelectorTerms?.[index]?.matchExpressions?.[position]?.key ?? '';
       return (stableLabels.get(key) ?? '') === expression.key ? { ...expression, key } : expression;
     }),
   }));

@@ -77,11 +77,11 @@ function validateClaimStatus({ status = {} }: PersistentVolumeClaim): FieldError
 /** Validates the spec of a claim. It is also used for the claim templates of a StatefulSet. */
 export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
   const size = spec.resources?.requests?.['storage'];
-  const place = at(child(path, 'resources'), 'storage');
+  const fieldPath = at(child(path, 'resources'), 'storage');
   return [
     ...(spec.selector === undefined ? [] : validateLabelSelector(spec.selector, child(path, 'selector'))),
     ...checkedAccessModes(child(path, 'accessModes'), spec.accessModes ?? [], 'at least 1 access mode is required'),
-    ...(size === undefined ? [required(place)] : checkedSize(place, size)),
+    ...(size === undefined ? [required(fieldPath)] : checkedSize(fieldPath, size)),
     ...checkedClassName(child(path, 'storageClassName'), spec.storageClassName),
     ...checkedVolumeMode(child(path, 'volumeMode'), spec.volumeMode),
     ...validateDataSources(spec, path),

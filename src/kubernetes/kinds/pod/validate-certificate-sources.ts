@@ -17,10 +17,10 @@ export function validateCertificateSources(volumes: readonly Volume[], path: str
   return volumes.flatMap(({ projected }, volumeIndex) =>
     (projected?.sources ?? []).flatMap(({ clusterTrustBundle: bundle, podCertificate: certificate }, index) => {
       if (bundle === undefined && certificate === undefined) return [];
-      const place = at(child(at(path, volumeIndex), 'projected.sources'), index);
+      const fieldPath = at(child(at(path, volumeIndex), 'projected.sources'), index);
       return [
-        ...(bundle === undefined ? [] : validateBundle(bundle, child(place, 'clusterTrustBundle'))),
-        ...(certificate === undefined ? [] : validateCertificate(certificate, child(place, 'podCertificate'))),
+        ...(bundle === undefined ? [] : validateBundle(bundle, child(fieldPath, 'clusterTrustBundle'))),
+        ...(certificate === undefined ? [] : validateCertificate(certificate, child(fieldPath, 'podCertificate'))),
       ];
     }),
   );
@@ -36,18 +36,18 @@ function validateChoice(bundle: TrustBundleProjection, path: string): FieldError
   const selectorPath = child(path, 'labelSelector');
   if (signerName !== undefined) {
     if (name !== undefined) return [invalid(path, bundle, 'only one of name and signerName may be used')];
-    const place = child(path, 'signerName');
+    const fieldPath = child(path, 'signerName');
     return [
-      ...(signerName === '' ? [required(place, 'must be a valid signer name')] : []),
-      ...checkedSigner(place, signerName),
+      ...(signerName === '' ? [required(fieldPath, 'must be a valid signer name')] : []),
+      ...checkedSigner(fieldPath, signerName),
       ...validateLabelSelector(labelSelector ?? {}, selectorPath),
     ];
   }
   if (name === undefined) return [required(path, 'either name or signerName must be specified')];
-  const place = child(path, 'name');
-  const errors = name === '' ? [required(place, 'must be a valid object name')] : [];
+  const fieldPath = child(path, 'name');
+  const errors = name === '' ? [required(fieldPath, 'must be a valid object name')] : [];
   for (const problem of checkBundleName(name, name.split(':').slice(0, -1).join('/'))) {
-    errors.push(invalid(place, name, `not a valid clustertrustbundlename: ${problem}`));
+    errors.push(invalid(fieldPath, name, `not a valid clustertrustbundlename: ${problem}`));
   }
   if (labelSelector === undefined) return errors;
   return [...errors, invalid(selectorPath, labelSelector, 'labelSelector must be unset if name is specified')];

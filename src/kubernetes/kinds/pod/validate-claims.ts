@@ -20,8 +20,8 @@ export function validatePodClaims(spec: PodSpec, path: string): FieldError[] {
   const names = new Set<string>();
   const errors: FieldError[] = [];
   for (const [index, claim] of (claims ?? []).entries()) {
-    const place = at(child(path, 'resourceClaims'), index);
-    errors.push(...validateName(claim, child(place, 'name'), names), ...validateSource(claim, place));
+    const fieldPath = at(child(path, 'resourceClaims'), index);
+    errors.push(...validateName(claim, child(fieldPath, 'name'), names), ...validateSource(claim, fieldPath));
   }
   for (const user of users) {
     errors.push(...validateUses(user.container.resources?.claims ?? [], child(user.path, 'resources.claims'), names));
@@ -64,20 +64,21 @@ function validateUses(uses: Uses, path: string, names: ReadonlySet<string>): Fie
   /** The claims of which the container uses single requests. */
   const usedInPart = new Set<string>();
   for (const [index, { name = '', request = '' }] of uses.entries()) {
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     if (name === '') {
-      errors.push(required(place));
+      errors.push(required(fieldPath));
       continue;
     }
     const key = request === '' ? name : `${name}/${request}`;
-    if (request !== '' && !used.has(name)) errors.push(...checkedName(child(place, 'request'), request, checkLabel));
-    if (used.has(name) || (request === '' && usedInPart.has(name))) errors.push(duplicate(place, name));
-    else if (used.has(key)) errors.push(duplicate(place, key));
+    if (request !== '' && !used.has(name))
+      errors.push(...checkedName(child(fieldPath, 'request'), request, checkLabel));
+    if (used.has(name) || (request === '' && usedInPart.has(name))) errors.push(duplicate(fieldPath, name));
+    else if (used.has(key)) errors.push(duplicate(fieldPath, key));
     used.add(key);
     if (key.includes('/')) usedInPart.add(key.slice(0, key.indexOf('/')));
     if (names.has(name)) continue;
     const known = names.size === 0 ? ' which is empty' : `: ${[...names].sort().join(', ')}`;
-    errors.push(notFoundValue(place, name, `must be one of the names in pod.spec.resourceClaims${known}`));
+    errors.push(notFoundValue(fieldPath, name, `must be one of the names in pod.spec.resourceClaims${known}`));
   }
   return errors;
 }

@@ -62,22 +62,24 @@ function validatePorts(ports: readonly ContainerPort[], path: string): FieldErro
   const errors: FieldError[] = [];
   const names = new Set<string>();
   for (const [index, port] of ports.entries()) {
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     if (port.name !== undefined && port.name !== '') {
-      const nameErrors = checkedName(child(place, 'name'), port.name, checkPortName);
+      const nameErrors = checkedName(child(fieldPath, 'name'), port.name, checkPortName);
       errors.push(...nameErrors);
-      if (nameErrors.length === 0 && names.has(port.name)) errors.push(duplicate(child(place, 'name'), port.name));
+      if (nameErrors.length === 0 && names.has(port.name)) errors.push(duplicate(child(fieldPath, 'name'), port.name));
       names.add(port.name);
     }
     if (port.containerPort === undefined || port.containerPort === 0)
-      errors.push(required(child(place, 'containerPort')));
-    else errors.push(...checkedPort(child(place, 'containerPort'), port.containerPort));
+      errors.push(required(child(fieldPath, 'containerPort')));
+    else errors.push(...checkedPort(child(fieldPath, 'containerPort'), port.containerPort));
     const hostPort = port.hostPort ?? 0;
     if (hostPort !== 0) {
-      errors.push(...checkPortNumber(hostPort).map((problem) => invalid(child(place, 'hostPort'), hostPort, problem)));
+      errors.push(
+        ...checkPortNumber(hostPort).map((problem) => invalid(child(fieldPath, 'hostPort'), hostPort, problem)),
+      );
     }
 
-    errors.push(...checkedChoice(child(place, 'protocol'), port.protocol, protocols));
+    errors.push(...checkedChoice(child(fieldPath, 'protocol'), port.protocol, protocols));
   }
   return errors;
 }

@@ -40,18 +40,24 @@ export function validateContainers(spec: PodSpec, path: string, facts: PodFacts)
   const errors = containers.length === 0 ? [required(child(path, 'containers'))] : [];
   for (const list of ['containers', 'initContainers', 'ephemeralContainers'] as const) {
     for (const [index, container] of (spec[list] ?? []).entries()) {
-      const place = at(child(path, list), index);
+      const fieldPath = at(child(path, list), index);
       errors.push(
-        ...validateContainer(container, place, list === 'ephemeralContainers' ? { ...facts, isPod: true } : facts),
+        ...validateContainer(container, fieldPath, list === 'ephemeralContainers' ? { ...facts, isPod: true } : facts),
       );
       if (container.resizePolicy !== undefined) {
-        errors.push(...validateResizePolicy(container, child(place, 'resizePolicy'), spec.restartPolicy ?? 'Always'));
+        errors.push(
+          ...validateResizePolicy(container, child(fieldPath, 'resizePolicy'), spec.restartPolicy ?? 'Always'),
+        );
       }
-      if (names.has(container.name)) errors.push(duplicate(child(place, 'name'), container.name));
+      if (names.has(container.name)) errors.push(duplicate(child(fieldPath, 'name'), container.name));
       if (list !== 'initContainers' || container.name !== '') names.add(container.name);
-      if (list === 'ephemeralContainers') errors.push(...validateEphemeral(container, place, spec));
-      else if (list === 'initContainers') errors.push(...validateInit(container, place, graceSeconds));
-      else errors.push(...validateProbes(container, place, graceSeconds), ...validateRestartRules(container, place));
+      if (list === 'ephemeralContainers') errors.push(...validateEphemeral(container, fieldPath, spec));
+      else if (list === 'initContainers') errors.push(...validateInit(container, fieldPath, graceSeconds));
+      else
+        errors.push(
+          ...validateProbes(container, fieldPath, graceSeconds),
+          ...validateRestartRules(container, fieldPath),
+        );
       // Init containers run one after the other, so they can use the same ports.
       if (list === 'initContainers') errors.push(...validateHostPorts([container], child(path, list)));
     }
@@ -100,10 +106,10 @@ function validateEphemeral(container: EphemeralContainer, path: string, spec: Po
  */
 function validateHostNetworkPorts(containers: readonly Container[], path: string, isPod: boolean): FieldError[] {
   return containers.flatMap(({ ports = [] }, index) =>
-    ports.flatMap(({ hostPort = 0, containerPort }, place) => {
+    ports.flatMap(({ hostPort = 0, containerPort }, position) => {
       if (hostPort === containerPort || (hostPort === 0 && !isPod)) return [];
       const detail = 'must match `containerPort` when `hostNetwork` is true';
-      return [invalid(child(at(child(at(path, index), 'ports'), place), 'hostPort'), hostPort, detail)];
+      return [invalid(child(at(child(at(path, index), 'ports'), position), 'hostPort'), hostPort, detail)];
     }),
   );
 }
@@ -113,10 +119,10 @@ function validateHostPorts(containers: readonly Container[], path: string): Fiel
   const errors: FieldError[] = [];
   const taken = new Set<string>();
   for (const [index, { ports }] of containers.entries()) {
-    for (const [place, { hostPort = 0, hostIP = '', protocol = 'TCP' }] of (ports ?? []).entries()) {
+    for (const [position, { hostPort = 0, hostIP = '', protocol = 'TCP' }] of (ports ?? []).entries()) {
       if (hostPort === 0) continue;
       const key = `${protocol}/${hostIP}/${hostPort}`;
-      if (taken.has(key)) errors.push(duplicate(child(at(child(at(path, index), 'ports'), place), 'hostPort'), key));
+      if (taken.has(key)) errors.push(duplicate(child(at(child(at(path, index), 'ports'), position), 'hostPort'), key));
       taken.add(key);
     }
   }

@@ -51,10 +51,10 @@ const resources = [
 export function validateEnvironment(variables: readonly EnvVar[], path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [index, variable] of variables.entries()) {
-    const place = at(path, index);
-    errors.push(...requiredName(child(place, 'name'), variable.name, checkEnvironmentName));
+    const fieldPath = at(path, index);
+    errors.push(...requiredName(child(fieldPath, 'name'), variable.name, checkEnvironmentName));
     if (variable.valueFrom !== undefined) {
-      errors.push(...validateSource(variable.valueFrom, variable.value ?? '', child(place, 'valueFrom')));
+      errors.push(...validateSource(variable.valueFrom, variable.value ?? '', child(fieldPath, 'valueFrom')));
     }
   }
   return errors;
@@ -92,13 +92,13 @@ function validateKey({ name = '', key }: KeySelector, path: string): FieldError[
 export function validateEnvironmentSources(sources: readonly EnvFromSource[], path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [index, source] of sources.entries()) {
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     const { prefix = '' } = source;
-    if (prefix !== '') errors.push(...checkedName(child(place, 'prefix'), prefix, checkEnvironmentName));
+    if (prefix !== '') errors.push(...checkedName(child(fieldPath, 'prefix'), prefix, checkEnvironmentName));
     const names = (['configMapRef', 'secretRef'] as const).filter((name) => source[name] !== undefined);
     for (const name of names) {
       errors.push(
-        ...requiredName(child(child(place, name), 'name'), source[name]?.name, (text) =>
+        ...requiredName(child(child(fieldPath, name), 'name'), source[name]?.name, (text) =>
           checkPrefix(text, checkSubdomain),
         ),
       );
@@ -119,15 +119,15 @@ function validateFieldReference(
   path: string,
   supported: readonly string[],
 ): FieldError[] {
-  const place = child(path, 'fieldPath');
+  const nestedPath = child(path, 'fieldPath');
   if (apiVersion === '') return [required(child(path, 'apiVersion'))];
-  if (fieldPath === '') return [required(place)];
+  if (fieldPath === '') return [required(nestedPath)];
   const subscript = /^([^[]*)\['(.*)'\]$/.exec(fieldPath);
   const field = subscript === null ? fieldPath : (subscript[1] as string);
   const unknown =
     apiVersion === 'v1' ? unknownField(field, subscript !== null) : `unsupported pod version: ${apiVersion}`;
-  if (unknown !== null) return [invalid(place, fieldPath, `error converting fieldPath: ${unknown}`)];
-  if (subscript === null) return supported.includes(field) ? [] : [notSupported(place, field, supported)];
+  if (unknown !== null) return [invalid(nestedPath, fieldPath, `error converting fieldPath: ${unknown}`)];
+  if (subscript === null) return supported.includes(field) ? [] : [notSupported(nestedPath, field, supported)];
   const key = subscript[2] as string;
   return checkedName(path, field === 'metadata.annotations' ? key.toLowerCase() : key, checkQualifiedName);
 }

@@ -18,8 +18,8 @@ export interface VolumeNames {
 
 export function validateFileKeys(variables: readonly EnvVar[], path: string, volumes: VolumeNames): FieldError[] {
   return variables.flatMap(({ valueFrom }, index) => {
-    const place = child(child(at(path, index), 'valueFrom'), 'fileKeyRef');
-    return valueFrom?.fileKeyRef === undefined ? [] : validateSelector(valueFrom.fileKeyRef, place, volumes);
+    const fieldPath = child(child(at(path, index), 'valueFrom'), 'fileKeyRef');
+    return valueFrom?.fileKeyRef === undefined ? [] : validateSelector(valueFrom.fileKeyRef, fieldPath, volumes);
   });
 }
 
@@ -28,16 +28,16 @@ function validateSelector(
   path: string,
   { allVolumes }: VolumeNames,
 ): FieldError[] {
-  const place = child(path, 'volumeName');
+  const fieldPath = child(path, 'volumeName');
   const errors = [
     ...requiredName(child(path, 'key'), key, checkEnvironmentName),
-    ...requiredName(place, volumeName, checkLabel),
+    ...requiredName(fieldPath, volumeName, checkLabel),
     ...requiredText(child(path, 'path'), file),
     ...checkedNoBacksteps(child(path, 'path'), file),
   ];
   const volume = allVolumes.findLast(({ name }) => name === volumeName);
-  if (volume === undefined) errors.push(notFoundValue(place, volumeName));
+  if (volume === undefined) errors.push(notFoundValue(fieldPath, volumeName));
   else if (volume.emptyDir === undefined)
-    errors.push(invalid(place, volumeName, 'referenced volume must be of type emptyDir'));
+    errors.push(invalid(fieldPath, volumeName, 'referenced volume must be of type emptyDir'));
   return errors;
 }

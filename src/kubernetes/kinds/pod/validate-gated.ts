@@ -60,10 +60,10 @@ function validateContainer(container: Container, path: string, spec: PodSpec, fe
   const { securityContext, lifecycle, restartPolicy, restartPolicyRules = [] } = container;
   const errors: FieldError[] = [];
   if (restartPolicy !== undefined && !features.isEnabled('ContainerRestartRules')) {
-    const place = child(path, 'restartPolicy');
-    if (spec.initContainers?.includes(container)) errors.push(...checkedChoice(place, restartPolicy, ['Always']));
+    const fieldPath = child(path, 'restartPolicy');
+    if (spec.initContainers?.includes(container)) errors.push(...checkedChoice(fieldPath, restartPolicy, ['Always']));
     if (spec.containers?.includes(container))
-      errors.push(forbiddenField(place, 'may not be set for non-init containers'));
+      errors.push(forbiddenField(fieldPath, 'may not be set for non-init containers'));
   }
   if (securityContext?.privileged === true && !features.allowsPrivileged) {
     errors.push(forbiddenField(child(path, 'securityContext.privileged'), 'disallowed by cluster policy'));
@@ -95,7 +95,7 @@ function hasHostProcess(spec: PodSpec): boolean {
 function validateComparisons({ tolerations = [] }: PodSpec, path: string): FieldError[] {
   return tolerations.flatMap(({ operator = '', value = '' }, index) => {
     if (!['Lt', 'Gt'].includes(operator) || /^(0|-?[1-9]\d*)$/.test(value)) return [];
-    const place = child(at(child(path, 'tolerations'), index), 'value');
-    return [invalid(place, value, 'must be a valid decimal integer in canonical form')];
+    const fieldPath = child(at(child(path, 'tolerations'), index), 'value');
+    return [invalid(fieldPath, value, 'must be a valid decimal integer in canonical form')];
   });
 }

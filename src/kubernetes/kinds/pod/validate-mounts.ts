@@ -19,16 +19,16 @@ export function validateMounts(container: Container, path: string, volumes: Read
   const mountPaths = new Set<string>();
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     const { name = '', mountPath = '' } = mount;
-    const namePlace = child(at(path, index), 'name');
-    const pathPlace = child(at(path, index), 'mountPath');
-    errors.push(...requiredText(namePlace, name));
-    if (!volumes.has(name)) errors.push(notFoundValue(namePlace, name));
-    errors.push(...requiredText(pathPlace, mountPath));
-    if (mountPaths.has(mountPath)) errors.push(invalid(pathPlace, mountPath, 'must be unique'));
+    const namePath = child(at(path, index), 'name');
+    const pathField = child(at(path, index), 'mountPath');
+    errors.push(...requiredText(namePath, name));
+    if (!volumes.has(name)) errors.push(notFoundValue(namePath, name));
+    errors.push(...requiredText(pathField, mountPath));
+    if (mountPaths.has(mountPath)) errors.push(invalid(pathField, mountPath, 'must be unique'));
     mountPaths.add(mountPath);
-    if (devices.has(name)) errors.push(invalid(namePlace, name, 'must not already exist in volumeDevices'));
+    if (devices.has(name)) errors.push(invalid(namePath, name, 'must not already exist in volumeDevices'));
     if (devicePaths.has(mountPath)) {
-      errors.push(invalid(pathPlace, mountPath, 'must not already exist as a path in volumeDevices'));
+      errors.push(invalid(pathField, mountPath, 'must not already exist as a path in volumeDevices'));
     }
     errors.push(...validateSubPath(mount, path, index), ...validateMountModes(mount, container, path));
   }
@@ -48,18 +48,18 @@ function validateSubPath({ subPath = '', subPathExpr = '' }: VolumeMount, path: 
 
 function validateMountModes(mount: VolumeMount, { securityContext }: Container, path: string): FieldError[] {
   const { mountPropagation, recursiveReadOnly, readOnly } = mount;
-  const propagationPlace = child(path, 'mountPropagation');
-  const recursionPlace = child(path, 'recursiveReadOnly');
-  const errors = checkedChoice(propagationPlace, mountPropagation, propagations);
+  const propagationPath = child(path, 'mountPropagation');
+  const recursionPath = child(path, 'recursiveReadOnly');
+  const errors = checkedChoice(propagationPath, mountPropagation, propagations);
   if (mountPropagation === 'Bidirectional' && securityContext?.privileged !== true) {
     const detail = 'Bidirectional mount propagation is available only to privileged containers';
-    errors.push(forbiddenField(propagationPlace, detail));
+    errors.push(forbiddenField(propagationPath, detail));
   }
-  errors.push(...checkedChoice(recursionPlace, recursiveReadOnly, recursionModes));
+  errors.push(...checkedChoice(recursionPath, recursiveReadOnly, recursionModes));
   if (recursiveReadOnly !== 'Enabled' && recursiveReadOnly !== 'IfPossible') return errors;
-  if (readOnly !== true) errors.push(forbiddenField(recursionPlace, 'may only be specified when readOnly is true'));
+  if (readOnly !== true) errors.push(forbiddenField(recursionPath, 'may only be specified when readOnly is true'));
   if ((mountPropagation ?? 'None') !== 'None') {
-    errors.push(forbiddenField(recursionPlace, 'may only be specified when mountPropagation is None or not specified'));
+    errors.push(forbiddenField(recursionPath, 'may only be specified when mountPropagation is None or not specified'));
   }
   return errors;
 }
@@ -75,25 +75,25 @@ export function validateDevices(
   const names = new Set<string>();
   const devicePaths = new Set<string>();
   for (const [index, { name = '', devicePath = '' }] of (container.volumeDevices ?? []).entries()) {
-    const namePlace = child(at(path, index), 'name');
-    const pathPlace = child(at(path, index), 'devicePath');
+    const namePath = child(at(path, index), 'name');
+    const pathField = child(at(path, index), 'devicePath');
     const volume = volumes.get(name);
-    errors.push(...requiredText(namePlace, name));
-    if (names.has(name)) errors.push(invalid(namePlace, name, 'must be unique'));
+    errors.push(...requiredText(namePath, name));
+    if (names.has(name)) errors.push(invalid(namePath, name, 'must be unique'));
     if (name !== '') names.add(name);
-    if (volume === undefined) errors.push(notFoundValue(namePlace, name));
+    if (volume === undefined) errors.push(notFoundValue(namePath, name));
     else if (volume.persistentVolumeClaim === undefined && volume.ephemeral === undefined) {
       const detail = 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode';
-      errors.push(invalid(namePlace, name, detail));
+      errors.push(invalid(namePath, name, detail));
     }
-    errors.push(...requiredText(pathPlace, devicePath));
-    if (devicePaths.has(devicePath)) errors.push(invalid(pathPlace, devicePath, 'must be unique'));
+    errors.push(...requiredText(pathField, devicePath));
+    if (devicePaths.has(devicePath)) errors.push(invalid(pathField, devicePath, 'must be unique'));
     if (devicePath.split('/').includes('..'))
-      errors.push(invalid(pathPlace, devicePath, "can not contain backsteps ('..')"));
+      errors.push(invalid(pathField, devicePath, "can not contain backsteps ('..')"));
     else devicePaths.add(devicePath);
-    if (mounts.has(name)) errors.push(invalid(namePlace, name, 'must not already exist in volumeMounts'));
+    if (mounts.has(name)) errors.push(invalid(namePath, name, 'must not already exist in volumeMounts'));
     if (mountPaths.has(devicePath)) {
-      errors.push(invalid(pathPlace, devicePath, 'must not already exist as a path in volumeMounts'));
+      errors.push(invalid(pathField, devicePath, 'must not already exist as a path in volumeMounts'));
     }
   }
   return errors;

@@ -36,11 +36,11 @@ export function validateOperatingSystem(spec: PodSpec, path: string): FieldError
     );
   if (name === 'linux') {
     const places = contextFields((field) => field === 'windowsOptions');
-    return places.map((place) => forbiddenField(place, 'windows options cannot be set for a linux pod'));
+    return places.map((fieldPath) => forbiddenField(fieldPath, 'windows options cannot be set for a linux pod'));
   }
   if (name !== 'windows') return [notSupported(child(path, 'os'), name, ['linux', 'windows'])];
   return [
     ...linuxFieldsOfSpec.filter((field) => spec[field] !== undefined).map((field) => child(path, field)),
     ...contextFields((field) => linuxFieldsOfContexts.has(field)),
-  ].map((place) => forbiddenField(place, 'cannot be set for a windows pod'));
+  ].map((fieldPath) => forbiddenField(fieldPath, 'cannot be set for a windows pod'));
 }

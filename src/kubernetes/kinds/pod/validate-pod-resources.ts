@@ -66,9 +66,9 @@ function validateParts({ containers = [] }: Partial<PodSpec>, limits: ResourceLi
       const amount = parseQuantity(text);
       const most = parseQuantity(limits[name] ?? '');
       if (amount === undefined || most === undefined || amount.nanos <= most.nanos) return [];
-      const place = child(at(at(child(path, 'containers'), index), name), 'limits');
+      const fieldPath = child(at(at(child(path, 'containers'), index), name), 'limits');
       const detail = `must be less than or equal to pod limits of ${formatQuantity(most)}`;
-      return [invalid(place, formatQuantity(amount), detail)];
+      return [invalid(fieldPath, formatQuantity(amount), detail)];
     }),
   );
 }

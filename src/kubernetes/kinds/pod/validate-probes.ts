@@ -24,15 +24,15 @@ export function validateProbes(container: Container, path: string, graceSeconds:
   for (const name of ['livenessProbe', 'readinessProbe', 'startupProbe'] as const) {
     const probe = container[name];
     if (probe === undefined) continue;
-    const place = child(path, name);
-    errors.push(...validateProbe(probe, place, graceSeconds));
+    const fieldPath = child(path, name);
+    errors.push(...validateProbe(probe, fieldPath, graceSeconds));
     const { successThreshold, terminationGracePeriodSeconds } = probe;
     if (name !== 'readinessProbe' && successThreshold !== undefined && successThreshold !== 1) {
-      errors.push(invalid(child(place, 'successThreshold'), successThreshold, 'must be 1'));
+      errors.push(invalid(child(fieldPath, 'successThreshold'), successThreshold, 'must be 1'));
     }
     if (name === 'readinessProbe' && terminationGracePeriodSeconds !== undefined) {
       const detail = 'must not be set for readinessProbes';
-      errors.push(invalid(child(place, 'terminationGracePeriodSeconds'), terminationGracePeriodSeconds, detail));
+      errors.push(invalid(child(fieldPath, 'terminationGracePeriodSeconds'), terminationGracePeriodSeconds, detail));
     }
   }
   return errors;

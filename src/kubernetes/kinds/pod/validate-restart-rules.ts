@@ -15,20 +15,20 @@ export function validateRestartRules(container: Container, path: string): FieldE
   const rules = container.restartPolicyRules ?? [];
   const errors = checkedChoice(child(path, 'restartPolicy'), container.restartPolicy, restartPolicies);
   if (rules.length === 0) return errors;
-  const place = child(path, 'restartPolicyRules');
+  const fieldPath = child(path, 'restartPolicyRules');
   if (container.restartPolicy === undefined) {
     errors.push(required(child(path, 'restartPolicy'), 'must specify restartPolicy when restart rules are used'));
   }
-  if (rules.length > rulesMax) errors.push(tooMany(place, rules.length, rulesMax));
-  return errors.concat(rules.flatMap((rule, index) => validateRule(rule, at(place, index))));
+  if (rules.length > rulesMax) errors.push(tooMany(fieldPath, rules.length, rulesMax));
+  return errors.concat(rules.flatMap((rule, index) => validateRule(rule, at(fieldPath, index))));
 }
 
 function validateRule({ action = '', exitCodes }: ContainerRestartRule, path: string): FieldError[] {
-  const place = child(path, 'exitCodes');
+  const fieldPath = child(path, 'exitCodes');
   const errors = actions.includes(action) ? [] : [notSupported(child(path, 'action'), action, actions)];
-  if (exitCodes === undefined) return [...errors, required(place, 'must be specified')];
+  if (exitCodes === undefined) return [...errors, required(fieldPath, 'must be specified')];
   const { operator = '', values = [] } = exitCodes;
-  if (!operators.includes(operator)) errors.push(notSupported(child(place, 'operator'), operator, operators));
-  if (values.length > exitCodesMax) errors.push(tooMany(child(place, 'values'), values.length, exitCodesMax));
+  if (!operators.includes(operator)) errors.push(notSupported(child(fieldPath, 'operator'), operator, operators));
+  if (values.length > exitCodesMax) errors.push(tooMany(child(fieldPath, 'values'), values.length, exitCodesMax));
   return errors;
 }

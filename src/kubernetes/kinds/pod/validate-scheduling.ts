@@ -39,9 +39,9 @@ export function validateScheduling(spec: PodSpec, path: string): FieldError[] {
   if (spread !== undefined) errors.push(...validateSpread(spread, child(path, 'topologySpreadConstraints')));
   const gates = new Set<string>();
   for (const [index, { name }] of (spec.schedulingGates ?? []).entries()) {
-    const place = at(child(path, 'schedulingGates'), index);
-    errors.push(...checkedName(place, name, checkQualifiedName));
-    if (gates.has(name)) errors.push(duplicate(place, name));
+    const fieldPath = at(child(path, 'schedulingGates'), index);
+    errors.push(...checkedName(fieldPath, name, checkQualifiedName));
+    if (gates.has(name)) errors.push(duplicate(fieldPath, name));
     gates.add(name);
   }
   return errors;
@@ -79,12 +79,12 @@ function validateToleration(toleration: Toleration, path: string): FieldError[] 
 function validateAffinity({ nodeAffinity, podAffinity, podAntiAffinity }: Affinity, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (nodeAffinity !== undefined) {
-    const place = child(path, 'nodeAffinity');
+    const fieldPath = child(path, 'nodeAffinity');
     const needed = nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
     if (needed !== undefined) {
-      errors.push(...validateNodeSelector(needed, child(place, 'requiredDuringSchedulingIgnoredDuringExecution')));
+      errors.push(...validateNodeSelector(needed, child(fieldPath, 'requiredDuringSchedulingIgnoredDuringExecution')));
     }
-    const list = child(place, 'preferredDuringSchedulingIgnoredDuringExecution');
+    const list = child(fieldPath, 'preferredDuringSchedulingIgnoredDuringExecution');
     for (const [index, term] of (nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
       errors.push(...checkedWeight(child(at(list, index), 'weight'), term.weight));
       errors.push(...validatePreference(term.preference, child(at(list, index), 'preference')));
@@ -124,29 +124,30 @@ function validateNodeTerm({ matchExpressions = [], matchFields = [] }: NodeSelec
 
 function validateNodeLabel({ key = '', operator, values = [] }: NodeSelectorRequirement, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const place = child(path, 'values');
+  const fieldPath = child(path, 'values');
   switch (operator) {
     case 'In':
     case 'NotIn':
-      if (values.length === 0) errors.push(required(place, "must be specified when `operator` is 'In' or 'NotIn'"));
+      if (values.length === 0) errors.push(required(fieldPath, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case 'Exists':
     case 'DoesNotExist':
       if (values.length > 0) {
-        errors.push(forbiddenField(place, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+        errors.push(forbiddenField(fieldPath, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
       }
       break;
     case 'Gt':
     case 'Lt':
       if (values.length !== 1) {
-        errors.push(required(place, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
+        errors.push(required(fieldPath, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
       }
       break;
     default:
       errors.push(invalid(child(path, 'operator'), operator ?? '', 'not a valid selector operator'));
   }
   errors.push(...checkedName(child(path, 'key'), key, checkQualifiedName));
-  for (const [index, value] of values.entries()) errors.push(...checkedName(at(place, index), value, checkLabelValue));
+  for (const [index, value] of values.entries())
+    errors.push(...checkedName(at(fieldPath, index), value, checkLabelValue));
   return errors;
 }
 
@@ -190,9 +191,9 @@ function validatePodTerm(term: PodAffinityTerm, path: string): FieldError[] {
     errors.push(...checkedName(child(path, 'namespace'), namespace, checkLabel));
   }
   errors.push(...validateLabelKeys(term, path));
-  const place = child(path, 'topologyKey');
-  if ((term.topologyKey ?? '') === '') errors.push(required(place, 'can not be empty'));
-  return errors.concat(checkedName(place, term.topologyKey ?? '', checkQualifiedName));
+  const fieldPath = child(path, 'topologyKey');
+  if ((term.topologyKey ?? '') === '') errors.push(required(fieldPath, 'can not be empty'));
+  return errors.concat(checkedName(fieldPath, term.topologyKey ?? '', checkQualifiedName));
 }
 
 function checkedWeight(path: string, weight: number): FieldError[] {
@@ -204,10 +205,10 @@ function validateSpread(constraints: readonly TopologySpreadConstraint[], path: 
   const pairs = constraints.map(({ topologyKey, whenUnsatisfiable }) => `{${topologyKey}, ${whenUnsatisfiable}}`);
   const lastIndexes = new Map(pairs.map((pair, index) => [pair, index]));
   for (const [index, constraint] of constraints.entries()) {
-    const place = at(path, index);
-    errors.push(...validateConstraint(constraint, place));
+    const fieldPath = at(path, index);
+    errors.push(...validateConstraint(constraint, fieldPath));
     if (lastIndexes.get(pairs[index] as string) !== index) {
-      errors.push(duplicate(child(place, '{topologyKey, whenUnsatisfiable}'), pairs[index]));
+      errors.push(duplicate(child(fieldPath, '{topologyKey, whenUnsatisfiable}'), pairs[index]));
     }
   }
   return errors;

@@ -45,7 +45,7 @@ function validateHostUsers(spec: PodSpec, path: string): FieldError[] {
     ...allContainers(spec, path).flatMap((placed) =>
       placed.container.volumeDevices === undefined ? [] : child(placed.path, 'volumeDevices'),
     ),
-  ].map((place) => forbiddenField(place, detail));
+  ].map((fieldPath) => forbiddenField(fieldPath, detail));
 }
 
 /** Only a pod with its own user namespace can see all files of /proc. */
@@ -102,14 +102,14 @@ function validateSysctls(sysctls: readonly { readonly name: string }[], spec: Po
   const errors: FieldError[] = [];
   const names = new Set<string>();
   for (const [index, { name = '' }] of sysctls.entries()) {
-    const place = child(at(path, index), 'name');
-    const nameErrors = requiredName(place, name, checkSysctlName);
+    const fieldPath = child(at(path, index), 'name');
+    const nameErrors = requiredName(fieldPath, name, checkSysctlName);
     errors.push(...nameErrors);
-    if (nameErrors.length === 0 && names.has(name)) errors.push(duplicate(place, name));
+    if (nameErrors.length === 0 && names.has(name)) errors.push(duplicate(fieldPath, name));
     names.add(name);
     for (const [field, pattern] of namespacedSysctls) {
       if (spec[field] === true && pattern.test(name))
-        errors.push(invalid(place, name, `may not be specified when '${field}' is true`));
+        errors.push(invalid(fieldPath, name, `may not be specified when '${field}' is true`));
     }
   }
   return errors;
@@ -133,7 +133,7 @@ function validateProfile(
 ): FieldError[] {
   if (profile === undefined) return [];
   const { type = '', localhostProfile } = profile;
-  const place = child(path, 'localhostProfile');
+  const fieldPath = child(path, 'localhostProfile');
   const field = system === 'seccomp' ? 'seccompProfile' : 'appArmorProfile';
   const errors =
     type === ''
@@ -142,15 +142,15 @@ function validateProfile(
   if (type !== 'Localhost') {
     if (localhostProfile === undefined || (system === 'AppArmor' && errors.length > 0)) return errors;
     const shown = system === 'seccomp' ? profile : localhostProfile;
-    return [...errors, invalid(place, shown, `can only be set when ${system} type is Localhost`)];
+    return [...errors, invalid(fieldPath, shown, `can only be set when ${system} type is Localhost`)];
   }
   if (localhostProfile === undefined || (system === 'AppArmor' && localhostProfile === '')) {
-    return [required(place, `must be set when ${system} type is Localhost`)];
+    return [required(fieldPath, `must be set when ${system} type is Localhost`)];
   }
-  if (system === 'seccomp') return checkedDescent(place, localhostProfile);
+  if (system === 'seccomp') return checkedDescent(fieldPath, localhostProfile);
   return localhostProfile.trim() === localhostProfile
     ? []
-    : [invalid(place, localhostProfile, 'must not be padded with whitespace')];
+    : [invalid(fieldPath, localhostProfile, 'must not be padded with whitespace')];
 }
 
 /** Validates a user id or group id. An absent one is valid. */

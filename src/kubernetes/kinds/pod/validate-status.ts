@@ -90,7 +90,9 @@ function validateUsers({ os }: PodSpec, status: PodStatus): FieldError[] {
       return [
         ...checkedIdentity(child(path, 'uid'), uid),
         ...checkedIdentity(child(path, 'gid'), gid),
-        ...supplementalGroups.flatMap((group, place) => checkedIdentity(`${path}.supplementalGroups[${place}]`, group)),
+        ...supplementalGroups.flatMap((group, position) =>
+          checkedIdentity(`${path}.supplementalGroups[${position}]`, group),
+        ),
       ];
     }),
   );

@@ -31,7 +31,7 @@ export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   if (prolonged.length > 0 && pod.spec.activeDeadlineSeconds !== undefined) return errors;
   errors.push(...validateTolerations(pod.spec.tolerations ?? [], old.spec.tolerations ?? []));
   const gates = new Set((old.spec.schedulingGates ?? []).map(({ name }) => name));
-  for (const [name, index] of new Map(pod.spec.schedulingGates?.map((gate, place) => [gate.name, place]))) {
+  for (const [name, index] of new Map(pod.spec.schedulingGates?.map((gate, position) => [gate.name, position]))) {
     const detail = `only deletion is allowed, but found new scheduling gate '${name}'`;
     if (!gates.has(name)) errors.push(forbiddenField(`spec.schedulingGates[${index}].name`, detail));
   }

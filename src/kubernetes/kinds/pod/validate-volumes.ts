@@ -36,16 +36,19 @@ export function validateVolumes(
   );
   const valid = new Map<string, Volume>();
   for (const [index, volume] of volumes.entries()) {
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     const name = volume.name ?? '';
-    const own = [...validateSource(volume, place, podName), ...requiredName(child(place, 'name'), name, checkLabel)];
-    if (valid.has(name)) own.push(duplicate(child(place, 'name'), name));
+    const own = [
+      ...validateSource(volume, fieldPath, podName),
+      ...requiredName(child(fieldPath, 'name'), name, checkLabel),
+    ];
+    if (valid.has(name)) own.push(duplicate(child(fieldPath, 'name'), name));
     if (own.length === 0) valid.set(name, volume);
     errors.push(...own);
     const { claimName = '' } = volume.persistentVolumeClaim ?? {};
     if (ownClaims.has(claimName)) {
       const detail = 'must not reference a PVC that gets created for an ephemeral volume';
-      errors.push(invalid(child(place, 'persistentVolumeClaim.claimName'), claimName, detail));
+      errors.push(invalid(child(fieldPath, 'persistentVolumeClaim.claimName'), claimName, detail));
     }
   }
   return { errors, volumes: valid };
@@ -64,22 +67,25 @@ function validateSource(volume: Volume, path: string, podName: string | null): F
     errors.push(...requiredChoice(child(path, 'image.pullPolicy'), image.pullPolicy, pullPolicies));
   }
   if (configMap !== undefined) {
-    const place = child(path, 'configMap');
-    errors.push(...requiredText(child(place, 'name'), configMap.name), ...validateFiles(configMap, place));
+    const fieldPath = child(path, 'configMap');
+    errors.push(...requiredText(child(fieldPath, 'name'), configMap.name), ...validateFiles(configMap, fieldPath));
   }
   if (secret !== undefined) {
-    const place = child(path, 'secret');
-    errors.push(...requiredText(child(place, 'secretName'), secret.secretName), ...validateFiles(secret, place));
+    const fieldPath = child(path, 'secret');
+    errors.push(
+      ...requiredText(child(fieldPath, 'secretName'), secret.secretName),
+      ...validateFiles(secret, fieldPath),
+    );
   }
   if (downwardAPI !== undefined) {
-    const place = child(path, 'downwardAPI');
-    errors.push(...checkedMode(child(place, 'defaultMode'), downwardAPI.defaultMode));
-    errors.push(...validateDownwardFiles(downwardAPI.items ?? [], place));
+    const fieldPath = child(path, 'downwardAPI');
+    errors.push(...checkedMode(child(fieldPath, 'defaultMode'), downwardAPI.defaultMode));
+    errors.push(...validateDownwardFiles(downwardAPI.items ?? [], fieldPath));
   }
   if (projected !== undefined) {
-    const place = child(path, 'projected');
-    errors.push(...checkedMode(child(place, 'defaultMode'), projected.defaultMode));
-    errors.push(...validateProjections(projected.sources ?? [], place));
+    const fieldPath = child(path, 'projected');
+    errors.push(...checkedMode(child(fieldPath, 'defaultMode'), projected.defaultMode));
+    errors.push(...validateProjections(projected.sources ?? [], fieldPath));
   }
   return errors;
 }
@@ -95,10 +101,10 @@ function validateEphemeral({ name = '', ephemeral }: Volume, path: string, podNa
     invalid(child(path, 'name'), name, `PVC name ${JSON.stringify(claimName)}: ${problem}`),
   );
   const template = ephemeral?.volumeClaimTemplate;
-  const place = child(child(path, 'ephemeral'), 'volumeClaimTemplate');
-  if (template === undefined) return [...errors, required(place)];
-  errors.push(...validateTemplateMetadata(template.metadata, child(place, 'metadata')));
-  return errors.concat(validateClaimSpec(template.spec ?? {}, child(place, 'spec')));
+  const fieldPath = child(child(path, 'ephemeral'), 'volumeClaimTemplate');
+  if (template === undefined) return [...errors, required(fieldPath)];
+  errors.push(...validateTemplateMetadata(template.metadata, child(fieldPath, 'metadata')));
+  return errors.concat(validateClaimSpec(template.spec ?? {}, child(fieldPath, 'spec')));
 }
 
 function validateEmptyDir({ sizeLimit }: NonNullable<Volume['emptyDir']>, path: string): FieldError[] {
@@ -116,11 +122,11 @@ function validateFiles(
 
 function validateItems(items: readonly KeyToPath[], path: string): FieldError[] {
   return items.flatMap(({ key, path: target, mode }, index) => {
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     return [
-      ...requiredText(child(place, 'key'), key),
-      ...checkedFile(child(place, 'path'), target),
-      ...checkedMode(child(place, 'mode'), mode),
+      ...requiredText(child(fieldPath, 'key'), key),
+      ...checkedFile(child(fieldPath, 'path'), target),
+      ...checkedMode(child(fieldPath, 'mode'), mode),
     ];
   });
 }
@@ -153,23 +159,23 @@ function validateProjections(sources: readonly VolumeProjection[], path: string)
     }
   };
   for (const [index, source] of sources.entries()) {
-    const place = at(child(path, 'sources'), index);
+    const fieldPath = at(child(path, 'sources'), index);
     if (Object.keys(source).length > 1) {
-      errors.push(forbiddenField(place, 'may not specify more than 1 volume type per source'));
+      errors.push(forbiddenField(fieldPath, 'may not specify more than 1 volume type per source'));
     }
     for (const name of ['secret', 'configMap'] as const) {
       const object = source[name];
       if (object === undefined) continue;
-      errors.push(...requiredText(child(child(place, name), 'name'), object.name));
-      errors.push(...validateItems(object.items ?? [], child(child(place, name), 'items')));
+      errors.push(...requiredText(child(child(fieldPath, name), 'name'), object.name));
+      errors.push(...validateItems(object.items ?? [], child(child(fieldPath, name), 'items')));
       claim(object.items, object.name ?? '');
     }
     if (source.downwardAPI !== undefined) {
-      errors.push(...validateDownwardFiles(source.downwardAPI.items ?? [], child(place, 'downwardAPI')));
+      errors.push(...validateDownwardFiles(source.downwardAPI.items ?? [], child(fieldPath, 'downwardAPI')));
       claim(source.downwardAPI.items);
     }
     if (source.serviceAccountToken !== undefined) {
-      errors.push(...validateToken(source.serviceAccountToken, child(place, 'serviceAccountToken')));
+      errors.push(...validateToken(source.serviceAccountToken, child(fieldPath, 'serviceAccountToken')));
       errors.push(...checkedFile(child(path, 'path'), source.serviceAccountToken.path));
     }
   }
@@ -179,11 +185,11 @@ function validateProjections(sources: readonly VolumeProjection[], path: string)
 function validateToken(token: NonNullable<VolumeProjection['serviceAccountToken']>, path: string): FieldError[] {
   const { expirationSeconds: seconds = tokenSecondsMin } = token;
   const errors: FieldError[] = [];
-  const place = child(path, 'expirationSeconds');
+  const fieldPath = child(path, 'expirationSeconds');
   if (seconds < tokenSecondsMin) {
-    errors.push(invalid(place, seconds, 'may not specify a duration less than 10 minutes'));
+    errors.push(invalid(fieldPath, seconds, 'may not specify a duration less than 10 minutes'));
   } else if (seconds > tokenSecondsMax) {
-    errors.push(invalid(place, seconds, 'may not specify a duration larger than 2^32 seconds'));
+    errors.push(invalid(fieldPath, seconds, 'may not specify a duration larger than 2^32 seconds'));
   }
   return errors;
 }

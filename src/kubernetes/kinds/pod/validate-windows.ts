@@ -15,11 +15,11 @@ const forbiddenCharacters = '"/\\:;|=,+*?<>@[]';
 
 export function validateWindowsOptions(options: WindowsOptions, path: string): FieldError[] {
   const { gmsaCredentialSpecName: name, gmsaCredentialSpec: credentials, runAsUserName: user } = options;
-  const place = child(path, 'gmsaCredentialSpec');
+  const fieldPath = child(path, 'gmsaCredentialSpec');
   const errors = name === undefined ? [] : checkedName(child(path, 'gmsaCredentialSpecName'), name, checkSubdomain);
-  if (credentials === '') errors.push(invalid(place, '', 'gmsaCredentialSpec cannot be an empty string'));
+  if (credentials === '') errors.push(invalid(fieldPath, '', 'gmsaCredentialSpec cannot be an empty string'));
   if (credentials !== undefined && credentials.length > credentialKibibytesMax * 1024) {
-    errors.push(invalid(place, credentials, `gmsaCredentialSpec size must be under ${credentialKibibytesMax} KiB`));
+    errors.push(invalid(fieldPath, credentials, `gmsaCredentialSpec size must be under ${credentialKibibytesMax} KiB`));
   }
   if (user === undefined) return errors;
   return errors.concat(checkUser(user).map((detail) => invalid(child(path, 'runAsUserName'), user, detail)));
@@ -68,9 +68,9 @@ export function validateHostProcesses(spec: PodSpec, path: string): FieldError[]
       const own = securityContext?.windowsOptions?.hostProcess;
       replies.push(own ?? ofPod ?? false);
       if (ofPod === undefined || own === undefined || own === ofPod) continue;
-      const place = child(at(child(path, list), index), 'securityContext.windowsOptions.hostProcess');
+      const fieldPath = child(at(child(path, list), index), 'securityContext.windowsOptions.hostProcess');
       const detail = `pod hostProcess value must be identical if both are specified, was ${String(ofPod)}`;
-      errors.push(invalid(place, own, detail));
+      errors.push(invalid(fieldPath, own, detail));
     }
   }
   if (!replies.includes(true)) return errors;

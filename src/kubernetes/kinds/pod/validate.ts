@@ -33,9 +33,9 @@ export function validatePod(pod: Pod): FieldError[] {
   errors.push(...validatePodSpec(spec, 'spec', nameOf(pod)));
   if (spec.serviceAccountName !== undefined) return errors;
   for (const [index, { projected }] of (spec.volumes ?? []).entries()) {
-    for (const [place, { serviceAccountToken }] of (projected?.sources ?? []).entries()) {
+    for (const [position, { serviceAccountToken }] of (projected?.sources ?? []).entries()) {
       if (serviceAccountToken === undefined) continue;
-      const path = `spec.volumes[${index}].projected.sources[${place}].serviceAccountToken`;
+      const path = `spec.volumes[${index}].projected.sources[${position}].serviceAccountToken`;
       errors.push(forbiddenField(path, 'must not be specified when serviceAccountName is not set'));
     }
   }
@@ -126,44 +126,46 @@ function validateHostNames(spec: PodSpec, path: string): FieldError[] {
   });
   const { hostnameOverride } = spec;
   if (hostnameOverride === undefined) return errors;
-  const place = child(path, 'hostnameOverride');
-  errors.push(...checkedName(place, hostnameOverride, checkSubdomain));
-  if (hostnameOverride.length > hostNameBytesMax) errors.push(tooLong(place, hostNameBytesMax));
+  const fieldPath = child(path, 'hostnameOverride');
+  errors.push(...checkedName(fieldPath, hostnameOverride, checkSubdomain));
+  if (hostnameOverride.length > hostNameBytesMax) errors.push(tooLong(fieldPath, hostNameBytesMax));
   for (const name of ['hostNetwork', 'setHostnameAsFQDN'] as const) {
-    if (spec[name] === true) errors.push(forbiddenField(place, `may not be specified when ${name} is true`));
+    if (spec[name] === true) errors.push(forbiddenField(fieldPath, `may not be specified when ${name} is true`));
   }
   return errors;
 }
 
 function validateDns({ dnsConfig, dnsPolicy }: PodSpec, path: string): FieldError[] {
   if (dnsConfig === undefined && dnsPolicy !== 'None') return [];
-  const place = child(path, 'dnsConfig');
+  const fieldPath = child(path, 'dnsConfig');
   const { nameservers = [], searches = [], options = [] } = dnsConfig ?? {};
-  if (dnsConfig === undefined) return [required(place, 'must provide `dnsConfig` when `dnsPolicy` is None')];
+  if (dnsConfig === undefined) return [required(fieldPath, 'must provide `dnsConfig` when `dnsPolicy` is None')];
   if (dnsPolicy === 'None' && nameservers.length === 0) {
-    return [required(child(place, 'nameservers'), 'must provide at least one DNS nameserver when `dnsPolicy` is None')];
+    return [
+      required(child(fieldPath, 'nameservers'), 'must provide at least one DNS nameserver when `dnsPolicy` is None'),
+    ];
   }
   const errors: FieldError[] = [];
   if (nameservers.length > nameserversMax) {
     const detail = `must not have more than ${nameserversMax} nameservers`;
-    errors.push(invalid(child(place, 'nameservers'), nameservers, detail));
+    errors.push(invalid(child(fieldPath, 'nameservers'), nameservers, detail));
   }
   for (const [index, address] of nameservers.entries()) {
-    errors.push(...checkedName(at(child(place, 'nameservers'), index), address, checkAddress));
+    errors.push(...checkedName(at(child(fieldPath, 'nameservers'), index), address, checkAddress));
   }
   if (searches.length > searchesMax) {
-    errors.push(invalid(child(place, 'searches'), searches, `must not have more than ${searchesMax} search paths`));
+    errors.push(invalid(child(fieldPath, 'searches'), searches, `must not have more than ${searchesMax} search paths`));
   }
   if (searches.join(' ').length > searchesLengthMax) {
     const detail = `must not have more than ${searchesLengthMax} characters (including spaces) in the search list`;
-    errors.push(invalid(child(place, 'searches'), searches, detail));
+    errors.push(invalid(child(fieldPath, 'searches'), searches, detail));
   }
   for (const [index, domain] of searches.entries()) {
     if (domain === '.') continue;
-    errors.push(...checkedName(at(child(place, 'searches'), index), domain.replace(/\.$/, ''), checkSearchDomain));
+    errors.push(...checkedName(at(child(fieldPath, 'searches'), index), domain.replace(/\.$/, ''), checkSearchDomain));
   }
   for (const [index, { name = '' }] of options.entries()) {
-    if (name === '') errors.push(required(at(child(place, 'options'), index), 'must not be empty'));
+    if (name === '') errors.push(required(at(child(fieldPath, 'options'), index), 'must not be empty'));
   }
   return errors;
 }
@@ -171,8 +173,8 @@ function validateDns({ dnsConfig, dnsPolicy }: PodSpec, path: string): FieldErro
 function validateHostAliases(aliases: NonNullable<PodSpec['hostAliases']>, path: string): FieldError[] {
   return aliases.flatMap(({ ip, hostnames = [] }, index) => [
     ...checkedName(child(at(path, index), 'ip'), ip, checkAddress),
-    ...hostnames.flatMap((name, place) =>
-      checkedName(at(child(at(path, index), 'hostnames'), place), name, checkSubdomain),
+    ...hostnames.flatMap((name, position) =>
+      checkedName(at(child(at(path, index), 'hostnames'), position), name, checkSubdomain),
     ),
   ]);
 }
@@ -180,8 +182,8 @@ function validateHostAliases(aliases: NonNullable<PodSpec['hostAliases']>, path:
 function validateRest(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [index, { conditionType = '' }] of (spec.readinessGates ?? []).entries()) {
-    const place = child(at(child(path, 'readinessGates'), index), 'conditionType');
-    errors.push(...checkedName(place, conditionType, checkQualifiedName));
+    const fieldPath = child(at(child(path, 'readinessGates'), index), 'conditionType');
+    errors.push(...checkedName(fieldPath, conditionType, checkQualifiedName));
   }
   if (spec.runtimeClassName !== undefined) {
     errors.push(...checkedName(child(path, 'runtimeClassName'), spec.runtimeClassName, checkSubdomain));

@@ -21,7 +21,7 @@ import {
   configurationsMax,
   parametersBytesMax,
 } from '../devices/checks.ts';
-import { type DevicePlace, shareKey } from '../devices/device-key.ts';
+import { type DeviceAddress, shareKey } from '../devices/device-key.ts';
 import { checkedChoice, checkedImmutable } from '../field-checks.ts';
 import { validateNodeSelector } from '../pod/validate-scheduling.ts';
 import { consumersMax } from './pod-claim.ts';
@@ -47,7 +47,7 @@ export function validateClaimStatus(claim: ResourceClaim, old: ResourceClaim): F
       'status.devices',
       devices,
       Number.MAX_SAFE_INTEGER,
-      (device, place) => checkedDeviceStatus(device, place, allocated),
+      (device, fieldPath) => checkedDeviceStatus(device, fieldPath, allocated),
       shareKey,
     ),
   );
@@ -76,12 +76,12 @@ function checkedConsumer(consumer: ClaimConsumer, path: string): FieldError[] {
 }
 
 function validateAllocation({ devices, nodeSelector }: Allocation, path: string, names: RequestNames): FieldError[] {
-  const place = child(path, 'devices');
+  const fieldPath = child(path, 'devices');
   return [
-    ...checkedItems(child(place, 'results'), devices?.results, resultsMax, (result, at) =>
+    ...checkedItems(child(fieldPath, 'results'), devices?.results, resultsMax, (result, at) =>
       checkedResult(result, at, names),
     ),
-    ...checkedItems(child(place, 'config'), devices?.config, 2 * configurationsMax, (configuration, at) => {
+    ...checkedItems(child(fieldPath, 'config'), devices?.config, 2 * configurationsMax, (configuration, at) => {
       const { source = '', requests } = configuration;
       const sourcePath = child(at, 'source');
       return [
@@ -104,14 +104,14 @@ function checkedResult(result: AllocatedDevice, path: string, names: RequestName
   const amounts = child(path, 'consumedCapacity');
   return [
     ...checkedReference(child(path, 'request'), result.request ?? '', names),
-    ...checkedPlace(result, path),
+    ...validateDeviceAddress(result, path),
     ...checkedBinding(path, result),
     ...checkedTolerations(child(path, 'tolerations'), result.tolerations),
     ...Object.keys(result.consumedCapacity ?? {}).flatMap((name) => checkedDeviceName(amounts, name)),
   ];
 }
 
-function checkedPlace(device: DevicePlace & { readonly shareID?: string }, path: string): FieldError[] {
+function validateDeviceAddress(device: DeviceAddress & { readonly shareID?: string }, path: string): FieldError[] {
   const { shareID } = device;
   const errors = [
     ...checkedDriver(child(path, 'driver'), device.driver),
@@ -130,7 +130,7 @@ function checkedDeviceStatus(
   allocated: ReadonlySet<string>,
 ): FieldError[] {
   const { conditions = [], data, networkData } = device;
-  const errors = checkedPlace(device, path);
+  const errors = validateDeviceAddress(device, path);
   const key = shareKey(device);
   if (!allocated.has(key)) errors.push(invalid(path, key, 'must be an allocated device in the claim'));
   if (conditions.length > conditionsMax) {

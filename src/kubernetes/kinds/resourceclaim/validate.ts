@@ -35,14 +35,14 @@ export function requestNamesOf({ devices }: ResourceClaimSpec): RequestNames {
 
 export function validateClaimSpec(spec: ResourceClaimSpec, path: string): FieldError[] {
   const { requests, constraints, config } = spec.devices ?? {};
-  const place = child(path, 'devices');
+  const fieldPath = child(path, 'devices');
   const names = requestNamesOf(spec);
   return [
-    ...checkedSet(child(place, 'requests'), requests, requestsMax, validateRequest, ({ name }) => name),
-    ...checkedItems(child(place, 'constraints'), constraints, constraintsMax, (constraint, at) =>
+    ...checkedSet(child(fieldPath, 'requests'), requests, requestsMax, validateRequest, ({ name }) => name),
+    ...checkedItems(child(fieldPath, 'constraints'), constraints, constraintsMax, (constraint, at) =>
       validateConstraint(constraint, at, names),
     ),
-    ...checkedItems(child(place, 'config'), config, configurationsMax, (configuration, at) => [
+    ...checkedItems(child(fieldPath, 'config'), config, configurationsMax, (configuration, at) => [
       ...checkedReferences(at, configuration.requests, names),
       ...checkedConfiguration(at, configuration),
     ]),
@@ -60,9 +60,9 @@ function validateRequest({ name, exactly, firstAvailable = [] }: DeviceRequest, 
     child(path, 'firstAvailable'),
     firstAvailable,
     alternativesMax,
-    (alternative, place) => [
-      ...checkedLabel(child(place, 'name'), alternative.name),
-      ...validateDemand(alternative, place),
+    (alternative, fieldPath) => [
+      ...checkedLabel(child(fieldPath, 'name'), alternative.name),
+      ...validateDemand(alternative, fieldPath),
     ],
     (alternative) => alternative.name,
   );
@@ -102,7 +102,7 @@ function validateConstraint(constraint: DeviceConstraint, path: string, names: R
 }
 
 function checkedReferences(path: string, requests: readonly string[] | undefined, names: RequestNames): FieldError[] {
-  const check = (name: string, place: string): FieldError[] => checkedReference(place, name, names);
+  const check = (name: string, fieldPath: string): FieldError[] => checkedReference(fieldPath, name, names);
   return checkedSet(child(path, 'requests'), requests, requestsMax, check, String);
 }
 

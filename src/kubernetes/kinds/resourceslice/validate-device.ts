@@ -42,13 +42,13 @@ export function validateDevice(device: Device, path: string): FieldError[] {
     errors.push(invalid(path, factCount, detail));
   }
   for (const [key, attribute] of Object.entries(attributes)) {
-    const place = child(path, 'attributes');
-    errors.push(...checkedDeviceName(place, key), ...validateAttribute(attribute, at(place, key)));
+    const fieldPath = child(path, 'attributes');
+    errors.push(...checkedDeviceName(fieldPath, key), ...validateAttribute(attribute, at(fieldPath, key)));
   }
   for (const [key, { value, requestPolicy }] of Object.entries(capacity)) {
-    const place = child(path, 'capacity');
-    const policyPath = child(at(place, key), 'requestPolicy');
-    errors.push(...checkedDeviceName(place, key));
+    const fieldPath = child(path, 'capacity');
+    const policyPath = child(at(fieldPath, key), 'requestPolicy');
+    errors.push(...checkedDeviceName(fieldPath, key));
     if (requestPolicy === undefined) continue;
     if (allowMultipleAllocations === true) errors.push(...validateRequestPolicy(requestPolicy, value, policyPath));
     else errors.push(forbiddenField(policyPath, 'allowMultipleAllocations must be true'));

@@ -30,10 +30,10 @@ export function validateRequestPolicy(policy: CapacityRequestPolicy, capacity: s
   if (policy.default === undefined) return [required(child(path, 'default'), `required when ${name} is defined`)];
   const usual = quantityOf(policy.default);
   const most = quantityOf(capacity);
-  const place = child(path, name);
+  const fieldPath = child(path, name);
   return validRange === undefined
-    ? validateValues(validValues, usual, most, place)
-    : validateRange(validRange, usual, most, place);
+    ? validateValues(validValues, usual, most, fieldPath)
+    : validateRange(validRange, usual, most, fieldPath);
 }
 
 function validateValues(values: readonly string[], usual: Quantity, most: Quantity, path: string): FieldError[] {
@@ -43,16 +43,16 @@ function validateValues(values: readonly string[], usual: Quantity, most: Quanti
   const repeated = duplicatesIn(amounts.map(({ nanos }) => nanos));
   for (const [index, amount] of amounts.entries()) {
     const before = amounts[index - 1];
-    const place = at(path, index);
+    const fieldPath = at(path, index);
     if (before !== undefined && compareQuantities(before, amount) > 0) {
-      errors.push(invalid(place, formatQuantity(amount), 'values must be sorted in ascending order'));
+      errors.push(invalid(fieldPath, formatQuantity(amount), 'values must be sorted in ascending order'));
     }
     if (compareQuantities(amount, most) > 0) {
       const detail = `option is larger than capacity value: ${formatQuantity(most)}`;
-      errors.push(invalid(place, formatQuantity(amount), detail));
+      errors.push(invalid(fieldPath, formatQuantity(amount), detail));
     }
     if (repeated.has(index)) {
-      errors.push(duplicate(place, formatQuantity(amount)));
+      errors.push(duplicate(fieldPath, formatQuantity(amount)));
     }
   }
   if (amounts.some(({ nanos }) => nanos === usual.nanos)) return errors;

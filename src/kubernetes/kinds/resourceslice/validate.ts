@@ -45,7 +45,9 @@ export function validateSlice(spec: Partial<ResourceSliceSpec>, former?: Resourc
   if (!isSame || perDeviceNodeSelection !== former.perDeviceNodeSelection) {
     const isChosenApart = perDeviceNodeSelection === true;
     errors.push(
-      ...(devices ?? []).flatMap((device, index) => validatePlace(device, at('spec.devices', index), isChosenApart)),
+      ...(devices ?? []).flatMap((device, index) =>
+        validateDeviceNodes(device, at('spec.devices', index), isChosenApart),
+      ),
     );
   }
   const nameOf = ({ name }: CounterSet): string => name;
@@ -93,7 +95,7 @@ function reachOf({ nodeName = '', nodeSelector, allNodes }: NodeReach): readonly
   ];
 }
 
-function validatePlace(device: Device, path: string, isChosenApart: boolean): FieldError[] {
+function validateDeviceNodes(device: Device, path: string, isChosenApart: boolean): FieldError[] {
   const { nodeName, nodeSelector, allNodes } = device;
   if (!isChosenApart) {
     const isPlaced = nodeName !== undefined || nodeSelector !== undefined || allNodes !== undefined;

@@ -83,17 +83,17 @@ export function validateAddressChange(spec: ServiceSpec, old: ServiceSpec): Fiel
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
   if (isHeadless(spec) && isHeadless(old)) return [];
   const { clusterIPs = [], ipFamilies = [] } = spec;
-  const errors = changedPlaces(clusterIPs, old.clusterIPs).map((index) =>
+  const errors = changedIndexes(clusterIPs, old.clusterIPs).map((index) =>
     invalid(at(addressesPath, index), clusterIPs, fixed),
   );
   if (isHeadless(spec) || isHeadless(old)) return errors;
-  const familyErrors = changedPlaces(ipFamilies, old.ipFamilies).map(() =>
+  const familyErrors = changedIndexes(ipFamilies, old.ipFamilies).map(() =>
     invalid('spec.ipFamilies[0]', ipFamilies, fixed),
   );
   return [...errors, ...familyErrors];
 }
 
-function changedPlaces(values: readonly string[], former: readonly string[] = []): readonly number[] {
+function changedIndexes(values: readonly string[], former: readonly string[] = []): readonly number[] {
   const compared = values.length === former.length ? former : former.slice(0, 1);
   return compared.flatMap((value, index) => (values[index] === value ? [] : [index]));
 }

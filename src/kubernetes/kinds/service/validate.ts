@@ -151,9 +151,9 @@ function validatePortNumbers({ type, ports = [] }: ServiceSpec): FieldError[] {
       portErrors.push(duplicate(path, shown));
     }
     if (nodePort === 0) continue;
-    const place = child(path, 'nodePort');
-    if (type === 'ClusterIP') forbidden.push(forbiddenField(place, "may not be used when `type` is 'ClusterIP'"));
-    if (isRepeated(`node ${protocol} ${nodePort}`)) nodePortErrors.push(duplicate(place, nodePort));
+    const fieldPath = child(path, 'nodePort');
+    if (type === 'ClusterIP') forbidden.push(forbiddenField(fieldPath, "may not be used when `type` is 'ClusterIP'"));
+    if (isRepeated(`node ${protocol} ${nodePort}`)) nodePortErrors.push(duplicate(fieldPath, nodePort));
   }
   return [...forbidden, ...nodePortErrors, ...portErrors];
 }
@@ -182,7 +182,7 @@ function validateSourceRanges(service: Service, features: Features): FieldError[
       : annotation.split(',').map((range) => [path, range] as const);
   return [
     ...(isBalanced(spec) ? [] : [forbiddenField(path, balancersOnly)]),
-    ...places.flatMap(([place, range]) => checkedLegacyCidr(place, range.trim(), features)),
+    ...places.flatMap(([fieldPath, range]) => checkedLegacyCidr(fieldPath, range.trim(), features)),
   ];
 }
 

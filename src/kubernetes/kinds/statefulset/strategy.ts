@@ -122,11 +122,11 @@ function validateStrategy(strategy: NonNullable<StatefulSetSpec['updateStrategy'
   }
   const { partition, maxUnavailable } = rollingUpdate;
   const errors = checkedNonNegative(`${path}.rollingUpdate.partition`, partition);
-  const place = `${path}.rollingUpdate.maxUnavailable`;
-  errors.push(...checkedAmount(place, maxUnavailable));
+  const fieldPath = `${path}.rollingUpdate.maxUnavailable`;
+  errors.push(...checkedAmount(fieldPath, maxUnavailable));
   if (maxUnavailable !== undefined && isNone(maxUnavailable))
-    errors.push(invalid(place, maxUnavailable, 'cannot be 0'));
-  return errors.concat(checkedShare(place, maxUnavailable));
+    errors.push(invalid(fieldPath, maxUnavailable, 'cannot be 0'));
+  return errors.concat(checkedShare(fieldPath, maxUnavailable));
 }
 
 function validateStatefulSetUpdate(next: StatefulSet, old: StatefulSet): FieldError[] {

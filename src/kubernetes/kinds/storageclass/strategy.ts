@@ -86,13 +86,13 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
   return terms.flatMap(({ matchLabelExpressions = [] }, index) => {
     const path = child(at('allowedTopologies', index), 'matchLabelExpressions');
     const duplicateKeys = duplicatesIn(matchLabelExpressions.map(({ key }) => key));
-    const errors = matchLabelExpressions.flatMap(({ key, values = [] }, place): FieldError[] => [
-      ...(values.length === 0 ? [required(child(at(path, place), 'values'))] : []),
+    const errors = matchLabelExpressions.flatMap(({ key, values = [] }, position): FieldError[] => [
+      ...(values.length === 0 ? [required(child(at(path, position), 'values'))] : []),
       ...[...duplicatesIn(values)].map((which) =>
-        duplicate(at(child(at(path, place), 'values'), which), values[which]),
+        duplicate(at(child(at(path, position), 'values'), which), values[which]),
       ),
-      ...checkedName(child(at(path, place), 'key'), key, checkQualifiedName),
-      ...(duplicateKeys.has(place) ? [duplicate(child(at(path, place), 'key'), key)] : []),
+      ...checkedName(child(at(path, position), 'key'), key, checkQualifiedName),
+      ...(duplicateKeys.has(position) ? [duplicate(child(at(path, position), 'key'), key)] : []),
     ]);
     return repeated.has(index) || matchLabelExpressions.length === 0 ? [...errors, duplicate(path, '')] : errors;
   });

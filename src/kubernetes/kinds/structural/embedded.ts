@@ -63,8 +63,8 @@ class Walk implements Coerced {
 
   visit(value: Json, schema: StructuralSchema, path: string, isRoot: boolean): void {
     if (isJsonObject(value) && (isRoot || schema.isEmbeddedResource)) this.#coerce(value, path);
-    for (const [inner, own, place] of membersOf(value, schema, path)) {
-      if (own.hasEmbedded) this.visit(inner, own, place, false);
+    for (const [inner, own, fieldPath] of membersOf(value, schema, path)) {
+      if (own.hasEmbedded) this.visit(inner, own, fieldPath, false);
     }
   }
 
@@ -77,9 +77,9 @@ class Walk implements Coerced {
     }
     const metadata = fieldOf(object, 'metadata');
     if (metadata === undefined) return;
-    const place = child(path, 'metadata');
-    const { known, problem } = this.#metadataOf(metadata, place);
-    if (problem !== undefined) this.problem ??= invalid(place, metadata, problem);
+    const fieldPath = child(path, 'metadata');
+    const { known, problem } = this.#metadataOf(metadata, fieldPath);
+    if (problem !== undefined) this.problem ??= invalid(fieldPath, metadata, problem);
     else if (!equalJson(known, metadata)) {
       setField(object, 'metadata', known);
       this.isChanged = true;
@@ -116,7 +116,8 @@ class Walk implements Coerced {
 export function validateEmbedded(value: Json, schema: StructuralSchema, path: string, isRoot = false): FieldError[] {
   if (!schema.hasEmbedded && !isRoot) return [];
   const errors = isJsonObject(value) && (isRoot || schema.isEmbeddedResource) ? validateObject(value, path) : [];
-  for (const [inner, own, place] of membersOf(value, schema, path)) errors.push(...validateEmbedded(inner, own, place));
+  for (const [inner, own, fieldPath] of membersOf(value, schema, path))
+    errors.push(...validateEmbedded(inner, own, fieldPath));
   return errors;
 }
 
@@ -124,26 +125,26 @@ function validateObject(object: JsonObject, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const name of ['apiVersion', 'kind'] as const) {
     const value = fieldOf(object, name);
-    const place = child(path, name);
-    if (value === undefined) errors.push(required(place));
-    else if (typeof value !== 'string') errors.push(invalid(place, value, 'must be a string'));
-    else if (value === '') errors.push(invalid(place, value, 'must not be empty'));
-    else errors.push(...(name === 'kind' ? validateKind(value, place) : validateVersion(value, place)));
+    const fieldPath = child(path, name);
+    if (value === undefined) errors.push(required(fieldPath));
+    else if (typeof value !== 'string') errors.push(invalid(fieldPath, value, 'must be a string'));
+    else if (value === '') errors.push(invalid(fieldPath, value, 'must not be empty'));
+    else errors.push(...(name === 'kind' ? validateKind(value, fieldPath) : validateVersion(value, fieldPath)));
   }
   const metadata = fieldOf(object, 'metadata');
   if (metadata === undefined || metadata === null) return errors;
-  const place = child(path, 'metadata');
-  if (!isJsonObject(metadata)) return [...errors, invalid(place, metadata, mismatch(metadata))];
+  const fieldPath = child(path, 'metadata');
+  if (!isJsonObject(metadata)) return [...errors, invalid(fieldPath, metadata, mismatch(metadata))];
   // The metadata of an applied object is not converted yet, and can have nulls.
   const struct = must(builtInSchemas.struct('meta.v1.ObjectMeta'), 'the struct of metadata');
-  const { object: decoded, problem } = decodePart(metadata, struct, place, builtInSchemas);
-  if (problem !== undefined) return [...errors, invalid(place, metadata, problem)];
+  const { object: decoded, problem } = decodePart(metadata, struct, fieldPath, builtInSchemas);
+  if (problem !== undefined) return [...errors, invalid(fieldPath, metadata, problem)];
   const own = decoded as ObjectMeta;
   // An embedded object can be a template, which has no name yet.
   const named = { ...own, name: (own.name ?? '') === '' ? 'unnamed' : own.name } as ObjectMeta;
   const isNamespaced = (own.namespace ?? '') !== '';
-  const ofNames = validateNamesInPath(own, place);
-  return [...errors, ...ofNames, ...validateMetadata({ metadata: named }, isNamespaced, () => [], place)];
+  const ofNames = validateNamesInPath(own, fieldPath);
+  return [...errors, ...ofNames, ...validateMetadata({ metadata: named }, isNamespaced, () => [], fieldPath)];
 }
 
 function validateVersion(version: string, path: string): FieldError[] {

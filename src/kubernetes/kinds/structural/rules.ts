@@ -126,9 +126,9 @@ class Walk {
     const type = schema.type ?? '';
     if (outcome.type === 'value') {
       const field = findField(rule.fieldPath, schema);
-      const place = field.type === 'found' && field.path !== '' ? child(path, field.path) : path;
+      const fieldPath = field.type === 'found' && field.path !== '' ? child(path, field.path) : path;
       const isWhole = type === 'object' || type === 'array';
-      const error = ruleError(rule, place || '<nil>', isWhole ? undefined : value, this.#words(rule, known));
+      const error = ruleError(rule, fieldPath || '<nil>', isWhole ? undefined : value, this.#words(rule, known));
       if (isRatcheted) warnings?.add(formatFieldError(error));
       else this.errors.push(error);
       return;

@@ -26,45 +26,50 @@ class Validation {
    */
   matches = 0;
 
-  visit(value: Json, schema: StructuralSchema, place: ValuePosition, before?: Correlation): this {
+  visit(value: Json, schema: StructuralSchema, position: ValuePosition, before?: Correlation): this {
     const { errors } = this;
     const start = errors.length;
     const isTyped = value === null || schema.type !== undefined || schema.isIntOrString || schema.checks.format !== '';
     if (isTyped) {
-      checkType(value, schema, place, errors);
+      checkType(value, schema, position, errors);
       this.matches += (value === null ? 0 : 1) + (errors.length === start ? 1 : 0);
     }
-    if (value !== null) this.#junctors(value, schema, place);
+    if (value !== null) this.#junctors(value, schema, position);
     if (typeof value === 'string') {
-      checkString(value, schema, place, errors);
+      checkString(value, schema, position, errors);
       this.matches += schema.checks.format === '' ? 1 : 2;
     } else if (typeof value === 'number' || typeof value === 'bigint') {
-      checkNumber(value, schema, place, errors);
+      checkNumber(value, schema, position, errors);
       this.matches += 2;
-    } else if (Array.isArray(value)) this.#list(value, schema, place, before);
-    checkEnum(value, schema, place, errors);
-    if (isJsonObject(value)) this.#object(value, schema, place, before);
+    } else if (Array.isArray(value)) this.#list(value, schema, position, before);
+    checkEnum(value, schema, position, errors);
+    if (isJsonObject(value)) this.#object(value, schema, position, before);
     if (value !== null) this.matches += 4;
     if (errors.length > start && before?.isUnchanged === true) errors.length = start;
     return this;
   }
 
-  #list(list: readonly Json[], { items, checks }: StructuralSchema, place: ValuePosition, before?: Correlation): void {
-    const { root, name } = place;
+  #list(
+    list: readonly Json[],
+    { items, checks }: StructuralSchema,
+    position: ValuePosition,
+    before?: Correlation,
+  ): void {
+    const { root, name } = position;
     if (items !== undefined) {
       for (const [index, item] of list.entries()) {
         this.visit(item, items, { root, name: at(name, index) }, before?.child(index));
       }
     }
-    this.#count(list.length, checks.minItems, checks.maxItems, 'items', place);
+    this.#count(list.length, checks.minItems, checks.maxItems, 'items', position);
     this.matches += 2;
   }
 
-  #object(object: JsonObject, schema: StructuralSchema, place: ValuePosition, before?: Correlation): void {
-    const { root, name } = place;
+  #object(object: JsonObject, schema: StructuralSchema, position: ValuePosition, before?: Correlation): void {
+    const { root, name } = position;
     const { checks } = schema;
     const keys = Object.keys(object);
-    this.#count(keys.length, checks.minProperties, checks.maxProperties, 'properties', place);
+    this.#count(keys.length, checks.minProperties, checks.maxProperties, 'properties', position);
     for (const key of keys) {
       const own = fieldSchema(schema, key);
       if (own !== undefined) {
@@ -72,7 +77,7 @@ class Validation {
         const inner = { root, name: schema.properties.has(key) ? child(name, key) : `${name}.${key}` };
         this.visit(object[key] as Json, own, inner, isTypeName ? undefined : before?.child(key));
       } else if (schema.additionalProperties === false) {
-        this.errors.push(invalid(fieldPath(place), key, `${name}.${key} in body is a forbidden property`));
+        this.errors.push(invalid(fieldPath(position), key, `${name}.${key} in body is a forbidden property`));
       }
     }
     for (const key of checks.required) {
@@ -81,19 +86,21 @@ class Validation {
     this.matches += 1;
   }
 
-  #count(count: number, min: number | undefined, max: number | undefined, what: string, place: ValuePosition): void {
+  #count(count: number, min: number | undefined, max: number | undefined, what: string, position: ValuePosition): void {
     if (min !== undefined && count < min) {
-      this.errors.push(invalid(fieldPath(place), count, `${place.name} in body should have at least ${min} ${what}`));
+      this.errors.push(
+        invalid(fieldPath(position), count, `${position.name} in body should have at least ${min} ${what}`),
+      );
     }
-    if (max !== undefined && count > max) this.errors.push(tooMany(fieldPath(place), count, max));
+    if (max !== undefined && count > max) this.errors.push(tooMany(fieldPath(position), count, max));
   }
 
   /** Validates anyOf, oneOf, allOf and not. Ratcheting does not apply inside of them. */
-  #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, place: ValuePosition): void {
+  #junctors(value: Json, { checks: { anyOf, oneOf, allOf, not } }: StructuralSchema, position: ValuePosition): void {
     if (anyOf.length + oneOf.length + allOf.length === 0 && not === undefined) return;
-    const attempt = (schema: StructuralSchema): Validation => new Validation().visit(value, schema, place);
+    const attempt = (schema: StructuralSchema): Validation => new Validation().visit(value, schema, position);
     const addError = (detail: string): void => {
-      this.errors.push(invalid(fieldPath({ ...place, name: '' }), '', `${JSON.stringify(place.name)} ${detail}`));
+      this.errors.push(invalid(fieldPath({ ...position, name: '' }), '', `${JSON.stringify(position.name)} ${detail}`));
     };
     const any = anyOf.map(attempt);
     if (any.length > 0 && !any.some(isValid)) addError('must validate at least one schema (anyOf)');

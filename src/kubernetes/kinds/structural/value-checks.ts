@@ -20,7 +20,7 @@ export function fieldPath({ root, name }: ValuePosition): string {
   return (name === '' ? root : child(root, name.replace(/^\./, ''))) || '<nil>';
 }
 
-export function checkType(value: Json, schema: StructuralSchema, place: ValuePosition, errors: FieldError[]): void {
+export function checkType(value: Json, schema: StructuralSchema, position: ValuePosition, errors: FieldError[]): void {
   const {
     type,
     isIntOrString,
@@ -31,19 +31,19 @@ export function checkType(value: Json, schema: StructuralSchema, place: ValuePos
   if (isIntOrString && (actual === 'integer' || actual === 'string')) return;
   const wanted = isIntOrString ? 'integer,string' : (type ?? '');
   if (value === null) {
-    if (wanted !== '' && !schema.isNullable) errors.push(mistyped(place, wanted, actual));
-  } else if (format === '') errors.push(mistyped(place, wanted, actual));
+    if (wanted !== '' && !schema.isNullable) errors.push(mistyped(position, wanted, actual));
+  } else if (format === '') errors.push(mistyped(position, wanted, actual));
   else if (actual !== 'string' && actual !== 'array') {
     const own = actual === 'integer' ? 'int64' : actual === 'number' ? 'float64' : '';
-    errors.push(mistyped(place, format, own));
-  } else if (/integer|number/.test(wanted)) errors.push(mistyped(place, wanted, actual));
+    errors.push(mistyped(position, format, own));
+  } else if (/integer|number/.test(wanted)) errors.push(mistyped(position, wanted, actual));
 }
 
-function mistyped(place: ValuePosition, wanted: string, actual: string): FieldError {
+function mistyped(position: ValuePosition, wanted: string, actual: string): FieldError {
   return typeInvalid(
-    fieldPath(place),
+    fieldPath(position),
     actual,
-    `${place.name} in body must be of type ${wanted}: ${JSON.stringify(actual)}`,
+    `${position.name} in body must be of type ${wanted}: ${JSON.stringify(actual)}`,
   );
 }
 
@@ -57,32 +57,39 @@ function typeName(value: Json): string {
 }
 
 /** Null is never one of the choices, even if the schema is nullable. */
-export function checkEnum(value: Json, { checks }: StructuralSchema, place: ValuePosition, errors: FieldError[]): void {
+export function checkEnum(
+  value: Json,
+  { checks }: StructuralSchema,
+  position: ValuePosition,
+  errors: FieldError[],
+): void {
   const { enum: choices } = checks;
   // Kubernetes converts the value to the type of a choice, which cuts off a fraction.
   const fits = (choice: Json): boolean =>
     equalJson(choice, typeof value === 'number' && Number.isSafeInteger(choice) ? Math.trunc(value) : value);
   if (choices === undefined || (value !== null && choices.some(fits))) return;
   const texts = choices.map((choice) => (typeof choice === 'string' ? choice : jsonText(choice)));
-  errors.push(notSupported(fieldPath(place), value, texts));
+  errors.push(notSupported(fieldPath(position), value, texts));
 }
 
 /** Of the limits and the pattern, only the first that is broken is reported. */
 export function checkString(
   text: string,
   { checks }: StructuralSchema,
-  place: ValuePosition,
+  position: ValuePosition,
   errors: FieldError[],
 ): void {
   const { maxLength, minLength, pattern, compiledPattern, format } = checks;
   const length = maxLength === undefined && minLength === undefined ? 0 : lengthOf(text);
-  if (maxLength !== undefined && length > maxLength) errors.push(tooLong(fieldPath(place), maxLength));
+  if (maxLength !== undefined && length > maxLength) errors.push(tooLong(fieldPath(position), maxLength));
   else if (minLength !== undefined && length < minLength) {
-    errors.push(invalid(fieldPath(place), text, `${place.name} in body should be at least ${minLength} chars long`));
+    errors.push(
+      invalid(fieldPath(position), text, `${position.name} in body should be at least ${minLength} chars long`),
+    );
   } else if (compiledPattern !== undefined && !compiledPattern.test(text)) {
-    errors.push(invalid(fieldPath(place), text, `${place.name} in body should match '${pattern}'`));
+    errors.push(invalid(fieldPath(position), text, `${position.name} in body should match '${pattern}'`));
   }
-  if (format !== '' && !hasFormat(text, format)) errors.push(mistyped(place, format, text));
+  if (format !== '' && !hasFormat(text, format)) errors.push(mistyped(position, format, text));
 }
 
 /** Counts characters, not UTF-16 units. */
@@ -93,17 +100,17 @@ function lengthOf(text: string): number {
 export function checkNumber(
   value: number | bigint,
   schema: StructuralSchema,
-  place: ValuePosition,
+  position: ValuePosition,
   errors: FieldError[],
 ): void {
   const { maximum, exclusiveMaximum, minimum, exclusiveMinimum, multipleOf } = schema.checks;
   const addError = (detail: string): void => {
-    errors.push(invalid(fieldPath(place), value, `${place.name} in body should be ${detail}`));
+    errors.push(invalid(fieldPath(position), value, `${position.name} in body should be ${detail}`));
   };
   const fits = (number: number | bigint, what: string): boolean => {
     const type = exceededType(number, schema);
-    const detail = `${what} value must be of type ${type} in ${place.name}`;
-    if (type !== null) errors.push(invalid(fieldPath({ ...place, name: '' }), '', detail));
+    const detail = `${what} value must be of type ${type} in ${position.name}`;
+    if (type !== null) errors.push(invalid(fieldPath({ ...position, name: '' }), '', detail));
     return type === null;
   };
   // An integer is compared with the whole part of a limit.
@@ -113,7 +120,11 @@ export function checkNumber(
   const factor = multipleOf === undefined ? undefined : limit(multipleOf, 'MultipleOf');
   if (factor !== undefined && factor <= 0) {
     errors.push(
-      invalid(fieldPath(place), factor, `factor MultipleOf declared for ${place.name} must be positive: ${factor}`),
+      invalid(
+        fieldPath(position),
+        factor,
+        `factor MultipleOf declared for ${position.name} must be positive: ${factor}`,
+      ),
     );
   } else if (factor !== undefined && !isMultiple(value, factor)) addError(`a multiple of ${factor}`);
   const least = minimum === undefined ? undefined : limit(minimum, 'Minimum boundary');

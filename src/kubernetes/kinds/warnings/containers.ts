@@ -80,17 +80,17 @@ function portWarnings(placed: readonly PlacedContainer[]): readonly string[] {
   const warnings: string[] = [];
   for (const { container, path } of placed) {
     for (const [index, port] of (container.ports ?? []).entries()) {
-      const place = at(child(path, 'ports'), index);
+      const fieldPath = at(child(path, 'ports'), index);
       const { name = '', hostPort = 0, containerPort, protocol = 'TCP', hostIP = '' } = port;
       if (hostIP !== '' && hostPort === 0) {
         const text = `{Name:${name} HostPort:0 ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
-        warnings.push(`${place}: hostIP set without hostPort: ${text}`);
+        warnings.push(`${fieldPath}: hostIP set without hostPort: ${text}`);
       }
       for (const other of known) {
         const clash = clashOf(port, other.port);
-        if (clash !== null) warnings.push(`${place}: ${clash} port definition with ${other.path}`);
+        if (clash !== null) warnings.push(`${fieldPath}: ${clash} port definition with ${other.path}`);
       }
-      known.push({ port, path: place });
+      known.push({ port, path: fieldPath });
     }
   }
   return warnings;
@@ -109,14 +109,14 @@ function portNameWarnings(placed: readonly PlacedContainer[]): readonly string[]
   const first = new Map<string, string>();
   return placed.flatMap(({ container, path }) =>
     (container.ports ?? []).flatMap(({ name = '' }, index) => {
-      const place = at(child(path, 'ports'), index);
+      const fieldPath = at(child(path, 'ports'), index);
       const known = first.get(name);
       if (name === '' || known === undefined) {
-        first.set(name, place);
+        first.set(name, fieldPath);
         return [];
       }
       const text = `services and probes that select ports by name will use ${known}`;
-      return [`${place}: duplicate port name ${JSON.stringify(name)} with ${known}, ${text}`];
+      return [`${fieldPath}: duplicate port name ${JSON.stringify(name)} with ${known}, ${text}`];
     }),
   );
 }

@@ -29,36 +29,40 @@ export function podWarnings(
   { metadata, spec }: { readonly metadata?: { readonly annotations?: StringMap }; readonly spec: PodSpec },
   path: string,
 ): readonly string[] {
-  const place = path === '' ? 'spec' : child(path, 'spec');
+  const fieldPath = path === '' ? 'spec' : child(path, 'spec');
   const annotationsPath = path === '' ? 'metadata.annotations' : child(path, 'metadata.annotations');
   const annotations = metadata?.annotations ?? {};
   return [
-    ...Object.keys(spec.nodeSelector ?? {}).flatMap((label) => labelWarnings(`${place}.nodeSelector[${label}]`, label)),
-    ...nodeAffinityWarnings(spec, child(place, 'affinity.nodeAffinity')),
-    ...spreadWarnings(spec, child(place, 'topologySpreadConstraints')),
+    ...Object.keys(spec.nodeSelector ?? {}).flatMap((label) =>
+      labelWarnings(`${fieldPath}.nodeSelector[${label}]`, label),
+    ),
+    ...nodeAffinityWarnings(spec, child(fieldPath, 'affinity.nodeAffinity')),
+    ...spreadWarnings(spec, child(fieldPath, 'topologySpreadConstraints')),
     ...forgottenAnnotations
       .filter(([name]) => annotations[name] !== undefined)
       .map(
         ([name, since, field]) =>
           `${annotationsPath}[${name}]: non-functional in ${since}; use the "${field}" field instead`,
       ),
-    ...volumeWarnings(spec.volumes ?? [], child(place, 'volumes')),
-    ...nameWarnings(spec, place),
-    ...fractionWarnings(child(place, 'overhead'), spec.overhead, ['memory', 'ephemeral-storage']),
+    ...volumeWarnings(spec.volumes ?? [], child(fieldPath, 'volumes')),
+    ...nameWarnings(spec, fieldPath),
+    ...fractionWarnings(child(fieldPath, 'overhead'), spec.overhead, ['memory', 'ephemeral-storage']),
     ...(annotations[seccompAnnotation] !== undefined && spec.securityContext?.seccompProfile === undefined
       ? [`${annotationsPath}[${seccompAnnotation}]: non-functional in v1.27+; use the "seccompProfile" field instead`]
       : []),
-    ...containerWarnings(spec, place, { annotations, annotationsPath, isTemplate: path !== '' }),
+    ...containerWarnings(spec, fieldPath, { annotations, annotationsPath, isTemplate: path !== '' }),
     ...((spec.terminationGracePeriodSeconds ?? 0) < 0
-      ? [`${place}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`]
+      ? [
+          `${fieldPath}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
+        ]
       : []),
-    ...podAffinityWarnings(spec.affinity?.podAffinity, child(place, 'affinity.podAffinity')),
-    ...podAffinityWarnings(spec.affinity?.podAntiAffinity, child(place, 'affinity.podAntiAffinity')),
+    ...podAffinityWarnings(spec.affinity?.podAffinity, child(fieldPath, 'affinity.podAffinity')),
+    ...podAffinityWarnings(spec.affinity?.podAntiAffinity, child(fieldPath, 'affinity.podAntiAffinity')),
     ...(spec.dnsConfig?.nameservers ?? []).flatMap((address, index) =>
-      addressWarnings(at(child(place, 'dnsConfig.nameservers'), index), address),
+      addressWarnings(at(child(fieldPath, 'dnsConfig.nameservers'), index), address),
     ),
     ...(spec.hostAliases ?? []).flatMap(({ ip }, index) =>
-      addressWarnings(child(at(child(place, 'hostAliases'), index), 'ip'), ip),
+      addressWarnings(child(at(child(fieldPath, 'hostAliases'), index), 'ip'), ip),
     ),
   ];
 }
@@ -66,8 +70,8 @@ export function podWarnings(
 /** Returns warnings about deprecated labels in the terms of a node affinity. */
 export function termWarnings(terms: readonly NodeSelectorTerm[], path: string): readonly string[] {
   return terms.flatMap(({ matchExpressions = [] }, index) =>
-    matchExpressions.flatMap(({ key }, place) =>
-      labelWarnings(child(at(child(at(path, index), 'matchExpressions'), place), 'key'), key, `: ${key} is `),
+    matchExpressions.flatMap(({ key }, position) =>
+      labelWarnings(child(at(child(at(path, index), 'matchExpressions'), position), 'key'), key, `: ${key} is `),
     ),
   );
 }
@@ -76,12 +80,12 @@ function nodeAffinityWarnings({ affinity }: PodSpec, path: string): readonly str
   const { nodeAffinity } = affinity ?? {};
   const terms = nodeAffinity?.[required]?.nodeSelectorTerms ?? [];
   const wishes = (nodeAffinity?.[preferred] ?? []).flatMap(({ preference }, index) => {
-    const place = child(at(child(path, preferred), index), 'preference.matchExpressions');
+    const fieldPath = child(at(child(path, preferred), index), 'preference.matchExpressions');
     return (preference.matchExpressions ?? []).flatMap(({ key, values = [] }, which) => [
-      ...labelWarnings(child(at(place, which), 'key'), key, `: ${key} is `),
+      ...labelWarnings(child(at(fieldPath, which), 'key'), key, `: ${key} is `),
       ...values.flatMap((value, number) =>
         checkLabelValue(value).map(
-          (problem) => `${at(child(at(place, which), 'values'), number)}: ${value} is invalid, ${problem}`,
+          (problem) => `${at(child(at(fieldPath, which), 'values'), number)}: ${value} is invalid, ${problem}`,
         ),
       ),
     ]);
@@ -109,10 +113,10 @@ function nameWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, path
         : [],
     ),
     ...secrets.flatMap((name, index) => {
-      const place = `${at(child(path, 'imagePullSecrets'), index)}.name`;
+      const fieldPath = `${at(child(path, 'imagePullSecrets'), index)}.name`;
       return [
-        ...(duplicateSecrets.has(index) ? [`${place}: duplicate name ${JSON.stringify(name)}`] : []),
-        ...(name === '' ? [`${place}: invalid empty name ""`] : []),
+        ...(duplicateSecrets.has(index) ? [`${fieldPath}: duplicate name ${JSON.stringify(name)}`] : []),
+        ...(name === '' ? [`${fieldPath}: invalid empty name ""`] : []),
       ];
     }),
   ];

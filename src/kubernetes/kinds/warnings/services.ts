@@ -59,7 +59,7 @@ export function endpointsWarnings(endpoints: Endpoints): readonly string[] {
   if (labelsOf(endpoints)[endpointsManagerLabel] === 'endpoint-controller') return [];
   return (endpoints.subsets ?? []).flatMap(({ addresses = [], notReadyAddresses = [] }, index) =>
     Object.entries({ addresses, notReadyAddresses }).flatMap(([name, list]) =>
-      list.flatMap(({ ip }, place) => addressWarnings(`subsets[${index}].${name}[${place}].ip`, ip)),
+      list.flatMap(({ ip }, position) => addressWarnings(`subsets[${index}].${name}[${position}].ip`, ip)),
     ),
   );
 }
@@ -90,8 +90,8 @@ export function networkPolicyWarnings({ spec }: NetworkPolicy): readonly string[
   const ofPeers = (path: string, peers: readonly Peer[] = []): readonly string[] =>
     peers.flatMap(({ ipBlock }, index) => [
       ...networkWarnings(`${path}[${index}].ipBlock.cidr`, ipBlock?.cidr),
-      ...(ipBlock?.except ?? []).flatMap((range, place) =>
-        networkWarnings(`${path}[${index}].ipBlock.except[${place}]`, range),
+      ...(ipBlock?.except ?? []).flatMap((range, position) =>
+        networkWarnings(`${path}[${index}].ipBlock.except[${position}]`, range),
       ),
     ]);
   return [

@@ -27,10 +27,10 @@ interface Entry {
 
 export function volumeWarnings(volumes: readonly Volume[], path: string): readonly string[] {
   const types = volumes.flatMap((volume, index) => {
-    const place = at(path, index);
-    const found = sourceWarnings(Object.keys(volume), place);
+    const fieldPath = at(path, index);
+    const found = sourceWarnings(Object.keys(volume), fieldPath);
     const claim = volume.ephemeral?.volumeClaimTemplate;
-    return [...found, ...claimWarnings(claim?.spec, child(place, 'ephemeral.volumeClaimTemplate.spec'))];
+    return [...found, ...claimWarnings(claim?.spec, child(fieldPath, 'ephemeral.volumeClaimTemplate.spec'))];
   });
   return [...types, ...volumes.flatMap(overlapWarnings)];
 }

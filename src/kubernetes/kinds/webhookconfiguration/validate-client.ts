@@ -32,15 +32,15 @@ function validateUrl(url: string, path: string): FieldError[] {
 
 function validateService(
   { name, namespace, path = '', port = 443 }: WebhookServiceReference,
-  place: string,
+  fieldPath: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  if (name === '') errors.push(required(child(place, 'name')));
-  if (namespace === '') errors.push(required(child(place, 'namespace')));
+  if (name === '') errors.push(required(child(fieldPath, 'name')));
+  if (namespace === '') errors.push(required(child(fieldPath, 'namespace')));
   const problems = checkPortNumber(port);
   if (problems.length > 0)
-    errors.push(invalid(child(place, 'port'), port, `port is not valid: ${problems.join(', ')}`));
-  return [...errors, ...pathProblems(path).map((problem) => invalid(child(place, 'path'), path, problem))];
+    errors.push(invalid(child(fieldPath, 'port'), port, `port is not valid: ${problems.join(', ')}`));
+  return [...errors, ...pathProblems(path).map((problem) => invalid(child(fieldPath, 'path'), path, problem))];
 }
 
 function pathProblems(path: string): readonly string[] {

@@ -82,9 +82,11 @@ function validateWebhook(webhook: AdmissionWebhook, sideEffectsAllowed: readonly
     ...checkedChoice(child(path, 'failurePolicy'), failurePolicy, failurePolicies),
     ...checkedChoice(child(path, 'matchPolicy'), matchPolicy, matchPolicies),
   ];
-  const place = child(path, 'sideEffects');
-  if (sideEffects === undefined) errors.push(required(place, `must specify one of ${sideEffectsAllowed.join(', ')}`));
-  else if (!sideEffectsAllowed.includes(sideEffects)) errors.push(notSupported(place, sideEffects, sideEffectsAllowed));
+  const fieldPath = child(path, 'sideEffects');
+  if (sideEffects === undefined)
+    errors.push(required(fieldPath, `must specify one of ${sideEffectsAllowed.join(', ')}`));
+  else if (!sideEffectsAllowed.includes(sideEffects))
+    errors.push(notSupported(fieldPath, sideEffects, sideEffectsAllowed));
   if (timeoutSeconds < 1 || timeoutSeconds > timeoutSecondsMax) {
     const problem = `the timeout value must be between 1 and ${timeoutSecondsMax} seconds`;
     errors.push(invalid(child(path, 'timeoutSeconds'), timeoutSeconds, problem));

@@ -1,11 +1,11 @@
 /** The arguments of the name server. */
 
-import type { NameServerPlace } from '../../ports/programs-port.ts';
+import type { NameServerAddress } from '../../ports/programs-port.ts';
 import type { ApiServerRef } from '../apiserver.ts';
 import type { BalancerRef } from '../balancer.ts';
 
 /** `port` is the port that pods know. It was free a moment ago. */
-export interface DnsArgs extends NameServerPlace {
+export interface DnsArgs extends NameServerAddress {
   readonly apiServers: readonly ApiServerRef[];
   /** The balancer knows when an API server takes writes. Without it, the name server publishes no Service. */
   readonly balancer?: BalancerRef;

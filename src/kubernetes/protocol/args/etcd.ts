@@ -9,7 +9,7 @@ import type { MembershipProtocol } from '../membership.ts';
 export interface EtcdArgs {
   readonly clusterId: string;
   readonly id: ReplicaId;
-  /** The path of this master's replica of the store. It answers all requests. */
+  /** The path of this master's replica of the store. It responds to all requests. */
   readonly store: StoreRef;
   /** The path of the actor that adds and removes masters. */
   readonly masters: ActorPath<MembershipProtocol>;

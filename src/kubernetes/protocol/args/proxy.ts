@@ -1,6 +1,6 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
-import type { MachinePlace } from '../../../node/network/distant-pods.ts';
-import type { ProxyPlace, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
+import type { MachineAddress } from '../../../node/network/distant-pods.ts';
+import type { ProxyLocation, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
 import type { Input } from '../../../runtime/actor/input.ts';
 import type { DialerEvent } from '../../ports/dialer-port.ts';
 import type { ForwardEvent } from '../../ports/forward-port.ts';
@@ -18,7 +18,7 @@ export interface ProxyEvents {
 export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
 
 /** `nodeName` is empty for the proxy of the machine's own programs. */
-export interface ProxyArgs extends ShortcutSettings, ProxyPlace, RouteOptions {
+export interface ProxyArgs extends ShortcutSettings, ProxyLocation, RouteOptions {
   readonly apiServers: readonly ApiServerRef[];
   /**
    * The path of the balancer, for a proxy that starts its watches when an API server is available. Absent: the proxy
@@ -26,7 +26,7 @@ export interface ProxyArgs extends ShortcutSettings, ProxyPlace, RouteOptions {
    */
   readonly balancer?: BalancerRef;
   /** This machine in a cluster of several. Absent if the cluster has only this one. */
-  readonly machine?: MachinePlace;
+  readonly machine?: MachineAddress;
   /** What this machine shows to the others. */
   readonly tunnel?: TunnelCredentials;
   /** Ports of the machine that lead to Services. */

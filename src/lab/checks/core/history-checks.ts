@@ -243,9 +243,9 @@ function checkDaemons(): HistoryCheck {
     const owner = controllerOf(pod);
     if (entry.history.ownerOf<DaemonSet>(pod, 'daemonsets')?.spec.updateStrategy?.rollingUpdate?.maxSurge)
       surging.add(owner?.uid);
-    const place = `${owner?.name} ${owner?.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
-    const count = census.take(place, pod, entry, owner?.kind === 'DaemonSet' && isActive(pod));
-    return count > (surging.has(owner?.uid) ? 2 : 1) ? `${nameOf(pod)} is pod ${count} of ${place}` : null;
+    const key = `${owner?.name} ${owner?.uid} on ${[...(pinnedNodes(pod) ?? [pod.spec.nodeName])]}`;
+    const count = census.take(key, pod, entry, owner?.kind === 'DaemonSet' && isActive(pod));
+    return count > (surging.has(owner?.uid) ? 2 : 1) ? `${nameOf(pod)} is pod ${count} of ${key}` : null;
   });
 }
 

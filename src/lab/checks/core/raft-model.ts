@@ -36,7 +36,7 @@ export class RaftModel {
   #replies = 0;
 
   /**
-   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that answers it. A leader
+   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that responds to it. A leader
    * must first ask its followers (section 6.4). Otherwise it may have a successor, which only a rare partition shows.
    */
   asked(): (status: StoreStatus) => string | null {

@@ -10,7 +10,7 @@ import type { WatchItem } from '../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import { type CommittedLog, WatchPosition } from './committed-log.ts';
 
-/** A longer log forgets its history. Answers about the forgotten part are not judged. */
+/** A longer log forgets its history. Replies about the forgotten part are not judged. */
 const changesMax = 100_000;
 
 /** Fills the log from the replica that applies a revision first, and compares the other replicas with it. */

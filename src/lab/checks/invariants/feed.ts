@@ -50,7 +50,7 @@ export function keys$(cluster: Cluster, prefix: string): Observable<KeyChange> {
 
 /**
  * Resolves when all open feeds of the cluster have delivered everything that was committed before the call. Rejects if
- * the store does not answer.
+ * the store does not respond.
  */
 export async function feedsCaughtUp(cluster: Cluster): Promise<void> {
   const feeds = cluster.inspection.historyReaders;

@@ -32,10 +32,10 @@ export function objects$<T = KubernetesObject>(cluster: Cluster, resource: strin
       const all = new Map<string, T>();
       return keys$(cluster, prefix).pipe(
         map(({ type, key, value, previous, revision }) => {
-          const place = key.slice(prefix.length);
+          const path = key.slice(prefix.length);
           const object = readObject<T>(value ?? previous ?? '{}', revision);
-          if (type === 'put') all.set(place, object);
-          else all.delete(place);
+          if (type === 'put') all.set(path, object);
+          else all.delete(path);
           return { type, object, revision, all };
         }),
       );

@@ -89,8 +89,8 @@ function describe(item: unknown): string {
   if (isObjectSeen(item)) {
     const { namespace = '', name = '' } = item.object.metadata;
     const reference = `${item.object.kind?.toLowerCase() ?? 'object'}/${name}`;
-    const place = namespace === '' || namespace === 'default' ? '' : ` in namespace ${namespace}`;
-    return `${reference}${place} (${item.type === 'put' ? 'written' : 'deleted'} at revision ${item.revision})`;
+    const label = namespace === '' || namespace === 'default' ? '' : ` in namespace ${namespace}`;
+    return `${reference}${label} (${item.type === 'put' ? 'written' : 'deleted'} at revision ${item.revision})`;
   }
   const text = JSON.stringify(item, withoutSecrets) ?? String(item);
   return text.length > describedMax ? `${text.slice(0, describedMax)}…` : text;

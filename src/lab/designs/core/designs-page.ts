@@ -1,4 +1,4 @@
-/** The page of a comparison of designs: the question and its answer, and then the evidence. */
+/** The page of a comparison of designs: the question and its reply, and then the evidence. */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';

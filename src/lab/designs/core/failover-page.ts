@@ -1,4 +1,4 @@
-/** The page of a failover experiment: the question and its answer, and then the evidence for each fault. */
+/** The page of a failover experiment: the question and its reply, and then the evidence for each fault. */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText, profileNote, type Table, tableOf } from '../../reports/core/format.ts';

@@ -3,7 +3,7 @@ import { parseDurationMs } from '../../../base/duration.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import type { FaultTiming } from '../../../cluster/faults/core/plan.ts';
 
-/** Yields smaller plans. The caller answers whether each one still fails. */
+/** Yields smaller plans. The caller says whether each one still fails. */
 type Reduction<Step> = Generator<readonly Step[], readonly Step[], boolean>;
 
 /** The times of a step that can be shortened. */

@@ -4,7 +4,7 @@ import { type Mark } from '../../../base/marks.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import { type Envelope, operation } from '../../../runtime/host/delivery/envelope.ts';
 import type { Message } from '../../../store/raft/message.ts';
-import { isApiServer, isStore } from '../../replay/core/places.ts';
+import { isApiServer, isStore } from '../../replay/core/participants.ts';
 import { isWatch, type UserRequest } from './request-log.ts';
 
 export const rareSituations = [

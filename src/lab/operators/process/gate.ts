@@ -113,7 +113,7 @@ export class OperatorGate {
     for (const { exchange, request } of this.#watches) if (request.resource === resource) exchange.response.end();
   }
 
-  /** Forwards a request or answers it. Rejects if a connection breaks. */
+  /** Forwards a request or responds to it. Rejects if a connection breaks. */
   async take(exchange: ProxiedExchange, replica: Replica): Promise<void> {
     this.#openCount += 1;
     try {

@@ -46,7 +46,7 @@ export async function install(context: RunContext): Promise<readonly Member[]> {
     namespace,
   );
   const members = await createMembers(context);
-  // Webhooks come last, because nobody answers them yet.
+  // Webhooks come last, because nobody responds to them yet.
   await applyAll(
     context,
     known.filter((object) => 'webhooks' in object),

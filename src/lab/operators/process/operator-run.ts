@@ -10,7 +10,7 @@ import { Deadline } from '../../../waiting/deadline.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import { feedsCaughtUp, type KeyChange, keys$ } from '../../checks/invariants/feed.ts';
 import { errorText, secondsText } from '../../reports/core/format.ts';
-import { placeOfLine } from '../../stress/core/source-line.ts';
+import { locationOfLine } from '../../stress/core/source-line.ts';
 import { sourceOf } from '../../user-code/user-lines.ts';
 import { Activity } from '../core/process/activity.ts';
 import { subjectOf } from '../core/process/difference.ts';
@@ -122,7 +122,7 @@ export class OperatorRun {
     try {
       const problems = await this.#play(await install(this.#context), started).catch((error: unknown): Problem[] => {
         if (error instanceof ClusterOptionsError) throw error;
-        this.#failedLine = placeOfLine(sourceOf(error));
+        this.#failedLine = locationOfLine(sourceOf(error));
         return [['the scenario', errorText(error)]];
       });
       const { pausesMs } = this.#pace;

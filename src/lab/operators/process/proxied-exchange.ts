@@ -1,4 +1,4 @@
-/** A request of an operator, which a proxy can forward to the cluster, answer itself, or leave without a response. */
+/** A request of an operator, which a proxy can forward to the cluster, serve itself, or leave without a response. */
 
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
@@ -63,7 +63,7 @@ export class ProxiedExchange {
     reply.pipe(this.response);
   }
 
-  /** Holds back the body of a passed answer, or lets it flow again. */
+  /** Holds back the body of a passed reply, or lets it flow again. */
   hold(isHeld: boolean): void {
     this.#passed?.unpipe(this.response);
     if (!isHeld && !this.response.writableEnded) this.#passed?.pipe(this.response);
@@ -80,13 +80,13 @@ export function refuse(response: ServerResponse, error: StatusError): void {
   response.writeHead(status, { 'content-type': contentType, 'content-length': bytes.length }).end(bytes);
 }
 
-/** Answers as kube-apiserver does if its queues are full: with plain text, and the time to wait. */
+/** Responds as kube-apiserver does if its queues are full: with plain text, and the time to wait. */
 export function throttle(response: ServerResponse): void {
   const headers = { 'content-type': 'text/plain; charset=utf-8', 'retry-after': '1' };
   response.writeHead(429, headers).end('Too many requests, please try again later.\n');
 }
 
-/** Answers a watch as kube-apiserver does if it cannot serve it: with 200, and the error as the only event. */
+/** Responds to a watch as kube-apiserver does if it cannot serve it: with 200, and the error as the only event. */
 export function failWatch(response: ServerResponse, { status }: StatusError): void {
   response
     .writeHead(200, { 'content-type': 'application/json' })

@@ -38,7 +38,7 @@ const host = '127.0.0.1';
 /** Headers that the proxy sets itself. Some responses are read here, so they are not compressed on the way. */
 const ownHeaders: ReadonlySet<string> = new Set(['accept-encoding', 'authorization', 'content-length', 'host']);
 
-/** `take` answers a request. If its connection to the cluster breaks, that of the operator breaks, too. */
+/** `take` responds to a request. If its connection to the cluster breaks, that of the operator breaks, too. */
 export async function openProxy(
   access: Pick<Access, 'url' | 'token' | 'authority'> & { readonly namespace?: string },
   certificates: ClusterCertificates,

@@ -51,7 +51,7 @@ export class Replica {
   /** The number of its requests that have no response yet. */
   #openCount = 0;
 
-  /** `take` answers its requests. If the operator cannot be run, the run gets an error. */
+  /** `take` responds to its requests. If the operator cannot be run, the run gets an error. */
   static async start(
     context: RunContext,
     member: Member,

@@ -1,6 +1,6 @@
 /**
  * The user in one run, who applies manifests, calls functions and runs commands. Like a person, the user tries again
- * while a webhook of the operator does not answer.
+ * while a webhook of the operator does not respond.
  */
 
 import { once } from 'node:events';
@@ -166,16 +166,16 @@ export class User {
     const deadline = new Deadline(clock, startMs + setup.settleMs + (setup.reference === null ? 0 : setup.probeMs));
     this.#requestCount += 1;
     if (isWrite(request)) history.willWrite(resource, path);
-    let answer = await send();
-    if (answer.status >= 500) requireBackend(this.#context, request, answer.status, utf8Text(answer.bytes));
-    while (this.#context.error === null && !deadline.hasPassed && this.#needsOperator(answer)) {
+    let reply = await send();
+    if (reply.status >= 500) requireBackend(this.#context, request, reply.status, utf8Text(reply.bytes));
+    while (this.#context.error === null && !deadline.hasPassed && this.#needsOperator(reply)) {
       await cluster.sleep(againMs);
-      answer = await send();
+      reply = await send();
     }
-    if (!isWrite(request) || answer.status >= 400) return answer;
+    if (!isWrite(request) || reply.status >= 400) return reply;
     this.#written.add(`${resource} ${path}`);
     trace.note(`you ${verbs[verb] ?? 'changed'} ${resource} ${path}`);
-    return answer;
+    return reply;
   }
 
   /** Whether a request has failed for want of the operator. Faults that keep it away end then. */

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { poll } from '../../common/attempt.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import type { TrialSubject } from '../../engine/subject.ts';
-import { controllerPath } from '../../replay/core/places.ts';
+import { controllerPath } from '../../replay/core/participants.ts';
 import { errorText } from '../../reports/core/format.ts';
 import { bareVerdict, type StressVerdict } from '../../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../../stress/core/workload-invariant.ts';

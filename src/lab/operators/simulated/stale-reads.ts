@@ -1,7 +1,7 @@
 /**
- * Answers reads of a controller like an API server with an old cache. This affects only reads that allow it: those with
- * resourceVersion 0, or with a version that is old enough. A read without a resourceVersion returns the newest state,
- * in Kubernetes and here.
+ * Responds to reads of a controller like an API server with an old cache. This affects only reads that allow it: those
+ * with resourceVersion 0, or with a version that is old enough. A read without a resourceVersion returns the newest
+ * state, in Kubernetes and here.
  */
 
 import type { Subscription } from 'rxjs';
@@ -68,7 +68,7 @@ export class StaleReads {
   }
 
   /** Resolves with the reply as of a revision. */
-  async answer(request: ResourceRequest, revision: number): Promise<ApiResponse> {
+  async respond(request: ResourceRequest, revision: number): Promise<ApiResponse> {
     const named: Record<string, string> = request.name === '' ? {} : { fieldSelector: `metadata.name=${request.name}` };
     const parameters = { ...request.parameters, ...named, ...exactlyAt(revision), limit: '0' };
     const listed = await this.#api.send({ ...request, verb: 'list', name: '', parameters });

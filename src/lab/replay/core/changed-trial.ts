@@ -12,7 +12,7 @@ export type RunChange =
 const killMs = 1_000;
 
 /** Returns the number of the message at which a change takes effect. */
-export function placeOfChange(change: RunChange): number {
+export function positionOfChange(change: RunChange): number {
   return 'kill' in change ? change.kill.at : messageOf(change);
 }
 
@@ -22,7 +22,7 @@ export function changedTrial(
   changes: readonly RunChange[],
   messages: readonly Pick<RunMessage, 'atMs'>[],
 ): Trial {
-  const from = Math.min(...changes.map(placeOfChange));
+  const from = Math.min(...changes.map(positionOfChange));
   // After the first change, messages have other numbers. So faults that come later keep their times.
   const later = (clusterFaults(trial)?.steps ?? []).flatMap(({ message = 0 }) => {
     const atMs = messages[message - 1]?.atMs;

@@ -4,7 +4,7 @@
  */
 
 import { contestOf } from './contests.ts';
-import { isStore, isUser, placeOf } from './places.ts';
+import { displayNameOf, isStore, isUser } from './participants.ts';
 import { covers, type Part, type RunEvent, type RunMessage } from './run-message.ts';
 
 interface HeldLease {
@@ -58,7 +58,7 @@ class Leases {
       this.#released.set(message.number, held);
       this.#held.delete(name);
     } else if (part.type === 'revocation' && isStore(from)) this.#end(name, message);
-    else if (part.type === 'revocation') this.#end(name, message, `${placeOf(from)} revokes it`);
+    else if (part.type === 'revocation') this.#end(name, message, `${displayNameOf(from)} revokes it`);
     // A key that somebody asks to delete says nothing about its lease any more.
     if (part.type === 'write' && part.isDeletion)
       for (const key of name.endsWith('*') ? this.#keys.keys() : [name]) if (covers(name, key)) this.#keys.delete(key);

@@ -1,7 +1,7 @@
 /** The lines of a trace: one for each message, event and remark. */
 
 import { durationText, secondsText } from '../../reports/core/format.ts';
-import { placeOf } from './places.ts';
+import { displayNameOf } from './participants.ts';
 import type { Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 import type { Subject } from './subject.ts';
@@ -75,20 +75,20 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
   };
   const request = others.find(({ number }) => number === message.answers);
   const content = request === undefined ? what(message) : `${typeText(message)} to ${what(request)}`;
-  return `${placeOf(message.from)} > ${placeOf(message.to)}: ${content}`;
+  return `${displayNameOf(message.from)} > ${displayNameOf(message.to)}: ${content}`;
 }
 
 export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>, suffix = ''): Row {
   const time = seconds(each.atMs);
   // The sides of a partition already name its targets.
   if (!('number' in each) && /^partition \w+:/.test(each.text)) return ['', time, '', '', each.text];
-  if (!('number' in each)) return ['', time, each.about.split(', ').map(placeOf).join(', '), '', each.text];
+  if (!('number' in each)) return ['', time, each.about.split(', ').map(displayNameOf).join(', '), '', each.text];
   const text = `${messageText(each, subject)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
   return [
     each.isUnsent ? '-' : String(each.number),
     time,
-    placeOf(each.from),
-    each.traffic === 'note' ? '' : `> ${placeOf(each.to)}`,
+    displayNameOf(each.from),
+    each.traffic === 'note' ? '' : `> ${displayNameOf(each.to)}`,
     text,
   ];
 }

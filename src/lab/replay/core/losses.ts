@@ -1,14 +1,14 @@
 /** Names the fault that has taken a message. */
 import { isWithin } from '../../../runtime/actor/address.ts';
 import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
-import { isProgram, isUser, placeOf } from './places.ts';
+import { displayNameOf, isProgram, isUser } from './participants.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
 
 /** `planned` is what the faults of the cluster had decided for a message that is lost. */
 export function faultOfLoss({ copies, rule }: Disturbance): string {
   if (rule === undefined) return copies === 0 ? 'the drop of this request' : 'a change of this run';
   const { fault = 'drop', from, to } = rule;
-  const ends = [from, to].filter((end) => end !== '*').map(placeOf);
+  const ends = [from, to].filter((end) => end !== '*').map(displayNameOf);
   if (fault === 'drop') return `the drop ${ends.length === 1 ? `at ${ends[0]}` : `from ${from} to ${to}`}`;
   return fault === 'isolate' ? `the isolation of ${ends[0]}` : 'the partition';
 }
@@ -29,9 +29,9 @@ export function withLoss(message: RunMessage, events: readonly RunEvent[]): RunM
   if (isUnsent && isProgram(from) && !isTell && failure?.code !== 'noSuchActor') {
     const active = ['isolate', 'drop'].find((name) => last(from, new RegExp(`^${name} `))?.text === `${name} begins`);
     const fault = active === 'drop' ? 'the drop at' : 'the isolation of';
-    return active === undefined ? message : { ...message, lostTo: `${fault} ${placeOf(from)}` };
+    return active === undefined ? message : { ...message, lostTo: `${fault} ${displayNameOf(from)}` };
   }
   const change = last(to, /^(killed|started|restarted)$/);
   if (change?.text !== 'killed') return message;
-  return { ...message, fault: 'lost', lostTo: `the kill of ${placeOf(change.about)}` };
+  return { ...message, fault: 'lost', lostTo: `the kill of ${displayNameOf(change.about)}` };
 }

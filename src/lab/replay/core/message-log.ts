@@ -27,7 +27,7 @@ import { apiRequestIn, describe } from './messages/describe.ts';
 import { PayloadAbridger } from './messages/payload-abridger.ts';
 import { ActorName } from './messages/payload-tree.ts';
 import { ofTraffic } from './messages/pod-messages.ts';
-import { clientPath, isStore, isUser, pathOfTarget, placeOf, programPath } from './places.ts';
+import { clientPath, displayNameOf, isStore, isUser, pathOfTarget, programPath } from './participants.ts';
 import { withMasterNames } from './replica-names.ts';
 import type { CallFailure, Description, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
 import { KeyVersions } from './versions.ts';
@@ -127,7 +127,7 @@ export class MessageLog extends Recorder {
     const late = { lateMs: (reply.lateMs ?? 0) + delayMs, ...(isOverdue && { isOverdue }) };
     this.#messages[index] = {
       ...reply,
-      ...(delayMs === Infinity ? { fault: 'lost', lostTo: `the drop at ${placeOf(reply.to)}` } : late),
+      ...(delayMs === Infinity ? { fault: 'lost', lostTo: `the drop at ${displayNameOf(reply.to)}` } : late),
     };
   };
 

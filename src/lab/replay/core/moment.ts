@@ -3,7 +3,7 @@
 import { parseDurationMs } from '../../../base/duration.ts';
 import { hasName, lastSegment } from '../../stress/core/names.ts';
 import { seconds } from './lines.ts';
-import { isStore, placeOf } from './places.ts';
+import { displayNameOf, isStore } from './participants.ts';
 import type { RunRecord } from './run-message.ts';
 
 export interface FoundMoment {
@@ -78,6 +78,6 @@ function isOfKind(path: string, kind: string): boolean {
 
 function ofEvent({ events }: RunRecord, member: string, what: string): FoundMoment | undefined {
   const places = new Set([member, `${member}/store`]);
-  const event = events.find(({ about, text }) => places.has(placeOf(about)) && text.startsWith(what));
+  const event = events.find(({ about, text }) => places.has(displayNameOf(about)) && text.startsWith(what));
   return event && { atMs: event.atMs, number: event.after, names: [] };
 }

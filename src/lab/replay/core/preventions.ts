@@ -1,7 +1,7 @@
 /** Chooses the changes of single messages that may prevent a violation, and tells those that say most about it. */
 import { changesText, type MessageChange, messageOf } from '../../engine/core/message-change.ts';
 import { briefText } from './lines.ts';
-import { isProgram } from './places.ts';
+import { isProgram } from './participants.ts';
 import type { Part, RunMessage } from './run-message.ts';
 import type { Subject } from './subject.ts';
 import type { Trace } from './trace.ts';

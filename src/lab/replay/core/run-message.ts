@@ -181,11 +181,13 @@ export function conditionsOf({ plan, notes = [] }: RunRecord): readonly string[]
 
 /** Puts events between the messages. */
 export function inOrder(messages: readonly RunMessage[], events: readonly RunEvent[]): (RunMessage | RunEvent)[] {
-  const placeOf = (each: RunMessage | RunEvent): number => {
+  const positionOf = (each: RunMessage | RunEvent): number => {
     if (!('number' in each)) return each.after + 0.5;
     return each.isUnsent ? Math.floor(each.number) + 0.5 : each.number;
   };
-  return [...events, ...messages].toSorted((one, other) => placeOf(one) - placeOf(other) || one.atMs - other.atMs);
+  return [...events, ...messages].toSorted(
+    (one, other) => positionOf(one) - positionOf(other) || one.atMs - other.atMs,
+  );
 }
 
 /** Returns the messages up to the number `end`, and the calls that were not sent before the next one. */

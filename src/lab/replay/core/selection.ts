@@ -3,13 +3,13 @@
 import { groupBy } from '../../common/core/collections.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
 import { callsOf } from './causes/calls.ts';
-import { isInner, isProgram, isSpawned, isStore, placeOf } from './places.ts';
+import { displayNameOf, isInner, isProgram, isSpawned, isStore } from './participants.ts';
 import { earlyEnds, overdueLeases } from './remarks/leases.ts';
 import { keptObjects } from './remarks/owners.ts';
 import { raceOf } from './remarks/races.ts';
 import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
 import { secondVotes, unconfirmedWrites } from './remarks/replicas.ts';
-import { brokenFences, circumstances, namedWrite, oldAnswers, overwrites } from './remarks/requests.ts';
+import { brokenFences, circumstances, namedWrite, oldReplies, overwrites } from './remarks/requests.ts';
 import { lostWithSender, stuckRemarks } from './remarks/stuck.ts';
 import { missedChanges, wrongEvents } from './remarks/watches.ts';
 import type { Part, RunMessage, RunRecord } from './run-message.ts';
@@ -54,7 +54,7 @@ const beforeFailureMs = 200;
 export const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
   secondVotes,
   unconfirmedWrites,
-  oldAnswers,
+  oldReplies,
   overwrites,
   brokenFences,
   missedChanges,
@@ -151,7 +151,7 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
     isInner(other) === isInner(last);
   const alike = messages.slice(0, end).filter(isAlike);
   const cites = alike.slice(-beforeFailureMax).map(({ number }) => number);
-  return [{ about: last.number, cites, text: `${placeOf(failure.about)} failed when it handled this message.` }];
+  return [{ about: last.number, cites, text: `${displayNameOf(failure.about)} failed when it handled this message.` }];
 }
 
 /** Returns the messages of a remark, and what the sender of each reply did for it. */
@@ -185,7 +185,7 @@ function withoutDuplicates(messages: readonly RunMessage[], subject: Subject): r
   const repeated = new Set<number>();
   for (const { number, answers = 0, atMs, watch, to, from, type, parts } of messages.toReversed()) {
     // Checks and actors ask the same request again and again.
-    const isPolled = answers > 0 && isSpawned(from) && (isSpawned(to) || placeOf(to) === 'client');
+    const isPolled = answers > 0 && isSpawned(from) && (isSpawned(to) || displayNameOf(to) === 'client');
     if (!isPolled && !parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
     const texts = parts.filter((part) => isPolled || subject.isVague || subject.has(part)).map(({ text }) => text);
     if (isPolled) texts.push(from);

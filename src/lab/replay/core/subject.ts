@@ -1,7 +1,7 @@
 /** Decides which messages are about the keys, objects, values or actors that a violation or a user names. */
 
 import { hasName, isNumber } from '../../stress/core/names.ts';
-import { controllerPath, isProgram, placeOf } from './places.ts';
+import { controllerPath, displayNameOf, isProgram } from './participants.ts';
 import type { Part, RunMessage } from './run-message.ts';
 
 export class Subject {
@@ -31,7 +31,7 @@ export class Subject {
   }
 
   hasActor(path: string): boolean {
-    return this.#names.includes(path) || (isProgram(path) && this.#names.includes(placeOf(path)));
+    return this.#names.includes(path) || (isProgram(path) && this.#names.includes(displayNameOf(path)));
   }
 
   /** Returns whether a message is about the subject, or from or to one of its actors. */

@@ -2,7 +2,7 @@
 
 import { countUpTo } from '../../common/core/collections.ts';
 import type { TimelineEntry } from '../../reports/core/timeline/entry.ts';
-import { pathOfTarget } from './places.ts';
+import { pathOfTarget } from './participants.ts';
 import type { RunEvent, RunRecord } from './run-message.ts';
 
 /** Leaves out elections if the messages show them. */

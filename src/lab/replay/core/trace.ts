@@ -9,7 +9,7 @@ import { explainService, inServiceContext } from './causes/service-trace.ts';
 import { mentions, termsOf, vaguenessOf } from './causes/terms.ts';
 import { aligned, remarkRow, rowOf, seconds } from './lines.ts';
 import type { FoundMoment } from './moment.ts';
-import { controllerPath, isProgram, isSpawned, isUser, memberOf, placeOf } from './places.ts';
+import { controllerPath, displayNameOf, isProgram, isSpawned, isUser, memberOf } from './participants.ts';
 import { concerning } from './remarks/stuck.ts';
 import {
   conditionsOf,
@@ -106,7 +106,7 @@ export function conclusionOf({ debtor, notes }: Stuck): readonly string[] {
   const owed =
     debtor === undefined
       ? 'The checks cannot tell which component should act next.'
-      : `${placeOf(debtor)} should act next.`;
+      : `${displayNameOf(debtor)} should act next.`;
   return [owed, ...notes];
 }
 
@@ -204,6 +204,6 @@ export function withUnanswered(
     !/^(watch$|tell |subscribe )/.test(type) &&
     `${to}/`.startsWith(`${about}/`) &&
     !answered.has(number);
-  const open = shown.filter(isOpen).map(({ from, number }) => `; ${placeOf(from)} gets no reply to ${number}`);
+  const open = shown.filter(isOpen).map(({ from, number }) => `; ${displayNameOf(from)} gets no reply to ${number}`);
   return { ...event, text: `${text}${open.join('')}` };
 }

@@ -6,7 +6,7 @@ import type { Recording } from './picture/recording.ts';
 export interface ReportPage {
   /** For an experiment, its question. */
   readonly title: string;
-  /** The answer, in one sentence. */
+  /** The reply, in one sentence. */
   readonly result?: string;
   /** What the reader must know before relying on the result. */
   readonly warnings?: readonly string[];

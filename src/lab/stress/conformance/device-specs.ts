@@ -93,9 +93,9 @@ function driverOf({ namespace }: Scene): string {
 /** Publishes the devices of a node, or with null those of all nodes. The class has the name of the namespace. */
 async function offer(it: Scene, node: string | null, devices: readonly object[], ofClass: object = {}): Promise<void> {
   const name = it.id(node ?? 'all');
-  const place = node === null ? { allNodes: true } : { nodeName: name };
+  const placement = node === null ? { allNodes: true } : { nodeName: name };
   const pool = { name, generation: 1, resourceSliceCount: 1 };
-  await it.create('ResourceSlice', name, { spec: { driver: driverOf(it), pool, devices, ...place } });
+  await it.create('ResourceSlice', name, { spec: { driver: driverOf(it), pool, devices, ...placement } });
   const selectors = [{ cel: { expression: `device.driver == "${driverOf(it)}"` } }];
   await it.create('DeviceClass', it.namespace, { spec: { selectors, ...ofClass } });
 }

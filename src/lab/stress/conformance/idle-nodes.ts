@@ -40,8 +40,8 @@ export function idleTolerations(it: Scene, ...others: readonly object[]): readon
 
 /** No kubelet would confirm the end of such a pod, so it has no grace period. */
 export function idlePodSpec(it: Scene, { container, pod }: PodParts = {}): object {
-  const place = { nodeSelector: { [it.namespace]: '' }, tolerations: idleTolerations(it) };
-  return podSpec(container, { terminationGracePeriodSeconds: 0, ...place, ...pod });
+  const placement = { nodeSelector: { [it.namespace]: '' }, tolerations: idleTolerations(it) };
+  return podSpec(container, { terminationGracePeriodSeconds: 0, ...placement, ...pod });
 }
 
 export function createIdlePod(it: Scene, name: string, parts: PodParts = {}): Promise<void> {

@@ -120,11 +120,11 @@ export class SpecRun implements Scene {
 
   async refuse(code: number, kind: Kind, name: string, fields: object): Promise<void> {
     const create = (): Promise<unknown> => this.#api.create(manifest(kind, { name }, fields), this.#place);
-    const isAnswered = (outcome: Attempt<unknown>): boolean => {
+    const hasResponse = (outcome: Attempt<unknown>): boolean => {
       if (outcome.type === 'done') this.expectations.violation ??= `${kind} ${name} was not refused`;
       return outcome.type === 'done' || (outcome.error instanceof StatusError && outcome.error.status.code === code);
     };
-    await this.#send(`${kind} ${name} is not refused with ${code}`, create, isAnswered);
+    await this.#send(`${kind} ${name} is not refused with ${code}`, create, hasResponse);
   }
 
   patch(kind: Kind, name: string, patch: object, subresource = ''): Promise<void> {

@@ -5,7 +5,7 @@ import { type Exemption, type Exemptions, type Interval, overlapping } from '../
 export interface ServiceRequest extends Interval {
   /** Null if it was answered. */
   readonly loss: string | null;
-  /** The pod that accepted the request and did not answer. */
+  /** The pod that accepted the request and did not respond. */
   readonly pod?: string;
 }
 
@@ -39,7 +39,7 @@ export function exemptedRequests(history: ServiceHistory, exemptions: Exemptions
   let outage: Exemption | undefined;
   return requests.map((request) => {
     const isDuring = overlapping(request);
-    // Pods that an outage has cost can take any time to return. The first answer shows that they have.
+    // Pods that an outage has cost can take any time to return. The first reply shows that they have.
     outage = outages.find(isDuring) ?? (request.loss === null ? undefined : outage);
     if (outage !== undefined || request.loss === null) return outage?.reason ?? null;
     // As in Kubernetes, a proxy that learns too late of a deletion still sends requests to the pod.

@@ -12,11 +12,11 @@ export interface SourceLine {
 const codeMax = 160;
 
 /** Returns a place such as `seats.mjs:17`. */
-export function placeOfLine(source: SourceLine | undefined): string | undefined {
+export function locationOfLine(source: SourceLine | undefined): string | undefined {
   return source && `${source.file}:${source.line}`;
 }
 
 /** Returns the lines that follow an error in a report. */
 export function excerptOf(source: SourceLine | undefined): readonly string[] {
-  return source === undefined ? [] : [`  at ${placeOfLine(source)}`, `  > ${shortened(source.code, codeMax)}`];
+  return source === undefined ? [] : [`  at ${locationOfLine(source)}`, `  > ${shortened(source.code, codeMax)}`];
 }

@@ -42,11 +42,11 @@ const appsMax = 5;
 const evictEveryMs = 200;
 const evictAttemptsMax = 8;
 /** A cluster is settled if it has created no pod for this time. */
-const restMs = 1_000;
+const settledMs = 1_000;
 
 export class Apps extends Workload {
   readonly #api = this.cluster.api;
-  readonly #place = { namespace: this.prefix };
+  readonly #scope = { namespace: this.prefix };
   readonly #replies = this.invariant('requests fail only for lack of service or by a conflict');
   readonly #history = new HistoryInvariants(this, Object.keys(historyChecks) as HistoryClaim[], `${this.prefix}/`);
   readonly #apps: App[] = [];
@@ -58,7 +58,7 @@ export class Apps extends Workload {
     [this.#anyNode] = await this.#api.list<Node>('nodes');
     await this.#api.create(this.own('Namespace', this.prefix));
     await this.#api.create(this.own('PriorityClass', this.prefix, { value: 1 }));
-    await attempt(() => this.#api.create(manifest('ServiceAccount', { name: 'default' }), this.#place));
+    await attempt(() => this.#api.create(manifest('ServiceAccount', { name: 'default' }), this.#scope));
     this.follow(`${registryPrefix}pods/${this.prefix}/`, ({ previous }) => {
       if (previous === null) this.#createdMs = this.cluster.nowMs();
     });
@@ -87,12 +87,12 @@ export class Apps extends Workload {
       for (const app of random.chance(0.5) ? this.#apps : []) await attempt(() => this.#change(app, random));
       await this.eventually(recovery, async () => {
         await this.#restore({});
-        const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: modestLabel });
+        const pods = await this.#api.list<Pod>('pods', { ...this.#scope, selector: modestLabel });
         // A kubelet rejects a pod if its node got a taint after the scheduler's choice. Such a pod is replaced.
         const admitted = pods.filter(({ status }) => status?.reason !== 'TaintToleration');
         const waiting = admitted.find((pod) => !isReady(pod) && !isBeingDeleted(pod));
         if (waiting !== undefined) return `${nameOf(waiting)} is not Ready`;
-        return this.cluster.nowMs() - this.#createdMs < restMs ? 'pods keep being recreated' : null;
+        return this.cluster.nowMs() - this.#createdMs < settledMs ? 'pods keep being recreated' : null;
       });
       await attempt(() => this.#fillNodes());
     } else this.invariant(recovery).skipAll('the cluster did not converge');
@@ -108,7 +108,7 @@ export class Apps extends Workload {
   async #fillNodes(): Promise<void> {
     const pods = await this.#api.list<Pod>('pods', { namespace: '' });
     for (const node of await this.#api.list<Node>('nodes'))
-      for (const filler of fillersOf(node, pods)) await this.#api.create(filler, this.#place);
+      for (const filler of fillersOf(node, pods)) await this.#api.create(filler, this.#scope);
   }
 
   /** A name comes again soon after its object was deleted. The new object adopts what the old one has left. */
@@ -119,20 +119,20 @@ export class Apps extends Workload {
       Array.from({ length: appsMax * 2 }, (_, index) => `${kind.toLowerCase()}${index}`).find(isFree) ?? kind;
     this.#apps.push({ kind, name });
     for (const object of drawApp(kind, name, { prefix: this.prefix, node: this.#anyNode }, random))
-      await this.#api.create(object, this.#place);
+      await this.#api.create(object, this.#scope);
   }
 
   #delete(app: App, random: Random): Promise<unknown> {
     this.#apps.splice(this.#apps.indexOf(app), 1);
     const propagationPolicy = random.pick(['Background', 'Background', 'Foreground', 'Orphan']);
-    return this.#api.delete(`${app.kind.toLowerCase()}/${app.name}`, { ...this.#place, body: { propagationPolicy } });
+    return this.#api.delete(`${app.kind.toLowerCase()}/${app.name}`, { ...this.#scope, body: { propagationPolicy } });
   }
 
   #change({ kind, name }: App, random: Random): Promise<unknown> {
     const reference = `${kind.toLowerCase()}/${name}`;
     const isScaled = (kind === 'Deployment' || kind === 'StatefulSet') && random.chance(0.45);
-    if (isScaled) return this.#api.scale(reference, random.integer(0, 5), this.#place);
-    return this.#api.patch(reference, drawChange(kind, random), { ...this.#place, type: 'strategic' });
+    if (isScaled) return this.#api.scale(reference, random.integer(0, 5), this.#scope);
+    return this.#api.patch(reference, drawChange(kind, random), { ...this.#scope, type: 'strategic' });
   }
 
   /** Changes what pods need or what follows them, preempts them, or leaves something for a collector. */
@@ -141,12 +141,12 @@ export class Apps extends Workload {
     const name = this.nextName();
     const draw = random.fraction();
     if (random.chance(0.25))
-      return api.create(preemptor(name, { prefix: this.prefix, node: this.#anyNode }), this.#place);
-    if (draw < 0.25) return api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#place);
+      return api.create(preemptor(name, { prefix: this.prefix, node: this.#anyNode }), this.#scope);
+    if (draw < 0.25) return api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#scope);
     if (draw < 0.5)
-      return api.create(manifest('Pod', { name }, { spec: podSpec({}, { nodeName: name }) }), this.#place);
+      return api.create(manifest('Pod', { name }, { spec: podSpec({}, { nodeName: name }) }), this.#scope);
     if (draw < 0.75)
-      return api.patch(`service/${random.pick(this.#apps).name}`, { spec: serviceSpec(app) }, this.#place);
+      return api.patch(`service/${random.pick(this.#apps).name}`, { spec: serviceSpec(app) }, this.#scope);
     await api.create(manifest('Namespace', { name }));
     await attempt(() => api.create(manifest('Secret', { name, namespace: name })));
     return api.delete(`namespace/${name}`);
@@ -154,7 +154,7 @@ export class Apps extends Workload {
 
   /** Deletes a pod, changes its labels, or resizes it if it is a small one. */
   async #changePod({ kind, name }: App, random: Random): Promise<unknown> {
-    const pods = await this.#api.list<Pod>('pods', { ...this.#place, selector: `app=${name}` });
+    const pods = await this.#api.list<Pod>('pods', { ...this.#scope, selector: `app=${name}` });
     if (pods.length === 0) return;
     const pod = random.pick(pods);
     const reference = `pod/${nameOf(pod)}`;
@@ -162,14 +162,14 @@ export class Apps extends Workload {
     if (smallCpus.includes(pod.spec.containers[0]?.resources?.requests?.['cpu'] ?? '') && random.chance(0.4)) {
       const containers = [{ name: 'main', resources: { requests: { cpu: random.pick(smallCpus) } } }];
       const resize = { metadata: { resourceVersion }, spec: { containers } };
-      return this.#api.patch(reference, resize, { ...this.#place, type: 'strategic', subresource: 'resize' });
+      return this.#api.patch(reference, resize, { ...this.#scope, type: 'strategic', subresource: 'resize' });
     }
     const labels = kind === 'Deployment' && random.chance(0.5) ? { app: null } : { [attractiveLabel]: '' };
-    if (random.chance(0.3)) return this.#api.patch(reference, { metadata: { resourceVersion, labels } }, this.#place);
+    if (random.chance(0.3)) return this.#api.patch(reference, { metadata: { resourceVersion, labels } }, this.#scope);
     const isForced = random.chance(0.4);
     if (isForced) this.#history.forced.add(uid);
     const body = { preconditions: { uid }, ...(isForced ? { gracePeriodSeconds: 0 } : {}) };
-    return this.#api.delete(reference, { ...this.#place, body });
+    return this.#api.delete(reference, { ...this.#scope, body });
   }
 
   /** Gives a node a label or a taint, or takes it away, or drains the node. The last node stays in service. */
@@ -185,11 +185,11 @@ export class Apps extends Workload {
     if (draw < 0.6) return this.#taint(node, random.pick([['NoSchedule'], ['NoSchedule', 'NoExecute'], []]));
     await api.patch(`node/${node}`, { spec: { unschedulable: true } });
     for (let round = 0; round < evictAttemptsMax; round += 1) {
-      const pods = (await api.list<Pod>('pods', this.#place)).filter(({ spec }) => spec.nodeName === node);
+      const pods = (await api.list<Pod>('pods', this.#scope)).filter(({ spec }) => spec.nodeName === node);
       const left = pods.filter((pod) => !isBeingDeleted(pod) && controllerOf(pod)?.kind !== 'DaemonSet');
       if (left.length === 0) break;
       // A StatefulSet gives the name again, perhaps on another node.
-      for (const pod of left) await attempt(() => api.evict(nameOf(pod), { ...this.#place, uid: uidOf(pod) }));
+      for (const pod of left) await attempt(() => api.evict(nameOf(pod), { ...this.#scope, uid: uidOf(pod) }));
       await this.cluster.sleep(evictEveryMs);
     }
     return api.patch(`node/${node}`, { spec: { unschedulable: null } });
@@ -210,9 +210,9 @@ export class Apps extends Workload {
    * result can still arrive.
    */
   async #restore(labels: object): Promise<void> {
-    await this.#api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#place);
-    for (const cronJob of await this.#api.list<KubeObject>('cronjobs', this.#place))
-      await unlessAbsent(this.#api.patch(`cronjob/${nameOf(cronJob)}`, { spec: { suspend: true } }, this.#place));
+    await this.#api.apply(manifest('ConfigMap', { name: lateConfigMap }), this.#scope);
+    for (const cronJob of await this.#api.list<KubeObject>('cronjobs', this.#scope))
+      await unlessAbsent(this.#api.patch(`cronjob/${nameOf(cronJob)}`, { spec: { suspend: true } }, this.#scope));
     for (const node of this.#changedNodes) {
       await this.#api.patch(`node/${node}`, { metadata: { labels }, spec: { unschedulable: null } });
       await this.#taint(node, []);

@@ -35,7 +35,7 @@ abstract class Lifecycles extends Workload {
 
 export class Pods extends Lifecycles {
   readonly #kept = this.invariant('no acknowledged pod is lost');
-  /** The names of created pods, as long as only one of feed and answer has reported them. */
+  /** The names of created pods, as long as only one of feed and reply has reported them. */
   readonly #recorded = new Set<string>();
   readonly #acknowledged = new Map<string, string | undefined>();
 

@@ -9,7 +9,7 @@ import type { Attempt } from '../../common/attempt.ts';
 import { atOnce, attempt, unlessAbsent } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
-/** An API server that is cut off must not hold up the client. Its later answer does not count. */
+/** An API server that is cut off must not hold up the client. Its later reply does not count. */
 const raceMs = 500;
 
 export class Races extends Workload {

@@ -9,7 +9,7 @@ import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
 
-/** The time for followers to reach a revision, and to answer. */
+/** The time for followers to reach a revision, and to respond. */
 const followMs = 200;
 
 export class Replicas extends Workload {
@@ -27,7 +27,7 @@ export class Replicas extends Workload {
       read === null ? 'the store does not respond' : await this.settle(() => this.#compare(read.value));
   }
 
-  /** Compares the replicas that answer. Resolves with the reason why one of them did not, or null. */
+  /** Compares the replicas that respond. Resolves with the reason why one of them did not, or null. */
   async #compare(revision: Revision): Promise<string | null> {
     const mastersByDigest = new Map<string, string>();
     const doubts = this.cluster.inspection.roster.withPart('store').map(async (master) => {

@@ -36,8 +36,8 @@ export class Service extends Workload {
         'the workload service needs a simulated cluster with a node: pass simulated and nodes',
       );
     const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': `${stopMs}` };
-    const place = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
-    const pod = podSpec({ readinessProbe: quickProbe }, { ...place, terminationGracePeriodSeconds: 30 });
+    const placement = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
+    const pod = podSpec({ readinessProbe: quickProbe }, { ...placement, terminationGracePeriodSeconds: 30 });
     const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
     const spec = { strategy, ...replicatedSpec(name, 2, pod, { annotations }) };
     await cluster.api.create(this.own('Deployment', name, { spec }));
@@ -88,7 +88,7 @@ export class Service extends Workload {
     const fromMs = this.cluster.nowMs();
     const outcome = await this.#client.get(`default/${this.prefix}`, 80);
     const times = { fromMs, untilMs: this.cluster.nowMs() };
-    if (outcome.type === 'answered') return { loss: null, ...times };
+    if (outcome.type === 'replied') return { loss: null, ...times };
     const loss = `a request was ${outcome.type}: ${outcome.message}`;
     return { loss, ...times, ...(outcome.type === 'lost' && { pod: outcome.pod }) };
   }

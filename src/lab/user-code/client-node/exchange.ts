@@ -45,7 +45,7 @@ async function bytesOf(body: Query['body']): Promise<Uint8Array> {
 function responseTo(api: ApiClient, translation: Translation): Observable<ApiStreamItem> {
   if (translation.type === 'refuse') return from(itemsOf(translation.response));
   let hasBegun = false;
-  // Without an API server that answers, the client gets the status that a load balancer would send.
+  // Without an API server that responds, the client gets the status that a load balancer would send.
   const unanswered = (error: unknown) =>
     hasBegun
       ? EMPTY

@@ -10,8 +10,8 @@ import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { LogPosition } from '../../kubelet/log-ring.ts';
 import { LineLog } from '../real/line-log.ts';
 import type { SimulatedContainer } from './container.ts';
-import type { Program } from './program.ts';
 import type { SimulatedRuntime } from './runtime.ts';
+import type { SessionProgram } from './session-program.ts';
 
 const followMs = 100;
 /** The exit code that shells use for a program that SIGHUP has ended. */
@@ -21,7 +21,7 @@ const hangUpExitCode = 129;
  * The output of the container itself, from now on. Input is ignored, except that Ctrl-C in a terminal ends the
  * container. The end of the input ends the session if the container keeps its standard input open.
  */
-export class LogProgram implements Program {
+export class LogProgram implements SessionProgram {
   readonly wantsInput = true;
   readonly #container: SimulatedContainer;
   readonly #runtime: SimulatedRuntime;
@@ -68,14 +68,14 @@ export class LogProgram implements Program {
  */
 export class ContainerConsole {
   readonly container: SimulatedContainer;
-  readonly command: Program;
+  readonly command: SessionProgram;
   readonly #runtime: SimulatedRuntime;
   readonly #log: LineLog;
   /** The output that each client has not read yet. */
   readonly #backlogs = new Set<SessionItem[]>();
   #hasExited = false;
 
-  constructor(container: SimulatedContainer, command: Program, runtime: SimulatedRuntime) {
+  constructor(container: SimulatedContainer, command: SessionProgram, runtime: SimulatedRuntime) {
     this.container = container;
     this.command = command;
     this.#runtime = runtime;
@@ -123,7 +123,7 @@ export class ContainerConsole {
 }
 
 /** A client of a console. With `stdinOnce`, the end of its input is passed on. Otherwise it ends the session. */
-export class ConsoleClient implements Program {
+export class ConsoleClient implements SessionProgram {
   readonly #shared: ContainerConsole;
   readonly #backlog: SessionItem[];
   readonly #closesInput: boolean;

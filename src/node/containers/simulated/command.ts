@@ -20,7 +20,7 @@ import { dryRunBytesMax, dryRunStepsMax } from '../../kubelet/limits.ts';
 
 type Env = readonly { readonly name: string; readonly value: string }[];
 
-export interface CommandPlace {
+export interface CommandEnvironment {
   readonly hostname: string;
   /** The working directory. */
   readonly folder: string;
@@ -29,7 +29,7 @@ export interface CommandPlace {
   readonly startMs?: WallMs;
 }
 
-const root: CommandPlace = { hostname: '', folder: '/', user: rootUser };
+const root: CommandEnvironment = { hostname: '', folder: '/', user: rootUser };
 
 /** Returns the initial variables of a command in a container. */
 export function shellVariables(env: Env, hostname: string, folder: string): Readonly<Record<string, string>> {
@@ -59,7 +59,7 @@ export interface DryRun {
 }
 
 /** Runs the command of a container without any time passing. */
-export function dryRun(words: readonly string[], env: Env = [], place: CommandPlace = root): DryRun {
+export function dryRun(words: readonly string[], env: Env = [], environment: CommandEnvironment = root): DryRun {
   const [program] = words;
   if (program === undefined) return {};
   if (shells.has(baseName(program))) {
@@ -67,7 +67,7 @@ export function dryRun(words: readonly string[], env: Env = [], place: CommandPl
     const problem = syntaxProblem(words);
     if (problem !== null) return { unknown: problem };
   }
-  const { hostname, folder } = place;
+  const { hostname, folder } = environment;
   const output: Uint8Array[] = [];
   let outputBytes = 0;
   const tasks = new Tasks(0);
@@ -84,7 +84,7 @@ export function dryRun(words: readonly string[], env: Env = [], place: CommandPl
   const streams = { stdin: new Source(dependsOn('its input')), stdout: writer, stderr: writer };
   const variables = shellVariables(env, hostname, folder);
   let remark = '';
-  const machine = machineOf(tasks, place, (error) => (remark = error));
+  const machine = machineOf(tasks, environment, (error) => (remark = error));
   const shell = new Interpreter(new ShellState(variables, unknownFiles(folder), 'sh', []), machine, streams);
   const job = tasks.start(shell.runAlone(words));
   const runMs = runToEnd(tasks, job, writesTooMuch);
@@ -103,9 +103,9 @@ export function dryRun(words: readonly string[], env: Env = [], place: CommandPl
 export function outputOfCommand(
   words: readonly string[],
   env: Env = [],
-  place: CommandPlace = root,
+  environment: CommandEnvironment = root,
 ): { readonly exitCode: number; readonly stdout: string; readonly durationMs: number } | null {
-  const { runMs, exitCode, firstLines = [], isLastLineOpen = false } = dryRun(words, env, place);
+  const { runMs, exitCode, firstLines = [], isLastLineOpen = false } = dryRun(words, env, environment);
   if (runMs === undefined || exitCode === undefined) return null;
   const end = isLastLineOpen || firstLines.length === 0 ? '' : '\n';
   return { exitCode, stdout: firstLines.join('\n') + end, durationMs: runMs };
@@ -177,7 +177,7 @@ function dependsOn(what: string): () => never {
  */
 function machineOf(
   tasks: Tasks,
-  { hostname, user, startMs }: CommandPlace,
+  { hostname, user, startMs }: CommandEnvironment,
   unsupported: (error: string) => void,
 ): Machine {
   return {

@@ -4,11 +4,11 @@
  */
 import { concatBytes, emptyBytes, ownBytes, utf8, utf8Text } from '../../../base/bytes.ts';
 import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
-import type { Program } from './program.ts';
+import type { SessionProgram } from './session-program.ts';
 
 const headBytesMax = 64 * 1024;
 
-export class SimulatedServer implements Program {
+export class SimulatedServer implements SessionProgram {
   readonly #line: string;
   readonly #output: SessionItem[] = [];
   #head: Uint8Array = emptyBytes;

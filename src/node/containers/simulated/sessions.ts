@@ -17,9 +17,9 @@ import type { ClockReading, RequestId, StreamId } from '../../../runtime/actor/i
 import { userOf } from '../user.ts';
 import { ConsoleClient, ContainerConsole, LogProgram } from './attach.ts';
 import type { SimulatedContainer } from './container.ts';
-import type { Program } from './program.ts';
 import type { SimulatedRuntime } from './runtime.ts';
 import { SimulatedServer } from './server.ts';
+import type { SessionProgram } from './session-program.ts';
 import { SimulatedShell } from './shell.ts';
 
 export type SessionOpening =
@@ -30,7 +30,7 @@ export type SessionOpening =
 
 interface Session {
   readonly sessionId: string;
-  readonly program: Program;
+  readonly program: SessionProgram;
   /** The container of the program. */
   readonly container: SimulatedContainer;
   /**
@@ -45,7 +45,9 @@ interface Session {
 }
 
 const killedExitCode = 137;
-/** As a server that shuts down gracefully, a pod still answers the clients of Services that it has just accepted. */
+/**
+ * As a server that shuts down gracefully, a pod still responds to the clients of Services that it has just accepted.
+ */
 const lingerMs = 1_000;
 
 export class SimulatedSessions {
@@ -131,14 +133,14 @@ export class SimulatedSessions {
     return this.#runtime.container(opening.request.containerId, wallMs);
   }
 
-  #programOf(opening: SessionOpening, container: SimulatedContainer): Program {
+  #programOf(opening: SessionOpening, container: SimulatedContainer): SessionProgram {
     if (opening.type === 'attach') return this.#attach(container, opening.request);
     if (opening.type === 'exec') return this.#shell(container, opening.request.command, opening.request);
     const pod = this.#runtime.sandbox(container.sandboxId)?.config;
     return new SimulatedServer(`${container.config.name} of pod ${pod?.namespace}/${pod?.name}`);
   }
 
-  #attach(container: SimulatedContainer, { stdin }: AttachRequest): Program {
+  #attach(container: SimulatedContainer, { stdin }: AttachRequest): SessionProgram {
     const { config, profile } = container;
     if (stdin && profile.isInteractive && !this.#consoles.has(container)) {
       const words = [...config.command, ...config.args];
@@ -153,7 +155,7 @@ export class SimulatedSessions {
     container: SimulatedContainer,
     command: readonly string[],
     streams: Pick<ExecRequest, 'tty' | 'stdin'>,
-  ): Program {
+  ): SessionProgram {
     const sandbox = this.#runtime.sandbox(container.sandboxId);
     const { env, command: own, args, privileges } = container.config;
     return new SimulatedShell(command, streams, {

@@ -20,7 +20,7 @@ import type { ClockReading } from '../../../runtime/actor/input.ts';
 import { shellStepsPerTurn } from '../../kubelet/limits.ts';
 import { shellVariables } from './command.ts';
 import { networkTool } from './network-tools.ts';
-import type { Program } from './program.ts';
+import type { SessionProgram } from './session-program.ts';
 
 export interface ShellContext {
   readonly hostname: string;
@@ -41,7 +41,7 @@ const simulatedAdvice =
 /** The simulated time that a busy command needs for the steps of one turn. */
 const busyMs = 1;
 
-export class SimulatedShell implements Program {
+export class SimulatedShell implements SessionProgram {
   readonly #tty: LineDiscipline | null;
   readonly #output: SessionItem[] = [];
   readonly #tasks = new Tasks(0);

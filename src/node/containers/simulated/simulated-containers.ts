@@ -89,7 +89,8 @@ export class SimulatedContainers implements ContainerRuntime {
   }
 
   /**
-   * Runs the steps that are due. Must be called before the node's runtime answers a request from the state of this one.
+   * Runs the steps that are due. Must be called before the node's runtime responds to a request from the state of this
+   * one.
    */
   advance(stamp: ClockReading): RuntimeResult {
     this.#wallMs = stamp.wallMs;

@@ -5,7 +5,7 @@ import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { PodAllocation } from '../allocation/pod-allocation.ts';
 import type { NodeFacts } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { PodWorker } from '../pod/pod-worker.ts';
 
 export interface ManagedPod {
@@ -24,11 +24,11 @@ export interface ManagedPod {
 }
 
 /** `isListed`: the runtime has listed its containers, so a pod that never ran has none. */
-export function newManagedPod(pod: Pod, facts: NodeFacts, isListed: boolean, turn: Turn): ManagedPod {
+export function newManagedPod(pod: Pod, facts: NodeFacts, isListed: boolean, pass: SyncPass): ManagedPod {
   const { status } = pod;
   const allocation = new PodAllocation(pod);
   return {
-    worker: new PodWorker(allocation.allocated, facts, turn),
+    worker: new PodWorker(allocation.allocated, facts, pass),
     allocation,
     isNew: status?.startTime === undefined && !isTerminalPhase(status?.phase),
     isObserved: isListed && !hasHistory(pod),

@@ -12,13 +12,13 @@ import { generalRefusalOf, missingResources, type Refusal, refusalOf } from '../
 import { insufficientMessage, planPreemption, preemptionFailure } from '../allocation/preemption.ts';
 import { sysctlRefusalOf } from '../allocation/sysctls.ts';
 import { isCritical } from '../context/critical-pod.ts';
-import { Turn } from '../context/turn.ts';
+import { SyncPass } from '../context/sync-pass.ts';
 import type { PodFailure } from '../pod/pod-termination.ts';
 import type { ActivePods } from './active-pods.ts';
 import type { ManagedPod } from './managed-pod.ts';
 
 /** Lets a pod fail and stops its containers within `graceMs`. */
-export type KillPod = (uid: string, failure: PodFailure, graceMs: number, turn: Turn) => void;
+export type KillPod = (uid: string, failure: PodFailure, graceMs: number, pass: SyncPass) => void;
 
 /**
  * Returns why the node admits no such pod at the moment, even if it has enough resources; null if it does. As
@@ -69,15 +69,15 @@ export class PodAdmission {
   }
 
   /** Decides about a pod, unless that was done before or the pod is being stopped anyway. */
-  admit(managed: ManagedPod, turn: Turn): void {
+  admit(managed: ManagedPod, pass: SyncPass): void {
     if (!managed.isNew) return;
     const { pod, isEnding } = managed.worker;
     const decision = isEnding || pod.metadata.deletionTimestamp !== undefined ? null : this.#decide(managed);
     // If the decision throws, the pod stays new and must not run.
     managed.isNew = false;
     if (decision === null) return;
-    if (decision.type === 'refused') managed.worker.refuse(decision.refusal, turn);
-    else this.#preempt(managed, decision.victims, turn);
+    if (decision.type === 'refused') managed.worker.refuse(decision.refusal, pass);
+    else this.#preempt(managed, decision.victims, pass);
   }
 
   /** Tells whether a pod still waits for its admission or its victims. One that is to end itself does not wait. */
@@ -118,13 +118,13 @@ export class PodAdmission {
     };
   }
 
-  #preempt(managed: ManagedPod, victims: readonly string[], { nowMs, wallMs }: Turn): void {
+  #preempt(managed: ManagedPod, victims: readonly string[], { nowMs, wallMs }: SyncPass): void {
     managed.victims = victims;
     for (const uid of victims) {
-      const turn = new Turn(nowMs, wallMs);
+      const pass = new SyncPass(nowMs, wallMs);
       const isEnding = this.#pods.get(uid)?.worker.isEnding;
-      if (isEnding === false) turn.event('Warning', preemptionFailure.reason, preemptionFailure.message);
-      this.#killPod(uid, preemptionFailure, Number.POSITIVE_INFINITY, turn);
+      if (isEnding === false) pass.event('Warning', preemptionFailure.reason, preemptionFailure.message);
+      this.#killPod(uid, preemptionFailure, Number.POSITIVE_INFINITY, pass);
     }
   }
 }

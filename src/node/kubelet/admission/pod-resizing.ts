@@ -10,12 +10,12 @@ import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import { exceededCapacity, resourceRefusalOf } from '../allocation/admission.ts';
 import type { PodAllocation } from '../allocation/pod-allocation.ts';
 import { isStatic } from '../context/critical-pod.ts';
-import { Turn } from '../context/turn.ts';
+import { SyncPass } from '../context/sync-pass.ts';
 import type { ActivePods } from './active-pods.ts';
 import type { ManagedPod } from './managed-pod.ts';
 
 /** Lets a pod's worker take the steps that are possible now. */
-export type SyncPod = (uid: string, turn: Turn) => void;
+export type SyncPod = (uid: string, pass: SyncPass) => void;
 
 export class PodResizing {
   readonly #allocatable: ResourceList;
@@ -34,74 +34,74 @@ export class PodResizing {
    * Hands a pod's worker the latest version of the pod, with the resources that the spec asks for if they can be
    * allocated, else with those of before.
    */
-  resize(managed: ManagedPod, turn: Turn): void {
+  resize(managed: ManagedPod, pass: SyncPass): void {
     const { worker, allocation } = managed;
     if (!worker.isActive) worker.update(allocation.allocated, allocation.pending);
     // A smaller pod leaves resources to others.
-    else if (this.#update(managed, turn)) this.retryWaiting(turn);
+    else if (this.#update(managed, pass)) this.retryWaiting(pass);
   }
 
   /**
    * Follows a resize that is under way: reports its end, or takes it back if the runtime does not support it. Returns
    * whether it was taken back, after which the worker has to advance again.
    */
-  follow(managed: ManagedPod, turn: Turn): boolean {
+  follow(managed: ManagedPod, pass: SyncPass): boolean {
     const { allocation, worker } = managed;
     if (!allocation.isUnderWay) return false;
     const failure = worker.containers.resizeFailure;
     if (failure?.code === 'unsupported') {
       allocation.revert(worker.containers.actuated, failure.message);
       worker.containers.forgetFailures();
-      this.#update(managed, turn);
+      this.#update(managed, pass);
       return true;
     }
     if (!worker.containers.areResizing) {
       allocation.isUnderWay = false;
-      turn.event('Normal', 'ResizeCompleted', `Pod resize completed: ${describe(allocation, '')}`);
+      pass.event('Normal', 'ResizeCompleted', `Pod resize completed: ${describe(allocation, '')}`);
     }
     return false;
   }
 
   /** Tries again all pods that wait for resources. */
-  retryWaiting({ nowMs, wallMs }: Turn): void {
+  retryWaiting({ nowMs, wallMs }: SyncPass): void {
     const waiting = [...this.#pods].filter(
       ([, { allocation, victims, worker }]) =>
         (victims.length > 0 || allocation.pending?.reason === 'Deferred') && !worker.hasEnded,
     );
     for (const [uid, managed] of waiting) {
-      const turn = new Turn(nowMs, wallMs);
-      if (this.#pods.has(uid)) this.resize(managed, turn);
-      this.#syncPod(uid, turn);
+      const pass = new SyncPass(nowMs, wallMs);
+      if (this.#pods.has(uid)) this.resize(managed, pass);
+      this.#syncPod(uid, pass);
     }
   }
 
-  #update(managed: ManagedPod, turn: Turn): boolean {
+  #update(managed: ManagedPod, pass: SyncPass): boolean {
     const { allocation, worker } = managed;
-    const isAllocated = allocation.isResized && this.#allocate(managed, turn);
+    const isAllocated = allocation.isResized && this.#allocate(managed, pass);
     if (!allocation.isResized && !isAllocated) allocation.clearPending();
     worker.update(allocation.allocated, allocation.pending);
     return isAllocated;
   }
 
-  #allocate(managed: ManagedPod, turn: Turn): boolean {
+  #allocate(managed: ManagedPod, pass: SyncPass): boolean {
     const { allocation } = managed;
     const { desired } = allocation;
     const infeasible = isStatic(desired)
       ? 'In-place resize of static-pods is not supported'
       : (allocation.refusal ?? exceededCapacity(desired, this.#allocatable));
-    if (infeasible !== null) return defer(allocation, 'Infeasible', infeasible, turn);
+    if (infeasible !== null) return defer(allocation, 'Infeasible', infeasible, pass);
     const others = this.#active.without(managed);
     const refusal = resourceRefusalOf(desired, others, this.#allocatable, (each) => this.#active.requestsOf(each));
-    if (refusal !== null) return defer(allocation, 'Deferred', refusal.message, turn);
+    if (refusal !== null) return defer(allocation, 'Deferred', refusal.message, pass);
     allocation.allocate();
-    turn.event('Normal', 'ResizeStarted', `Pod resize started: ${describe(allocation, '')}`);
+    pass.event('Normal', 'ResizeStarted', `Pod resize started: ${describe(allocation, '')}`);
     return true;
   }
 }
 
-function defer(allocation: PodAllocation, reason: 'Infeasible' | 'Deferred', message: string, turn: Turn): false {
+function defer(allocation: PodAllocation, reason: 'Infeasible' | 'Deferred', message: string, pass: SyncPass): false {
   if (allocation.defer(reason, message)) {
-    turn.event('Warning', `Resize${reason}`, `Pod resize ${reason}: ${describe(allocation, message)}`);
+    pass.event('Warning', `Resize${reason}`, `Pod resize ${reason}: ${describe(allocation, message)}`);
   }
   return false;
 }

@@ -52,8 +52,8 @@ export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): 
   if (environment.type !== 'made') return environment;
   const { mustNotBeRoot, uid } = privilegesOf(spec, scope.pod);
   if (mustNotBeRoot === true && uid === 0) {
-    const place = `pod: "${formatPod(scope.pod)}", container: ${spec.name}`;
-    return { type: 'missing', message: `container's runAsUser breaks non-root policy (${place})` };
+    const label = `pod: "${formatPod(scope.pod)}", container: ${spec.name}`;
+    return { type: 'missing', message: `container's runAsUser breaks non-root policy (${label})` };
   }
   const { values } = environment;
   const mounts = mountsOf(spec, values);

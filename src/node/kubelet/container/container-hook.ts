@@ -2,7 +2,7 @@
 import { utf8Text } from '../../../base/bytes.ts';
 import type { Container, Handler } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { probeActionOf } from '../probes/probe-action.ts';
 
 /** Calls `done` when the hook has run: with null, or with an error message. */
@@ -11,14 +11,14 @@ export function runHook(
   container: Container,
   containerId: string,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
   timeoutMs: number,
-  done: (error: string | null, turn: Turn) => void,
+  done: (error: string | null, pass: SyncPass) => void,
 ): void {
   if (hook.exec !== undefined || hook.sleep !== undefined) {
     const command = hook.exec?.command ?? ['sleep', String(hook.sleep?.seconds ?? 0)];
     const request = { containerId, command, timeoutMs };
-    turn.call(
+    pass.call(
       'execSync',
       request,
       (reply, later) => {
@@ -35,10 +35,10 @@ export function runHook(
   const action = hook.httpGet === undefined ? null : probeActionOf({ httpGet: hook.httpGet }, container, scope);
   if (action?.type !== 'http') {
     // The API takes hooks with tcpSocket, but no kubelet runs them.
-    done('Cannot run handler: invalid handler', turn);
+    done('Cannot run handler: invalid handler', pass);
     return;
   }
-  turn.call(
+  pass.call(
     'probe',
     { containerId, action: { ...action, isHook: true }, timeoutMs },
     (reply, later) => {

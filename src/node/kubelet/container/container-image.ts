@@ -7,7 +7,7 @@ import type { MonotonicMs } from '../../../base/brand.ts';
 import { goDuration } from '../../../base/go-duration.ts';
 import { pullTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { begin, finish, retryLater } from './container-operation.ts';
 import { type ContainerRecord, fieldPathOf } from './container-record.ts';
 import { imageNameError } from './image-reference.ts';
@@ -20,24 +20,24 @@ const errorShownMaxMs = 1_000;
 export interface WantedImage {
   readonly image: string;
   readonly pullPolicy: string | undefined;
-  readonly onFound: (imageId: string, turn: Turn) => void;
+  readonly onFound: (imageId: string, pass: SyncPass) => void;
 }
 
 /** Pulls an image if its policy requires this, and then calls `onFound`. After an error, the record has the reason. */
-export function findImage(record: ContainerRecord, wanted: WantedImage, scope: PodScope, turn: Turn): void {
+export function findImage(record: ContainerRecord, wanted: WantedImage, scope: PodScope, pass: SyncPass): void {
   const { image, pullPolicy, onFound } = wanted;
   const error = imageNameError(image);
   if (error !== null) {
-    invalidImageName(record, image, error, turn, scope);
+    invalidImageName(record, image, error, pass, scope);
     return;
   }
   if (pullPolicy === 'Always') {
-    pull(record, wanted, scope, turn);
+    pull(record, wanted, scope, pass);
     return;
   }
   const operation = begin(record, 'image');
   const { runtimeHandler } = scope.sandbox;
-  turn.call('imageStatus', { image, runtimeHandler }, (reply, later) => {
+  pass.call('imageStatus', { image, runtimeHandler }, (reply, later) => {
     if (!finish(record, operation)) return;
     if (reply.type !== 'done') retryLater(record, scope, later);
     else if (reply.imageId !== null) {
@@ -58,38 +58,38 @@ function invalidImageName(
   record: ContainerRecord,
   image: string,
   error: string,
-  turn: Turn,
+  pass: SyncPass,
   { facts }: PodScope,
 ): void {
   const message = `Failed to apply default image tag ${JSON.stringify(image)}: ${error}`;
   record.waiting = { reason: 'InvalidImageName', message };
-  turn.event('Warning', 'InspectFailed', message, fieldPathOf(record));
-  turn.event('Warning', 'Failed', 'Error: InvalidImageName', fieldPathOf(record));
-  record.retryAtMs = turn.nowMs + facts.limits.configRetryMs;
-  turn.wakeAt(record.retryAtMs);
+  pass.event('Warning', 'InspectFailed', message, fieldPathOf(record));
+  pass.event('Warning', 'Failed', 'Error: InvalidImageName', fieldPathOf(record));
+  record.retryAtMs = pass.nowMs + facts.limits.configRetryMs;
+  pass.wakeAt(record.retryAtMs);
 }
 
-function imageNeverPulled(record: ContainerRecord, image: string, turn: Turn, { facts }: PodScope): void {
+function imageNeverPulled(record: ContainerRecord, image: string, pass: SyncPass, { facts }: PodScope): void {
   const message = `Container image "${image}" is not present with pull policy of Never`;
   record.waiting = { reason: 'ErrImageNeverPull', message };
-  turn.event('Warning', 'ErrImageNeverPull', message, fieldPathOf(record));
-  turn.event('Warning', 'Failed', 'Error: ErrImageNeverPull', fieldPathOf(record));
-  record.retryAtMs = turn.nowMs + facts.limits.pullBackoffMinMs;
+  pass.event('Warning', 'ErrImageNeverPull', message, fieldPathOf(record));
+  pass.event('Warning', 'Failed', 'Error: ErrImageNeverPull', fieldPathOf(record));
+  record.retryAtMs = pass.nowMs + facts.limits.pullBackoffMinMs;
 }
 
-function pull(record: ContainerRecord, { image, onFound }: WantedImage, scope: PodScope, turn: Turn): void {
+function pull(record: ContainerRecord, { image, onFound }: WantedImage, scope: PodScope, pass: SyncPass): void {
   const secrets = pullSecretsOf(scope.pod, image, scope.facts.objects);
   record.needsPullSecrets = secrets.type === 'waiting';
   if (secrets.type === 'waiting') return;
   const { credentials, missing } = secrets;
   const operation = begin(record, 'pull');
-  const beganAtMs = turn.nowMs;
+  const beganAtMs = pass.nowMs;
   if (missing.length > 0) {
     const message = `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`;
-    turn.event('Warning', 'FailedToRetrieveImagePullSecret', message);
+    pass.event('Warning', 'FailedToRetrieveImagePullSecret', message);
   }
-  turn.event('Normal', 'Pulling', `Pulling image "${image}"`, fieldPathOf(record));
-  turn.call(
+  pass.event('Normal', 'Pulling', `Pulling image "${image}"`, fieldPathOf(record));
+  pass.call(
     'pullImage',
     { image, sandbox: scope.sandbox, ...(credentials.length === 0 ? {} : { credentials }) },
     (reply, later) => {
@@ -113,28 +113,28 @@ function withNote(message: string, note: string): string {
   return note === '' ? message : `${message}${message.endsWith('.') ? '' : '.'} ${note}`;
 }
 
-function pullFailed(record: ContainerRecord, image: string, message: string, turn: Turn): void {
-  record.pullBackoff.count(turn.nowMs, turn.nowMs);
-  record.retryAtMs = turn.nowMs + record.pullBackoff.waitMs(turn.nowMs);
+function pullFailed(record: ContainerRecord, image: string, message: string, pass: SyncPass): void {
+  record.pullBackoff.count(pass.nowMs, pass.nowMs);
+  record.retryAtMs = pass.nowMs + record.pullBackoff.waitMs(pass.nowMs);
   record.waiting = { reason: 'ErrImagePull', message };
   record.refusedImage = image;
-  turn.event('Warning', 'Failed', `Failed to pull image "${image}": ${message}`, fieldPathOf(record));
-  turn.event('Warning', 'Failed', 'Error: ErrImagePull', fieldPathOf(record));
-  turn.wakeAt(errorShownUntil(record, turn.nowMs));
+  pass.event('Warning', 'Failed', `Failed to pull image "${image}": ${message}`, fieldPathOf(record));
+  pass.event('Warning', 'Failed', 'Error: ErrImagePull', fieldPathOf(record));
+  pass.wakeAt(errorShownUntil(record, pass.nowMs));
 }
 
 /** Changes the status of a failed pull from ErrImagePull to ImagePullBackOff after a while. */
-export function showPullBackoff(record: ContainerRecord, turn: Turn): void {
+export function showPullBackoff(record: ContainerRecord, pass: SyncPass): void {
   if (record.waiting?.reason !== 'ErrImagePull') return;
-  const shownUntilMs = errorShownUntil(record, turn.nowMs);
-  if (turn.nowMs < shownUntilMs) {
-    turn.wakeAt(shownUntilMs);
+  const shownUntilMs = errorShownUntil(record, pass.nowMs);
+  if (pass.nowMs < shownUntilMs) {
+    pass.wakeAt(shownUntilMs);
     return;
   }
   const message = `Back-off pulling image "${record.refusedImage}"`;
   record.waiting = { reason: 'ImagePullBackOff', message: `${message}: ErrImagePull: ${record.waiting.message}` };
-  turn.event('Normal', 'BackOff', message, fieldPathOf(record));
-  turn.event('Warning', 'Failed', 'Error: ImagePullBackOff', fieldPathOf(record));
+  pass.event('Normal', 'BackOff', message, fieldPathOf(record));
+  pass.event('Warning', 'Failed', 'Error: ImagePullBackOff', fieldPathOf(record));
 }
 
 function errorShownUntil(record: ContainerRecord, nowMs: MonotonicMs): number {

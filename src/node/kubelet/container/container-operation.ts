@@ -1,7 +1,7 @@
 /** Begins and ends the operations of a container, of which there is one at a time. */
 import { assert } from '../../../base/assert.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { ContainerRecord, Operation } from './container-record.ts';
 
 export function begin(record: ContainerRecord, type: Operation['type']): Operation {
@@ -25,8 +25,8 @@ export function finish(record: ContainerRecord, operation: Operation): boolean {
  * After an error of the runtime: tries again soon, and has the containers listed in case their states are not what they
  * seem.
  */
-export function retryLater(record: ContainerRecord, { facts }: PodScope, turn: Turn): void {
-  record.retryAtMs = turn.nowMs + facts.limits.runtimeRetryMs;
-  turn.wantsList = true;
-  turn.wakeAt(record.retryAtMs);
+export function retryLater(record: ContainerRecord, { facts }: PodScope, pass: SyncPass): void {
+  record.retryAtMs = pass.nowMs + facts.limits.runtimeRetryMs;
+  pass.wantsList = true;
+  pass.wakeAt(record.retryAtMs);
 }

@@ -6,7 +6,7 @@ import { utf8Text } from '../../../base/bytes.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { probeActionOf } from '../probes/probe-action.ts';
 import { type ProbeType, ProbeWorker } from '../probes/probe-worker.ts';
 import { type ContainerRecord, fieldPathOf, type Instance } from './container-record.ts';
@@ -26,7 +26,7 @@ export function advanceProbes(
   record: ContainerRecord,
   running: Running,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
   isEnding: boolean,
 ): void {
   const { startupProbe, readinessProbe, livenessProbe } = record.spec;
@@ -34,17 +34,17 @@ export function advanceProbes(
   if (!record.isStarted) {
     const startup = startupProbe === undefined ? null : workerOf(record, 'startup', startupProbe, running);
     record.isStarted = startup === null || startup.verdict === 'success';
-    if (startup !== null && !record.isStarted && !isEnding) carryOut(record, startup, running, scope, turn);
+    if (startup !== null && !record.isStarted && !isEnding) carryOut(record, startup, running, scope, pass);
     if (!record.isStarted) return;
   }
   if (readinessProbe === undefined) record.isReady = true;
   else {
     const readiness = workerOf(record, 'readiness', readinessProbe, running);
     record.isReady = readiness.verdict === 'success';
-    carryOut(record, readiness, running, scope, turn);
+    carryOut(record, readiness, running, scope, pass);
   }
   if (livenessProbe !== undefined && !isEnding) {
-    carryOut(record, workerOf(record, 'liveness', livenessProbe, running), running, scope, turn);
+    carryOut(record, workerOf(record, 'liveness', livenessProbe, running), running, scope, pass);
   }
 }
 
@@ -58,20 +58,26 @@ function workerOf(record: ContainerRecord, type: ProbeType, probe: Probe, runnin
   return worker;
 }
 
-function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running, scope: PodScope, turn: Turn): void {
-  if (worker.dueAtMs > turn.nowMs) {
-    turn.wakeAt(worker.dueAtMs);
+function carryOut(
+  record: ContainerRecord,
+  worker: ProbeWorker,
+  running: Running,
+  scope: PodScope,
+  pass: SyncPass,
+): void {
+  if (worker.dueAtMs > pass.nowMs) {
+    pass.wakeAt(worker.dueAtMs);
     return;
   }
-  worker.begin(turn.nowMs);
+  worker.begin(pass.nowMs);
   const { id: containerId } = running;
   const { timeoutMs, probe } = worker;
-  const onResult = (isSuccessful: boolean | null, message: string, later: Turn): void => {
+  const onResult = (isSuccessful: boolean | null, message: string, later: SyncPass): void => {
     if (record.instance?.id !== containerId || !record.probes.includes(worker)) return;
     probed(record, worker, isSuccessful, message, scope, later);
   };
   /** A probe that cannot be carried out, because its command does not exist, say, tells nothing about the container. */
-  const onFailure = (reply: RuntimeFailure, later: Turn): void => {
+  const onFailure = (reply: RuntimeFailure, later: SyncPass): void => {
     if (reply.code === 'timedOut') return onResult(false, reply.message, later);
     // The container may have ended a moment ago.
     if (reply.code !== 'notFound') {
@@ -81,7 +87,7 @@ function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running
     return onResult(null, '', later);
   };
   if (probe.exec !== undefined) {
-    turn.call(
+    pass.call(
       'execSync',
       { containerId, command: probe.exec.command ?? [], timeoutMs },
       (reply, later) => {
@@ -95,10 +101,10 @@ function carryOut(record: ContainerRecord, worker: ProbeWorker, running: Running
   }
   const action = probeActionOf(probe, record.spec, scope);
   if (action === null) {
-    onResult(true, '', turn);
+    onResult(true, '', pass);
     return;
   }
-  turn.call(
+  pass.call(
     'probe',
     { containerId, action, timeoutMs },
     (reply, later) => {
@@ -126,17 +132,17 @@ function probed(
   isSuccessful: boolean | null,
   message: string,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
 ): void {
-  const hasChanged = worker.answered(isSuccessful);
+  const hasChanged = worker.replied(isSuccessful);
   if (isSuccessful === false) {
-    turn.event('Warning', 'Unhealthy', `${titleOf(worker)} probe failed: ${message}`, fieldPathOf(record));
+    pass.event('Warning', 'Unhealthy', `${titleOf(worker)} probe failed: ${message}`, fieldPathOf(record));
   }
   if (!hasChanged || worker.verdict !== 'failure' || worker.type === 'readiness') return;
   if (record.instance?.state !== 'running') return;
   const graceMs = gracePeriodMsOf(scope.pod, worker.probe.terminationGracePeriodSeconds);
   const reason = `Container ${record.spec.name} failed ${worker.type} probe, will be restarted`;
-  stopContainer(record, scope, turn, turn.nowMs + graceMs, reason);
+  stopContainer(record, scope, pass, pass.nowMs + graceMs, reason);
 }
 
 function titleOf({ type }: ProbeWorker): string {

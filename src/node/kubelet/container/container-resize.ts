@@ -7,7 +7,7 @@ import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import type { ResourceRequirements } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeLimits } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { cpuRequestOf, limitsOf } from './container-config.ts';
 import type { ContainerRecord, Operation } from './container-record.ts';
 
@@ -19,7 +19,7 @@ export function isResizing({ instance, actuated, spec, isRestarting }: Container
 }
 
 /** Takes the next step of a resize, if there is one. Returns false when the container has to be restarted for it. */
-export function advanceResize(record: ContainerRecord, containerId: string, scope: PodScope, turn: Turn): boolean {
+export function advanceResize(record: ContainerRecord, containerId: string, scope: PodScope, pass: SyncPass): boolean {
   const { actuated, spec } = record;
   const wanted = spec.resources ?? {};
   // A container that ran before this kubelet started is taken to have its allocated resources.
@@ -33,13 +33,13 @@ export function advanceResize(record: ContainerRecord, containerId: string, scop
     return true;
   }
   if (record.operation !== null) return true;
-  if (record.resizeRetryAtMs > turn.nowMs) {
-    turn.wakeAt(record.resizeRetryAtMs);
+  if (record.resizeRetryAtMs > pass.nowMs) {
+    pass.wakeAt(record.resizeRetryAtMs);
     return true;
   }
   const operation: Operation = { type: 'resize', killAtMs: 0 };
   record.operation = operation;
-  turn.call('updateContainerResources', { containerId, ...limits }, (reply, later) => {
+  pass.call('updateContainerResources', { containerId, ...limits }, (reply, later) => {
     if (record.operation !== operation) return;
     record.operation = null;
     record.resizeFailure = reply.type === 'failed' ? reply : null;

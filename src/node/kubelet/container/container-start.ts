@@ -9,7 +9,7 @@ import { assert } from '../../../base/assert.ts';
 import { goDuration } from '../../../base/go-duration.ts';
 import { type MountedImage, pullTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { containerConfigOf, type FoundParts, formatPod, imageVolumesOf, settingsOf } from './container-config.ts';
 import { runHook } from './container-hook.ts';
 import { awaitsPullSecrets, findImage, showPullBackoff } from './container-image.ts';
@@ -22,11 +22,11 @@ import { gracePeriodMsOf } from './grace-period.ts';
 const configErrorReason = 'CreateContainerConfigError';
 
 /** Takes the next step, unless an operation is under way or has to wait. */
-export function advanceStart(record: ContainerRecord, scope: PodScope, turn: Turn): void {
+export function advanceStart(record: ContainerRecord, scope: PodScope, pass: SyncPass): void {
   assert(record.instance?.state !== 'running', 'a running container is not started', { name: record.spec.name });
   if (record.operation !== null) return;
-  removeOutdated(record, turn);
-  if (isBackingOff(record, scope, turn)) return;
+  removeOutdated(record, pass);
+  if (isBackingOff(record, scope, pass)) return;
   const settings = settingsOf(record.spec, scope);
   // The pod is synced again when the objects that the container names are known, and when its volumes are set up.
   if (settings.type === 'waiting' || !scope.hasVolumes || awaitsPullSecrets(record, scope)) return;
@@ -36,80 +36,80 @@ export function advanceStart(record: ContainerRecord, scope: PodScope, turn: Tur
     record.retryAtMs = 0;
     record.waiting = null;
   }
-  if (record.retryAtMs > turn.nowMs) {
-    showPullBackoff(record, turn);
-    turn.wakeAt(record.retryAtMs);
+  if (record.retryAtMs > pass.nowMs) {
+    showPullBackoff(record, pass);
+    pass.wakeAt(record.retryAtMs);
     return;
   }
-  if (record.instance?.state === 'created') start(record, record.instance.id, scope, turn);
-  else findImages(record, scope, turn);
+  if (record.instance?.state === 'created') start(record, record.instance.id, scope, pass);
+  else findImages(record, scope, pass);
 }
 
-function isBackingOff(record: ContainerRecord, { pod }: PodScope, turn: Turn): boolean {
+function isBackingOff(record: ContainerRecord, { pod }: PodScope, pass: SyncPass): boolean {
   const { instance } = record;
   if (instance?.state !== 'exited') return false;
   const waitMs = record.crashBackoff.waitMs(instance.sinceMs);
   const untilMs = instance.sinceMs + waitMs;
-  if (turn.nowMs >= untilMs) return false;
+  if (pass.nowMs >= untilMs) return false;
   const name = formatPod(pod);
   const what = `restarting failed container=${record.spec.name} pod=${name}`;
   record.waiting = { reason: 'CrashLoopBackOff', message: `back-off ${goDuration(Math.round(waitMs))} ${what}` };
   if (record.reportedBackoffOf !== instance.id) {
     record.reportedBackoffOf = instance.id;
     const message = `Back-off restarting failed container ${record.spec.name} in pod ${name}`;
-    turn.event('Warning', 'BackOff', message, fieldPathOf(record));
+    pass.event('Warning', 'BackOff', message, fieldPathOf(record));
   }
-  turn.wakeAt(untilMs);
+  pass.wakeAt(untilMs);
   return true;
 }
 
 /** Finds the images that the container mounts as volumes, then its own, and creates it. */
-function findImages(record: ContainerRecord, scope: PodScope, turn: Turn): void {
+function findImages(record: ContainerRecord, scope: PodScope, pass: SyncPass): void {
   const volumes = imageVolumesOf(record.spec, scope.pod);
   const mounted = new Map<string, MountedImage>();
-  const findNext = (now: Turn): void => {
+  const findNext = (now: SyncPass): void => {
     const volume = volumes[mounted.size];
     if (volume === undefined) {
       const { image = '', imagePullPolicy: pullPolicy } = record.spec;
-      const onFound = (imageId: string, later: Turn): void => readFiles(record, { imageId, mounted }, scope, later);
+      const onFound = (imageId: string, later: SyncPass): void => readFiles(record, { imageId, mounted }, scope, later);
       findImage(record, { image, pullPolicy, onFound }, scope, now);
       return;
     }
     const { reference: image = '', pullPolicy } = volume.image ?? {};
-    const onFound = (imageId: string, later: Turn): void => {
+    const onFound = (imageId: string, later: SyncPass): void => {
       mounted.set(volume.name, { id: imageId, name: image });
       findNext(later);
     };
     findImage(record, { image, pullPolicy, onFound }, scope, now);
   };
-  findNext(turn);
+  findNext(pass);
 }
 
-function readFiles(record: ContainerRecord, images: Omit<FoundParts, 'files'>, scope: PodScope, turn: Turn): void {
+function readFiles(record: ContainerRecord, images: Omit<FoundParts, 'files'>, scope: PodScope, pass: SyncPass): void {
   const { spec } = record;
-  if (fileKeysOf(spec).length === 0) return create(record, { ...images, files: new Map() }, scope, turn);
+  if (fileKeysOf(spec).length === 0) return create(record, { ...images, files: new Map() }, scope, pass);
   const operation = begin(record, 'readFiles');
-  return readEnvFiles({ spec, sandboxId: scope.sandboxId }, turn, (files, later) => {
+  return readEnvFiles({ spec, sandboxId: scope.sandboxId }, pass, (files, later) => {
     if (!finish(record, operation)) return;
     if (files === null) retryLater(record, scope, later);
     else create(record, { ...images, files }, scope, later);
   });
 }
 
-function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, turn: Turn): void {
+function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, pass: SyncPass): void {
   const { instance } = record;
   const attempt = instance === null && record.lastExit === null ? record.restartCount : record.restartCount + 1;
   const verdict = containerConfigOf(record, scope, attempt, parts);
   if (verdict.type === 'waiting') return;
   if (verdict.type === 'missing') {
-    configFailed(record, scope, verdict.message, turn);
+    configFailed(record, scope, verdict.message, pass);
     return;
   }
   const { config } = verdict;
   const { resources = {} } = record.spec;
-  const { nowMs } = turn;
+  const { nowMs } = pass;
   const operation = begin(record, 'create');
-  turn.call('createContainer', { sandboxId: scope.sandboxId, config }, (reply, later) => {
+  pass.call('createContainer', { sandboxId: scope.sandboxId, config }, (reply, later) => {
     if (!finish(record, operation)) return;
     if (reply.type === 'failed' && reply.code === 'held') {
       // A back-off would keep the pod down for longer than its fault.
@@ -139,9 +139,9 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, tur
   });
 }
 
-function start(record: ContainerRecord, containerId: string, scope: PodScope, turn: Turn): void {
+function start(record: ContainerRecord, containerId: string, scope: PodScope, pass: SyncPass): void {
   const operation = begin(record, 'start');
-  turn.call('startContainer', { containerId }, (reply, later) => {
+  pass.call('startContainer', { containerId }, (reply, later) => {
     if (!finish(record, operation)) return;
     if (reply.type === 'unreachable') {
       retryLater(record, scope, later);
@@ -161,8 +161,8 @@ function start(record: ContainerRecord, containerId: string, scope: PodScope, tu
 }
 
 /** A container that cannot be started counts as one that ended with exit code 128, as in other runtimes. */
-function startFailed(record: ContainerRecord, containerId: string, message: string, turn: Turn): void {
-  turn.event('Warning', 'Failed', `Error: ${message}`, fieldPathOf(record));
+function startFailed(record: ContainerRecord, containerId: string, message: string, pass: SyncPass): void {
+  pass.event('Warning', 'Failed', `Error: ${message}`, fieldPathOf(record));
   record.waiting = null;
   record.instance = {
     state: 'exited',
@@ -173,39 +173,39 @@ function startFailed(record: ContainerRecord, containerId: string, message: stri
       reason: 'StartError',
       message,
       startedAtMs: null,
-      finishedAtMs: turn.wallMs,
+      finishedAtMs: pass.wallMs,
     },
-    sinceMs: turn.nowMs,
+    sinceMs: pass.nowMs,
   };
 }
 
 /** A container whose postStart hook fails is stopped; its restart policy decides what follows. */
-function runPostStart(record: ContainerRecord, containerId: string, scope: PodScope, turn: Turn): void {
+function runPostStart(record: ContainerRecord, containerId: string, scope: PodScope, pass: SyncPass): void {
   const hook = record.spec.lifecycle?.postStart;
   if (hook === undefined) return;
   const operation = begin(record, 'postStart');
   const timeoutMs = pullTimeoutMs;
-  runHook(hook, record.spec, containerId, scope, turn, timeoutMs, (error, later) => {
+  runHook(hook, record.spec, containerId, scope, pass, timeoutMs, (error, later) => {
     if (!finish(record, operation) || error === null) return;
     later.event('Warning', 'FailedPostStartHook', error, fieldPathOf(record));
     stopContainer(record, scope, later, later.nowMs + gracePeriodMsOf(scope.pod), 'FailedPostStartHook');
   });
 }
 
-function configFailed(record: ContainerRecord, { facts }: PodScope, message: string, turn: Turn): void {
+function configFailed(record: ContainerRecord, { facts }: PodScope, message: string, pass: SyncPass): void {
   record.waiting = { reason: configErrorReason, message };
-  record.retryAtMs = turn.nowMs + facts.limits.configRetryMs;
-  turn.event('Warning', 'Failed', `Error: ${message}`, fieldPathOf(record));
-  turn.wakeAt(record.retryAtMs);
+  record.retryAtMs = pass.nowMs + facts.limits.configRetryMs;
+  pass.event('Warning', 'Failed', `Error: ${message}`, fieldPathOf(record));
+  pass.wakeAt(record.retryAtMs);
 }
 
-function failed(record: ContainerRecord, scope: PodScope, reason: string, message: string, turn: Turn): void {
+function failed(record: ContainerRecord, scope: PodScope, reason: string, message: string, pass: SyncPass): void {
   record.waiting = { reason, message };
-  turn.event('Warning', 'Failed', `Error: ${message === '' ? reason : message}`, fieldPathOf(record));
-  retryLater(record, scope, turn);
+  pass.event('Warning', 'Failed', `Error: ${message === '' ? reason : message}`, fieldPathOf(record));
+  retryLater(record, scope, pass);
 }
 
 /** Removes all instances but the last two, whose logs can still be read. */
-function removeOutdated(record: ContainerRecord, turn: Turn): void {
-  for (const containerId of record.outdated.splice(0)) turn.call('removeContainer', { containerId }, () => {});
+function removeOutdated(record: ContainerRecord, pass: SyncPass): void {
+  for (const containerId of record.outdated.splice(0)) pass.call('removeContainer', { containerId }, () => {});
 }

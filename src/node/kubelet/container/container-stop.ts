@@ -5,11 +5,11 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { runHook } from './container-hook.ts';
 import { type ContainerRecord, fieldPathOf, type Operation } from './container-record.ts';
 
-/** How long after the grace period the runtime has to have answered. */
+/** How long after the grace period the runtime has to have replied. */
 const stopSlackMs = 5_000;
 
 /**
@@ -20,7 +20,7 @@ const stopSlackMs = 5_000;
 export function stopContainer(
   record: ContainerRecord,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
   killAtMs: number,
   message: string,
   isItsTurn = true,
@@ -28,7 +28,7 @@ export function stopContainer(
   const { instance, operation } = record;
   assert(instance?.state === 'running', 'only a running container is stopped', { name: record.spec.name });
   const { id: containerId } = instance;
-  const endInTurn = (later: Turn): void => {
+  const endInTurn = (later: SyncPass): void => {
     if (isItsTurn || later.nowMs >= killAtMs) requestEnd(record, containerId, scope, later, killAtMs);
     else {
       record.operation = { type: 'awaitTurn', killAtMs };
@@ -36,26 +36,26 @@ export function stopContainer(
     }
   };
   if (operation?.type === 'stop' || operation?.type === 'preStop') {
-    if (killAtMs < operation.killAtMs && isItsTurn) requestEnd(record, containerId, scope, turn, killAtMs);
+    if (killAtMs < operation.killAtMs && isItsTurn) requestEnd(record, containerId, scope, pass, killAtMs);
     return;
   }
   if (operation?.type === 'awaitTurn') {
-    endInTurn(turn);
+    endInTurn(pass);
     return;
   }
-  if (record.retryAtMs > turn.nowMs) {
-    turn.wakeAt(record.retryAtMs);
+  if (record.retryAtMs > pass.nowMs) {
+    pass.wakeAt(record.retryAtMs);
     return;
   }
-  turn.event('Normal', 'Killing', message, fieldPathOf(record));
+  pass.event('Normal', 'Killing', message, fieldPathOf(record));
   const hook = record.spec.lifecycle?.preStop;
-  if (hook === undefined || killAtMs <= turn.nowMs) {
-    endInTurn(turn);
+  if (hook === undefined || killAtMs <= pass.nowMs) {
+    endInTurn(pass);
     return;
   }
   const preStop: Operation = { type: 'preStop', killAtMs };
   record.operation = preStop;
-  runHook(hook, record.spec, containerId, scope, turn, killAtMs - turn.nowMs, (error, later) => {
+  runHook(hook, record.spec, containerId, scope, pass, killAtMs - pass.nowMs, (error, later) => {
     if (record.operation !== preStop) return;
     if (error !== null) later.event('Warning', 'FailedPreStopHook', error, fieldPathOf(record));
     endInTurn(later);
@@ -63,16 +63,22 @@ export function stopContainer(
 }
 
 /** Lets the container end by `killAtMs`, but gives it a moment however late it is. */
-function requestEnd(record: ContainerRecord, containerId: string, scope: PodScope, turn: Turn, killAtMs: number): void {
+function requestEnd(
+  record: ContainerRecord,
+  containerId: string,
+  scope: PodScope,
+  pass: SyncPass,
+  killAtMs: number,
+): void {
   const { limits } = scope.facts;
   const operation: Operation = { type: 'stop', killAtMs };
   record.operation = operation;
-  const graceMs = Math.max(limits.stopGraceMinMs, killAtMs - turn.nowMs);
-  turn.call(
+  const graceMs = Math.max(limits.stopGraceMinMs, killAtMs - pass.nowMs);
+  pass.call(
     'stopContainer',
     { containerId, graceMs },
     (_reply, later) => {
-      // When the container has ended, the runtime's event has come before this answer and has cleared the operation.
+      // When the container has ended, the runtime's event has come before this reply and has cleared the operation.
       // Otherwise the stop failed.
       if (record.operation !== operation) return;
       record.operation = null;

@@ -1,6 +1,6 @@
 /** Reads the files of volumes from which a container gets variables. */
 import type { Container, FileKeySelector } from '../../../kubernetes/kinds/pod/types.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { valueInEnvFile } from './env-file.ts';
 
 type File =
@@ -21,15 +21,15 @@ export function fileKeysOf({ env = [] }: Container): readonly FileKeySelector[] 
   return env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
 }
 
-/** Calls `onRead` with all files that the container needs, or not at all if the runtime does not answer. */
+/** Calls `onRead` with all files that the container needs, or not at all if the runtime does not respond. */
 export function readEnvFiles(
   { spec, sandboxId }: { readonly spec: Container; readonly sandboxId: string },
-  turn: Turn,
-  onRead: (files: EnvFiles | null, turn: Turn) => void,
+  pass: SyncPass,
+  onRead: (files: EnvFiles | null, pass: SyncPass) => void,
 ): void {
   const wanted = new Map(fileKeysOf(spec).map((selector) => [nameOf(selector), selector]));
   const files = new Map<string, File>();
-  const readNext = (now: Turn): void => {
+  const readNext = (now: SyncPass): void => {
     const next = [...wanted].find(([name]) => !files.has(name));
     if (next === undefined) return onRead(files, now);
     const [name, { volumeName: volume, path }] = next;
@@ -41,7 +41,7 @@ export function readEnvFiles(
       return readNext(later);
     });
   };
-  readNext(turn);
+  readNext(pass);
 }
 
 export function valueInFiles(selector: FileKeySelector, files: EnvFiles): FileValue {

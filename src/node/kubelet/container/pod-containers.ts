@@ -4,7 +4,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { RuntimeContainer, RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';
 import type { Allocation } from '../allocation/pod-allocation.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { KubeletLimits } from '../limits.ts';
 import {
   type ContainerRecord,
@@ -103,15 +103,15 @@ export class PodContainers {
   }
 
   /** Takes all containers that the runtime has of this pod. Those that it does not list have ended. */
-  observe(containers: readonly RuntimeContainer[], turn: Turn): void {
+  observe(containers: readonly RuntimeContainer[], pass: SyncPass): void {
     for (const record of this.all) {
       const own = containers.filter(({ config }) => config.name === record.spec.name);
       for (const seen of own.toSorted((left, right) => left.config.attempt - right.config.attempt)) {
-        observeInstance(record, seen, turn.nowMs, turn.wallMs);
+        observeInstance(record, seen, pass.nowMs, pass.wallMs);
       }
       for (const { id, config } of own) if (config.attempt < record.restartCount - 1) record.outdated.push(id);
       const { instance } = record;
-      if (instance !== null && !own.some(({ id }) => id === instance.id)) lostInstance(record, turn.nowMs, turn.wallMs);
+      if (instance !== null && !own.some(({ id }) => id === instance.id)) lostInstance(record, pass.nowMs, pass.wallMs);
     }
   }
 
@@ -147,19 +147,19 @@ export class PodContainers {
    * after an init container that failed stay in the state waiting.
    * Models kubernetes pkg/kubelet/status/status_manager.go TerminatePod.
    */
-  terminateUnstarted(isInitialized: boolean, turn: Pick<Turn, 'nowMs' | 'wallMs'>): void {
+  terminateUnstarted(isInitialized: boolean, pass: Pick<SyncPass, 'nowMs' | 'wallMs'>): void {
     const hasBegun = ({ instance, lastExit }: ContainerRecord): boolean => instance !== null || lastExit !== null;
     const begun = this.init.slice(0, Math.max(1, this.init.findLastIndex(hasBegun) + 1));
     const areMainDue = isInitialized || this.init.length === 0;
     for (const record of [...begun, ...(areMainDue ? this.main : [])]) {
       if (isRunning(record) || record.instance?.state === 'exited' || record.operation !== null) continue;
       if (record.role === 'init' && isInitialized) continue;
-      markLost(record, turn.wallMs, turn.nowMs);
+      markLost(record, pass.wallMs, pass.nowMs);
     }
   }
 }
 
-function markLost(record: ContainerRecord, finishedAtMs: WallMs, sinceMs: Turn['nowMs']): void {
+function markLost(record: ContainerRecord, finishedAtMs: WallMs, sinceMs: SyncPass['nowMs']): void {
   const exit = {
     containerId: '',
     exitCode: 137,

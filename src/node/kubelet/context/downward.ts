@@ -15,7 +15,7 @@ import type { Container, Pod, ResourceReference } from '../../../kubernetes/kind
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 
 /** The properties of a pod's node that the downward API shows. */
-export interface PodPlace {
+export interface PodHost {
   readonly nodeName: string;
   readonly hostIp: string;
   /** The resources for all pods of the node. They are shown as the limit of a container without one. */
@@ -43,12 +43,12 @@ export function metadataField(path: string, pod: Pod): string | undefined {
  * Returns a field for a container's environment; undefined for one that the downward API does not have. `address` is
  * the pod's.
  */
-export function environmentField(path: string, pod: Pod, address: string, place: PodPlace): string | undefined {
+export function environmentField(path: string, pod: Pod, address: string, location: PodHost): string | undefined {
   const fields: Readonly<Record<string, string>> = {
-    'spec.nodeName': place.nodeName,
+    'spec.nodeName': location.nodeName,
     'spec.serviceAccountName': pod.spec.serviceAccountName ?? '',
-    'status.hostIP': place.hostIp,
-    'status.hostIPs': place.hostIp,
+    'status.hostIP': location.hostIp,
+    'status.hostIPs': location.hostIp,
     'status.podIP': address,
     'status.podIPs': address,
   };
@@ -63,13 +63,13 @@ export function resourceField(
   { resource, divisor }: ResourceReference,
   container: Container,
   { spec }: Pod,
-  place: PodPlace,
+  location: PodHost,
 ): string {
   const [list, name] = cut(resource);
   const requested = container.resources?.requests?.[name];
   const limit = container.resources?.limits?.[name];
   const text =
-    list === 'limits' ? (limit ?? spec.resources?.limits?.[name] ?? place.allocatable[name]) : (requested ?? '0');
+    list === 'limits' ? (limit ?? spec.resources?.limits?.[name] ?? location.allocatable[name]) : (requested ?? '0');
   const nanos = parseQuantity(text ?? '0')?.nanos ?? 0n;
   const unit = parseQuantity(divisor ?? '1')?.nanos ?? 0n;
   const step = unit === 0n ? 1_000_000_000n : unit;

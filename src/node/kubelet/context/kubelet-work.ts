@@ -6,7 +6,7 @@ import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { ObjectNeed } from './object-cache.ts';
 import type { NodeResolver } from './pod-resolver.ts';
-import type { PodEvent, RuntimeCall } from './turn.ts';
+import type { PodEvent, RuntimeCall } from './sync-pass.ts';
 import type { TokenRequest } from './volume-verdict.ts';
 
 export interface KubeletOptions {

@@ -2,11 +2,11 @@
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
 import type { KubeletLimits } from '../limits.ts';
-import type { PodPlace } from './downward.ts';
+import type { PodHost } from './downward.ts';
 import type { ObjectSource } from './object-cache.ts';
 import type { NodeResolver } from './pod-resolver.ts';
 
-export interface NodeFacts extends PodPlace {
+export interface NodeFacts extends PodHost {
   /** Absent: the cluster has no name server. */
   readonly resolver?: NodeResolver;
   readonly limits: KubeletLimits;
@@ -35,7 +35,7 @@ export interface PodScope {
 /** The part of a scope from which the variables of a container follow. */
 export interface EnvironmentScope {
   readonly pod: Pod;
-  readonly facts: PodPlace & Pick<NodeFacts, 'objects'>;
+  readonly facts: PodHost & Pick<NodeFacts, 'objects'>;
   readonly sandbox: Pick<SandboxConfig, 'podIp'>;
 }
 

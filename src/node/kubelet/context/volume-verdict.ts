@@ -1,7 +1,7 @@
 /** The results of finding out the content of a volume, and the data that it takes. */
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
-import type { PodPlace } from './downward.ts';
+import type { PodHost } from './downward.ts';
 import type { ObjectSource } from './object-cache.ts';
 
 export type VolumeVerdict =
@@ -31,7 +31,7 @@ export type TokenVerdict =
 
 export interface VolumeSources {
   readonly pod: Pod;
-  readonly place: PodPlace;
+  readonly place: PodHost;
   readonly objects: ObjectSource;
   token(audience: string, expirationSeconds: number): TokenVerdict;
 }

@@ -11,7 +11,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import type { KillPod } from '../admission/pod-admission.ts';
 import type { Refusal } from '../allocation/admission.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { PodWorker } from '../pod/pod-worker.ts';
 import { evictedFirst, evictionMessage } from './eviction.ts';
@@ -39,23 +39,23 @@ export class MemoryEviction {
   }
 
   /** Takes what each pod uses, in bytes by uid; evicts one if that is too much. */
-  measured(usedBytes: ReadonlyMap<string, number>, workers: Iterable<PodWorker>, turn: Turn): void {
+  measured(usedBytes: ReadonlyMap<string, number>, workers: Iterable<PodWorker>, pass: SyncPass): void {
     if (this.#capacityBytes === 0) return;
     const active = [...workers].filter(({ isActive }) => isActive);
     const candidates = active.map(({ pod, uid }) => ({ pod, uid, usedBytes: usedBytes.get(uid) ?? 0 }));
     const thresholdBytes = this.#limits.evictionMemoryBytes;
     const availableBytes = candidates.reduce((left, candidate) => left - candidate.usedBytes, this.#capacityBytes);
     if (availableBytes >= thresholdBytes) {
-      this.#hasPressure &&= turn.nowMs < this.#shortAtMs + this.#limits.pressureTransitionMs;
+      this.#hasPressure &&= pass.nowMs < this.#shortAtMs + this.#limits.pressureTransitionMs;
       return;
     }
     this.#hasPressure = true;
-    this.#shortAtMs = turn.nowMs;
+    this.#shortAtMs = pass.nowMs;
     const first = evictedFirst(candidates);
     if (first === undefined) return;
     const message = evictionMessage(first, { availableBytes, thresholdBytes });
-    turn.event('Warning', 'Evicted', message);
-    this.#killPod(first.uid, { reason: 'Evicted', message, disruption: message }, 0, turn);
+    pass.event('Warning', 'Evicted', message);
+    this.#killPod(first.uid, { reason: 'Evicted', message, disruption: message }, 0, pass);
   }
 
   /** Returns why a pod is not admitted: it requests nothing while memory is short, and does not tolerate that. */

@@ -6,18 +6,18 @@
 
 import { mark } from '../../../base/marks.ts';
 import type { SandboxStatus } from '../../../kubernetes/protocol/runtime.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 
 /** Stops and removes the sandboxes whose pods are not among `pods`, which are known by uid. */
 export function removeOrphans(
   sandboxes: readonly SandboxStatus[],
   pods: ReadonlyMap<string, unknown>,
-  turn: Turn,
+  pass: SyncPass,
 ): void {
   for (const { id: sandboxId, config } of sandboxes) {
     if (pods.has(config.uid)) continue;
     mark('straySandboxFound');
-    turn.call('stopPodSandbox', { sandboxId }, (_reply, later) => removePodData(config.uid, [sandboxId], true, later));
+    pass.call('stopPodSandbox', { sandboxId }, (_reply, later) => removePodData(config.uid, [sandboxId], true, later));
   }
 }
 
@@ -25,16 +25,21 @@ export function removeOrphans(
  * Removes the stopped sandboxes of a pod, with their containers, and then its volumes, which the sandboxes have to let
  * go first.
  */
-export function removePodData(podUid: string, sandboxIds: readonly string[], hasVolumes: boolean, turn: Turn): void {
+export function removePodData(
+  podUid: string,
+  sandboxIds: readonly string[],
+  hasVolumes: boolean,
+  pass: SyncPass,
+): void {
   let sandboxesLeft = sandboxIds.length;
-  const removeVolumes = (later: Turn): void => {
+  const removeVolumes = (later: SyncPass): void => {
     if (hasVolumes && sandboxesLeft === 0) later.call('removeVolumes', { podUid }, () => {});
   };
   for (const sandboxId of sandboxIds) {
-    turn.call('removePodSandbox', { sandboxId }, (_reply, later) => {
+    pass.call('removePodSandbox', { sandboxId }, (_reply, later) => {
       sandboxesLeft -= 1;
       removeVolumes(later);
     });
   }
-  if (sandboxesLeft === 0) removeVolumes(turn);
+  if (sandboxesLeft === 0) removeVolumes(pass);
 }

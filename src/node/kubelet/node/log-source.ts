@@ -1,5 +1,5 @@
 /**
- * Finds the container whose log a request asks for, or the error to answer. Models kubernetes
+ * Finds the container whose log a request asks for, or the error to respond. Models kubernetes
  * pkg/kubelet/kubelet_pods.go validateContainerLogStatus.
  */
 import type { WallMs } from '../../../base/brand.ts';

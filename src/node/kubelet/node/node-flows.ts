@@ -59,7 +59,7 @@ export function* renewLease(situation: NodeSituation): Flow<number> {
 }
 
 /**
- * Has the runtime list its images, again and again until it answers. Returns true when the Node's status lists others.
+ * Has the runtime list its images, again and again until it responds. Returns true when the Node's status lists others.
  */
 export function* findImages(situation: NodeSituation): Flow<boolean> {
   for (;;) {
@@ -120,7 +120,7 @@ function* takeOver(situation: NodeSituation): Flow<boolean> {
   return (yield* writeStatus(situation)).type === 'done';
 }
 
-/** Writes the node's status; repeats that until an API server has answered. Returns false when the Node was deleted. */
+/** Writes the node's status; repeats that until an API server has replied. Returns false when the Node was deleted. */
 export function* refreshStatus(situation: NodeSituation): Flow<boolean> {
   for (;;) {
     const reply = yield* writeStatus(situation);

@@ -49,7 +49,7 @@ export interface NodeTroubles {
   readonly hasMemoryPressure: boolean;
 }
 
-/** The name and version of the runtime, and whether it answers. */
+/** The name and version of the runtime, and whether it responds. */
 export interface RuntimeHealth {
   readonly name: string;
   readonly version: string;

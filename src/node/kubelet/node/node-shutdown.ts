@@ -7,7 +7,7 @@
 import type { KillPod } from '../admission/pod-admission.ts';
 import type { Refusal } from '../allocation/admission.ts';
 import { isCritical } from '../context/critical-pod.ts';
-import { Turn } from '../context/turn.ts';
+import { SyncPass } from '../context/sync-pass.ts';
 import type { PodWorker } from '../pod/pod-worker.ts';
 
 /** As ShutdownGracePeriod and ShutdownGracePeriodCriticalPods of a kubelet's configuration. */
@@ -55,11 +55,11 @@ export class NodeShutdown {
   }
 
   /** Stops those pods whose turn has come; to be called when time has passed and when a pod has changed. */
-  advance(workers: Iterable<PodWorker>, { nowMs, wallMs }: Pick<Turn, 'nowMs' | 'wallMs'>): void {
+  advance(workers: Iterable<PodWorker>, { nowMs, wallMs }: Pick<SyncPass, 'nowMs' | 'wallMs'>): void {
     if (this.#plan === null) return;
     const active = [...workers].filter(({ isActive }) => isActive);
     const { pods, graceMs } = this.#due(active, this.#plan, nowMs);
-    for (const { uid } of pods) this.#killPod(uid, failure, graceMs, new Turn(nowMs, wallMs));
+    for (const { uid } of pods) this.#killPod(uid, failure, graceMs, new SyncPass(nowMs, wallMs));
   }
 
   #due(active: readonly PodWorker[], { graceMs, criticalMs }: ShutdownPlan, nowMs: number): DuePods {

@@ -1,9 +1,9 @@
 /**
- * The calls of pod workers, to the runtime and for tokens, from the turn in which they are made until their replies are
+ * The calls of pod workers, to the runtime and for tokens, from the pass in which they are made until their replies are
  * back with the worker.
  */
 import type { NumberedCall, NumberedTokenRequest } from '../context/kubelet-work.ts';
-import type { RuntimeCall, TokenReply, Turn } from '../context/turn.ts';
+import type { RuntimeCall, SyncPass, TokenReply } from '../context/sync-pass.ts';
 
 interface Pending {
   /** Of the pod whose worker made the call; empty when no pod did. */
@@ -23,13 +23,13 @@ export class PendingCalls {
     return this.#countOf;
   }
 
-  /** Adds the calls that were made in a turn of a pod. */
-  add(uid: string, turn: Turn): void {
-    for (const { type, request, timeoutMs, onReply } of turn.calls) {
+  /** Adds the calls that were made in a pass of a pod. */
+  add(uid: string, pass: SyncPass): void {
+    for (const { type, request, timeoutMs, onReply } of pass.calls) {
       this.#countOf.set(type, (this.#countOf.get(type) ?? 0) + 1);
       this.#calls.push({ id: this.#register({ uid, onReply }), type, request, timeoutMs });
     }
-    for (const { request, onReply } of turn.tokens) {
+    for (const { request, onReply } of pass.tokens) {
       const id = this.#register({ uid, onReply: (reply, later) => onReply(reply as TokenReply, later) });
       this.#tokens.push({ id, request });
     }

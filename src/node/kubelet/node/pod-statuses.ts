@@ -11,7 +11,7 @@ import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { type Condition, findCondition } from '../../../kubernetes/kinds/condition.ts';
 import type { ContainerStatus, Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { hasHistory } from '../admission/managed-pod.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { PodWorker } from '../pod/pod-worker.ts';
 import { startingReason } from '../status/pod-status.ts';
@@ -62,7 +62,7 @@ export class PodStatuses {
    * Compares a pod's status with the one before; to be called after each sync of the pod. The status of a pod that is
    * starting or changes its image is soon outdated, so it waits for a while.
    */
-  update(worker: PodWorker, turn: Turn): void {
+  update(worker: PodWorker, pass: SyncPass): void {
     const record = this.#records.get(worker.uid);
     if (record === undefined) return;
     const { status, isDeletable } = worker;
@@ -70,9 +70,9 @@ export class PodStatuses {
     if (!isNewlyDeletable && equalJson(record.latest ?? null, status ?? null)) return;
     const settlingMs = isNewlyDeletable ? 0 : this.#settlingOf(worker, record.latest);
     if (settlingMs > 0) {
-      record.dueAtMs ??= turn.nowMs + settlingMs;
-      if (turn.nowMs < record.dueAtMs) {
-        turn.wakeAt(record.dueAtMs);
+      record.dueAtMs ??= pass.nowMs + settlingMs;
+      if (pass.nowMs < record.dueAtMs) {
+        pass.wakeAt(record.dueAtMs);
         return;
       }
     }

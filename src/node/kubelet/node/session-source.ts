@@ -1,5 +1,5 @@
 /**
- * Finds the container or sandbox for an exec, attach or port-forward, or the error to answer. Models kubernetes
+ * Finds the container or sandbox for an exec, attach or port-forward, or the error to respond. Models kubernetes
  * pkg/kubelet/kubelet_pods.go GetExec.
  */
 

@@ -142,11 +142,11 @@ export function* keepMirrors(api: ApiServerClient, steps: () => readonly MirrorS
     const due = steps();
     if (due.length === 0) return;
     for (const { type, pod } of due) {
-      const place = { resource: pods, namespace: namespaceOf(pod) };
+      const target = { resource: pods, namespace: namespaceOf(pod) };
       const preconditions = { uid: uidOf(pod) };
       const options = { apiVersion: 'v1', kind: 'DeleteOptions', gracePeriodSeconds: 0, preconditions };
-      if (type === 'create') yield* api.call({ ...place, verb: 'create', body: pod });
-      else yield* api.call({ ...place, verb: 'delete', name: nameOf(pod), body: options });
+      if (type === 'create') yield* api.call({ ...target, verb: 'create', body: pod });
+      else yield* api.call({ ...target, verb: 'delete', name: nameOf(pod), body: options });
     }
     yield* sleep(retryMs);
   }

@@ -5,7 +5,7 @@
  */
 import { type ContainerRecord, hasSucceeded } from '../container/container-record.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { keepRunning } from './keep-running.ts';
 
 /**
@@ -16,16 +16,16 @@ export function runInitContainers(
   init: readonly ContainerRecord[],
   isInitialized: boolean,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
 ): boolean {
   let isDone = true;
   for (const record of init) {
     if (record.role === 'sidecar') {
-      if (isDone || isInitialized) keepRunning(record, scope, turn);
+      if (isDone || isInitialized) keepRunning(record, scope, pass);
       isDone = isDone && record.isStarted;
     } else if (isDone && !isInitialized && !hasSucceeded(record)) {
-      keepRunning(record, scope, turn);
-      // It may have succeeded at once; then the next one begins in the same turn.
+      keepRunning(record, scope, pass);
+      // It may have succeeded at once; then the next one begins in the same pass.
       isDone = hasSucceeded(record);
     }
   }

@@ -6,26 +6,26 @@ import { advanceStart } from '../container/container-start.ts';
 import { stopContainer } from '../container/container-stop.ts';
 import { gracePeriodMsOf } from '../container/grace-period.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 
-export function keepRunning(record: ContainerRecord, scope: PodScope, turn: Turn): void {
+export function keepRunning(record: ContainerRecord, scope: PodScope, pass: SyncPass): void {
   const { instance, spec } = record;
   if (instance?.state !== 'running') {
     const policy: RestartPolicy = scope.pod.spec.restartPolicy ?? 'Always';
-    if (instance?.state !== 'exited' || isRestarted(record, policy)) advanceStart(record, scope, turn);
+    if (instance?.state !== 'exited' || isRestarted(record, policy)) advanceStart(record, scope, pass);
   } else if (record.image !== spec.image) {
     record.isReplaced = true;
-    replace(record, scope, turn, `Container ${spec.name} definition changed, will be restarted`);
-  } else if (record.isRestarting || !advanceResize(record, instance.id, scope, turn)) {
+    replace(record, scope, pass, `Container ${spec.name} definition changed, will be restarted`);
+  } else if (record.isRestarting || !advanceResize(record, instance.id, scope, pass)) {
     record.isRestarting = true;
-    replace(record, scope, turn, `Container ${spec.name} resize requires restart`);
-  } else advanceProbes(record, instance, scope, turn, false);
+    replace(record, scope, pass, `Container ${spec.name} resize requires restart`);
+  } else advanceProbes(record, instance, scope, pass, false);
 }
 
-function replace(record: ContainerRecord, scope: PodScope, turn: Turn, message: string): void {
+function replace(record: ContainerRecord, scope: PodScope, pass: SyncPass, message: string): void {
   const { operation } = record;
   // A stop that is under way keeps its deadline. Other operations have none.
   const isStopping = operation?.type === 'stop' || operation?.type === 'preStop';
-  const killAtMs = isStopping ? operation.killAtMs : turn.nowMs + gracePeriodMsOf(scope.pod);
-  stopContainer(record, scope, turn, killAtMs, message);
+  const killAtMs = isStopping ? operation.killAtMs : pass.nowMs + gracePeriodMsOf(scope.pod);
+  stopContainer(record, scope, pass, killAtMs, message);
 }

@@ -13,7 +13,7 @@ import type { SandboxConfig, SandboxStatus } from '../../../kubernetes/protocol/
 import { judgeDevices } from '../context/device-claims.ts';
 import type { NodeFacts } from '../context/pod-context.ts';
 import { podResolverOf } from '../context/pod-resolver.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { sandboxConfigOf } from './sandbox-config.ts';
 
 type SandboxState =
@@ -94,10 +94,10 @@ export class PodSandbox {
   }
 
   /** Creates the sandbox, unless something is not known yet that it needs, or the last attempt failed a moment ago. */
-  make(pod: Pod, turn: Turn): void {
+  make(pod: Pod, pass: SyncPass): void {
     assert(this.#state.type === 'absent', 'a pod has one sandbox at a time', { state: this.#state.type });
-    if (this.#mustWait(turn) || !this.#hasDevices(pod, turn)) return;
-    const runtimeHandler = this.#runtimeHandler(pod, turn);
+    if (this.#mustWait(pass) || !this.#hasDevices(pod, pass)) return;
+    const runtimeHandler = this.#runtimeHandler(pod, pass);
     if (runtimeHandler === null) return;
     const isHostNetwork = pod.spec.hostNetwork === true;
     if (!isHostNetwork) this.#poolIp ??= this.#facts.allocateAddress(uidOf(pod));
@@ -105,7 +105,7 @@ export class PodSandbox {
     if (!isHostNetwork && this.#poolIp === null) return;
     const { nodeName, resolver } = this.#facts;
     const names = resolver === undefined ? null : podResolverOf(pod, resolver);
-    for (const problem of names?.problems ?? []) turn.event('Warning', 'DNSConfigForming', problem);
+    for (const problem of names?.problems ?? []) pass.event('Warning', 'DNSConfigForming', problem);
     const place = {
       nodeName,
       podIp: isHostNetwork ? null : this.#poolIp,
@@ -113,14 +113,14 @@ export class PodSandbox {
       ...(names === null ? {} : { resolver: names.settings }),
     };
     const verdict = sandboxConfigOf(pod, place, this.#attempt);
-    if (verdict.type === 'impossible') this.#failed(verdict.message, this.#facts.limits.configRetryMs, turn);
-    else this.#run(verdict.config, turn);
+    if (verdict.type === 'impossible') this.#failed(verdict.message, this.#facts.limits.configRetryMs, pass);
+    else this.#run(verdict.config, pass);
   }
 
-  #run(config: SandboxConfig, turn: Turn): void {
+  #run(config: SandboxConfig, pass: SyncPass): void {
     const starting: SandboxState = { type: 'starting', config };
     this.#state = starting;
-    turn.call('runPodSandbox', { config }, (reply, later) => {
+    pass.call('runPodSandbox', { config }, (reply, later) => {
       if (this.#state !== starting) return;
       if (reply.type === 'done') {
         const { sandboxId: id, podIp } = reply;
@@ -137,14 +137,14 @@ export class PodSandbox {
   }
 
   /** Stops the sandbox; nothing runs in it any more. */
-  stop(turn: Turn): void {
+  stop(pass: SyncPass): void {
     const ready = this.#state;
     assert(ready.type === 'ready', 'only a sandbox that is ready is stopped', { state: ready.type });
-    if (this.#mustWait(turn)) return;
+    if (this.#mustWait(pass)) return;
     const { id, config } = ready;
     const stopping: SandboxState = { type: 'stopping', id, config };
     this.#state = stopping;
-    turn.call('stopPodSandbox', { sandboxId: id }, (reply, later) => {
+    pass.call('stopPodSandbox', { sandboxId: id }, (reply, later) => {
       if (this.#state !== stopping) return;
       const isStopped = reply.type === 'done' || (reply.type === 'failed' && reply.code === 'notFound');
       this.#state = { type: isStopped ? 'stopped' : 'ready', id, config };
@@ -154,18 +154,18 @@ export class PodSandbox {
     });
   }
 
-  #mustWait(turn: Turn): boolean {
-    if (this.#retryAtMs <= turn.nowMs) return false;
-    turn.wakeAt(this.#retryAtMs);
+  #mustWait(pass: SyncPass): boolean {
+    if (this.#retryAtMs <= pass.nowMs) return false;
+    pass.wakeAt(this.#retryAtMs);
     return true;
   }
 
   /** Tells whether the pod may use what it has claims for. It is synced again when a claim changes. */
-  #hasDevices(pod: Pod, turn: Turn): boolean {
+  #hasDevices(pod: Pod, pass: SyncPass): boolean {
     const verdict = judgeDevices(pod, this.#facts.objects);
     if (verdict.type === 'refused') {
-      turn.event('Warning', 'FailedPrepareDynamicResources', verdict.message);
-      this.#retryLater(this.#facts.limits.configRetryMs, turn);
+      pass.event('Warning', 'FailedPrepareDynamicResources', verdict.message);
+      this.#retryLater(this.#facts.limits.configRetryMs, pass);
     }
     return verdict.type === 'ready';
   }
@@ -174,29 +174,29 @@ export class PodSandbox {
    * Returns the handler of the pod's RuntimeClass, empty for the default runtime; null when the class does not exist or
    * is not known yet.
    */
-  #runtimeHandler({ spec }: Pod, turn: Turn): string | null {
+  #runtimeHandler({ spec }: Pod, pass: SyncPass): string | null {
     const { runtimeClassName = '' } = spec;
     if (runtimeClassName === '') return '';
     const handler = this.#facts.handlerOf(runtimeClassName);
     if (handler === null) {
       const message = `runtimeclass.node.k8s.io "${runtimeClassName}" not found`;
-      this.#failed(message, this.#facts.limits.pullBackoffMinMs, turn);
+      this.#failed(message, this.#facts.limits.pullBackoffMinMs, pass);
     }
     // The pod is synced again when the classes are known.
     return handler ?? null;
   }
 
-  #failed(message: string, retryMs: number, turn: Turn): void {
-    reportFailure(message, turn);
-    this.#retryLater(retryMs, turn);
+  #failed(message: string, retryMs: number, pass: SyncPass): void {
+    reportFailure(message, pass);
+    this.#retryLater(retryMs, pass);
   }
 
-  #retryLater(retryMs: number, turn: Turn): void {
-    this.#retryAtMs = turn.nowMs + retryMs;
-    turn.wakeAt(this.#retryAtMs);
+  #retryLater(retryMs: number, pass: SyncPass): void {
+    this.#retryAtMs = pass.nowMs + retryMs;
+    pass.wakeAt(this.#retryAtMs);
   }
 }
 
-function reportFailure(message: string, turn: Turn): void {
-  turn.event('Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${message}`);
+function reportFailure(message: string, pass: SyncPass): void {
+  pass.event('Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${message}`);
 }

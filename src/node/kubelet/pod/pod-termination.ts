@@ -10,7 +10,7 @@ import type { MonotonicMs } from '../../../base/brand.ts';
 import { isTerminalPhase, type TerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { gracePeriodMsOf } from '../container/grace-period.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { endpointDrainMs } from '../limits.ts';
 
 /** Why a pod as a whole has failed, as in its status. */
@@ -78,10 +78,10 @@ export class PodTermination {
     return this.#isRefused;
   }
 
-  refuse(failure: PodFailure, turn: Turn): void {
-    turn.event('Warning', failure.reason, failure.message);
+  refuse(failure: PodFailure, pass: SyncPass): void {
+    pass.event('Warning', failure.reason, failure.message);
     this.#isRefused = true;
-    this.#fail({ ...failure, message: `Pod was rejected: ${failure.message}` }, turn.nowMs);
+    this.#fail({ ...failure, message: `Pod was rejected: ${failure.message}` }, pass.nowMs);
   }
 
   /** Lets the pod fail. If it is being stopped already, only its deadline changes, and only to an earlier one. */
@@ -106,11 +106,11 @@ export class PodTermination {
   /**
    * Begins the termination if the pod was deleted, is past its deadline, or had finished before this kubelet started.
    */
-  advance(pod: Pod, isRemoved: boolean, turn: Turn): void {
-    if (pod.metadata.deletionTimestamp !== undefined || isRemoved) this.#delete(pod, turn.nowMs);
+  advance(pod: Pod, isRemoved: boolean, pass: SyncPass): void {
+    if (pod.metadata.deletionTimestamp !== undefined || isRemoved) this.#delete(pod, pass.nowMs);
     else if (this.#cause !== null) return;
-    else if (this.#phase !== null) this.#begin('finished', turn.nowMs + gracePeriodMsOf(pod));
-    else this.#checkDeadline(pod, turn);
+    else if (this.#phase !== null) this.#begin('finished', pass.nowMs + gracePeriodMsOf(pod));
+    else this.#checkDeadline(pod, pass);
   }
 
   #delete(pod: Pod, nowMs: MonotonicMs): void {
@@ -122,16 +122,16 @@ export class PodTermination {
     this.#begin('deleted', this.#cause === 'deleted' ? Math.min(this.#killAtMs, killAtMs) : killAtMs);
   }
 
-  #checkDeadline(pod: Pod, turn: Turn): void {
+  #checkDeadline(pod: Pod, pass: SyncPass): void {
     const { activeDeadlineSeconds } = pod.spec;
     if (activeDeadlineSeconds === undefined) return;
     const deadlineMs = this.#startedAtMs + activeDeadlineSeconds * 1000;
-    if (turn.nowMs < deadlineMs) {
-      turn.wakeAt(deadlineMs);
+    if (pass.nowMs < deadlineMs) {
+      pass.wakeAt(deadlineMs);
       return;
     }
-    turn.event('Normal', 'DeadlineExceeded', deadlineMessage);
-    this.#fail({ reason: 'DeadlineExceeded', message: deadlineMessage }, turn.nowMs + gracePeriodMsOf(pod));
+    pass.event('Normal', 'DeadlineExceeded', deadlineMessage);
+    this.#fail({ reason: 'DeadlineExceeded', message: deadlineMessage }, pass.nowMs + gracePeriodMsOf(pod));
   }
 
   /** All containers have ended, and none will be restarted. */

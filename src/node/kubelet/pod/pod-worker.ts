@@ -2,7 +2,7 @@
  * The worker of one pod: it brings the pod's containers from what they are to what the spec asks for. `update`,
  * `remove` and `observe` take in what the API server and the container runtime say; `advance` then looks at the whole
  * pod, takes every step that is possible at the moment, and computes the status. It calls nobody: calls to the runtime
- * and events are left in the `Turn` that it is given.
+ * and events are left in the `SyncPass` that it is given.
  *
  *   volumes -> sandbox -> init containers, one after another -> main containers, all at once
  *                                        |
@@ -29,7 +29,7 @@ import { type ContainerRecord, observeInstance } from '../container/container-re
 import { gracePeriodMsOf } from '../container/grace-period.ts';
 import { PodContainers } from '../container/pod-containers.ts';
 import type { NodeFacts, PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import { podPhaseOf } from '../status/pod-phase.ts';
 import { podStatusOf, startingOverCondition } from '../status/pod-status.ts';
 import { PodVolumes } from '../volumes/pod-volumes.ts';
@@ -59,7 +59,7 @@ export class PodWorker {
   #isRemoved = false;
   #status: PodStatus | undefined;
 
-  constructor(pod: Pod, facts: NodeFacts, turn: Turn) {
+  constructor(pod: Pod, facts: NodeFacts, pass: SyncPass) {
     const { spec, status } = pod;
     this.uid = uidOf(pod);
     this.#pod = pod;
@@ -68,10 +68,10 @@ export class PodWorker {
     this.#sandbox = new PodSandbox(facts);
     this.#volumes = new PodVolumes(facts);
     this.#containers = new PodContainers(pod, facts.limits);
-    const startMs = parseTimestamp(status?.startTime ?? '') ?? turn.wallMs;
+    const startMs = parseTimestamp(status?.startTime ?? '') ?? pass.wallMs;
     this.#startTime = timestampSeconds(startMs);
-    const ageMs = Math.max(0, turn.wallMs - startMs);
-    this.#termination = new PodTermination(status, (turn.nowMs - ageMs) as MonotonicMs);
+    const ageMs = Math.max(0, pass.wallMs - startMs);
+    this.#termination = new PodTermination(status, (pass.nowMs - ageMs) as MonotonicMs);
     // The condition Initialized is true from the beginning for a pod without init containers. Whether such a pod has
     // run shows in another condition.
     const proof = (spec.initContainers ?? []).length > 0 ? 'Initialized' : 'PodReadyToStartContainers';
@@ -149,13 +149,13 @@ export class PodWorker {
   }
 
   /** The node does not admit the pod: it fails and never runs. */
-  refuse(failure: PodFailure, turn: Turn): void {
-    this.#termination.refuse(failure, turn);
+  refuse(failure: PodFailure, pass: SyncPass): void {
+    this.#termination.refuse(failure, pass);
   }
 
   /** Lets the pod fail and stops it within `graceMs`, or within its own grace period if that is shorter. */
-  terminate(failure: PodFailure, graceMs: number, turn: Turn): void {
-    this.#termination.terminate(failure, turn.nowMs + Math.min(graceMs, gracePeriodMsOf(this.#pod)));
+  terminate(failure: PodFailure, graceMs: number, pass: SyncPass): void {
+    this.#termination.terminate(failure, pass.nowMs + Math.min(graceMs, gracePeriodMsOf(this.#pod)));
   }
 
   /** API objects that the pod refers to have changed, or the volumes that are attached to the node. */
@@ -187,10 +187,10 @@ export class PodWorker {
   }
 
   /** Takes all sandboxes and containers that the runtime has of this pod. */
-  observe(sandboxes: readonly SandboxStatus[], containers: readonly RuntimeContainer[], turn: Turn): void {
+  observe(sandboxes: readonly SandboxStatus[], containers: readonly RuntimeContainer[], pass: SyncPass): void {
     const isEnding = this.#termination.hasBegun || this.#termination.phase !== null;
     if (!this.#sandbox.observe(sandboxes, this.#isInitialized, isEnding)) this.#sandboxLost(isEnding);
-    this.#containers.observe(containers, turn);
+    this.#containers.observe(containers, pass);
     const hasBegun = this.#containers.main.some(({ instance }) => instance !== null && instance.state !== 'exited');
     if (hasBegun) this.#isInitialized = true;
   }
@@ -205,43 +205,43 @@ export class PodWorker {
   }
 
   /** Takes the state of one container that has changed. */
-  observeContainer(seen: RuntimeContainer, turn: Turn): void {
+  observeContainer(seen: RuntimeContainer, pass: SyncPass): void {
     const record = this.container(seen.config.name);
-    if (record !== undefined) observeInstance(record, seen, turn.nowMs, turn.wallMs);
+    if (record !== undefined) observeInstance(record, seen, pass.nowMs, pass.wallMs);
   }
 
   /** Takes every step that is possible now, and computes the status. */
-  advance(turn: Turn): void {
-    this.#termination.advance(this.#pod, this.#isRemoved, turn);
-    if (!this.#termination.hasBegun) this.#run(turn);
-    if (!this.#termination.hasBegun && !this.#isStartingOver) this.#findFinish(turn);
-    if (this.#termination.hasBegun) this.#stop(turn);
-    this.#refreshStatus(turn);
+  advance(pass: SyncPass): void {
+    this.#termination.advance(this.#pod, this.#isRemoved, pass);
+    if (!this.#termination.hasBegun) this.#run(pass);
+    if (!this.#termination.hasBegun && !this.#isStartingOver) this.#findFinish(pass);
+    if (this.#termination.hasBegun) this.#stop(pass);
+    this.#refreshStatus(pass);
   }
 
-  #run(turn: Turn): void {
-    this.#hasVolumes = this.#volumes.advance(this.#pod, turn);
+  #run(pass: SyncPass): void {
+    this.#hasVolumes = this.#volumes.advance(this.#pod, pass);
     const scope = this.#scope();
     if (scope === null) {
-      if (this.#sandbox.isAbsent && this.#hasVolumes) this.#sandbox.make(this.#pod, turn);
+      if (this.#sandbox.isAbsent && this.#hasVolumes) this.#sandbox.make(this.#pod, pass);
       return;
     }
-    if (!this.#areReadyToRun(scope, turn)) return;
+    if (!this.#areReadyToRun(scope, pass)) return;
     const { init, main, ephemeral } = this.#containers;
-    for (const record of ephemeral) keepRunning(record, scope, turn);
-    this.#isInitialized = runInitContainers(init, this.#isInitialized, scope, turn);
+    for (const record of ephemeral) keepRunning(record, scope, pass);
+    this.#isInitialized = runInitContainers(init, this.#isInitialized, scope, pass);
     if (!this.#isInitialized) return;
-    for (const record of main) keepRunning(record, scope, turn);
+    for (const record of main) keepRunning(record, scope, pass);
   }
 
   /**
    * Stops all containers if the rules of one ask that they start over. They are not given time to end well, and preStop
    * hooks do not run. Returns whether containers can run now.
    */
-  #areReadyToRun(scope: PodScope, turn: Turn): boolean {
+  #areReadyToRun(scope: PodScope, pass: SyncPass): boolean {
     this.#isStartingOver ||= this.#containers.wantStartOver;
     if (!this.#isStartingOver) return true;
-    if (!stopContainers(this.#containers, turn.nowMs, scope, turn)) return false;
+    if (!stopContainers(this.#containers, pass.nowMs, scope, pass)) return false;
     this.#containers.startOver();
     this.#isStartingOver = false;
     this.#isInitialized = false;
@@ -257,12 +257,12 @@ export class PodWorker {
   }
 
   /** Begins the termination when all containers have ended and none will be restarted. */
-  #findFinish(turn: Turn): void {
+  #findFinish(pass: SyncPass): void {
     const phase = this.#phase();
-    if (isTerminalPhase(phase)) this.#termination.finish(phase, turn.nowMs + gracePeriodMsOf(this.#pod));
+    if (isTerminalPhase(phase)) this.#termination.finish(phase, pass.nowMs + gracePeriodMsOf(this.#pod));
   }
 
-  #stop(turn: Turn): void {
+  #stop(pass: SyncPass): void {
     this.#containers.abandon(!this.#sandbox.isAbsent);
     const scope = this.#scope();
     const { drainedAtMs } = this.#termination;
@@ -270,21 +270,21 @@ export class PodWorker {
     const isServing = this.#containers.main.some(
       ({ isReady, spec }) => isReady && spec.lifecycle?.preStop === undefined,
     );
-    if (isServing && turn.nowMs < drainedAtMs) {
-      turn.wakeAt(drainedAtMs);
+    if (isServing && pass.nowMs < drainedAtMs) {
+      pass.wakeAt(drainedAtMs);
       return;
     }
-    const areStopped = scope === null ? this.hasEnded : this.#stopContainers(scope, turn);
+    const areStopped = scope === null ? this.hasEnded : this.#stopContainers(scope, pass);
     if (!areStopped) return;
     // A pod that was stopped before it finished has failed, unless all its containers succeeded.
     this.#termination.complete(this.#containers.haveSucceeded ? 'Succeeded' : 'Failed');
     if (scope === null) return;
     assert(!this.#containers.areRunning, 'a sandbox is stopped after its containers', { uid: this.uid });
-    this.#sandbox.stop(turn);
+    this.#sandbox.stop(pass);
   }
 
-  #stopContainers(scope: PodScope, turn: Turn): boolean {
-    return stopContainers(this.#containers, this.#termination.killAtMs, scope, turn);
+  #stopContainers(scope: PodScope, pass: SyncPass): boolean {
+    return stopContainers(this.#containers, this.#termination.killAtMs, scope, pass);
   }
 
   #phase(): PodPhase {
@@ -292,10 +292,10 @@ export class PodWorker {
     return podPhaseOf(init, main, this.#pod.spec.restartPolicy ?? 'Always', this.#isInitialized);
   }
 
-  #refreshStatus(turn: Turn): void {
+  #refreshStatus(pass: SyncPass): void {
     const { phase: finalPhase, failure, isRefused } = this.#termination;
     const isOver = finalPhase !== null && (isTerminalPhase(this.#status?.phase) || !this.#containers.areRunning);
-    if (isOver && !isRefused) this.#containers.terminateUnstarted(this.#isInitialized, turn);
+    if (isOver && !isRefused) this.#containers.terminateUnstarted(this.#isInitialized, pass);
     const cause = (isOver ? failure : null) ?? this.#status;
     const status = podStatusOf(
       {
@@ -316,7 +316,7 @@ export class PodWorker {
         runtimeName: this.#facts.runtimeName(),
       },
       this.#status ?? this.#pod.status,
-      turn.wallMs,
+      pass.wallMs,
     );
     // An equal status stays the same object.
     if (!equalJson(this.#status, status)) this.#status = status;

@@ -18,10 +18,10 @@ export type SandboxVerdict =
   | { readonly type: 'impossible'; readonly message: string };
 
 /** The fields of a SandboxConfig that do not follow from the pod. */
-export type SandboxPlace = Pick<SandboxConfig, 'nodeName' | 'podIp' | 'resolver' | 'runtimeHandler'>;
+export type SandboxLocation = Pick<SandboxConfig, 'nodeName' | 'podIp' | 'resolver' | 'runtimeHandler'>;
 
-export function sandboxConfigOf(pod: Pod, place: SandboxPlace, attempt: number): SandboxVerdict {
-  const { podIp } = place;
+export function sandboxConfigOf(pod: Pod, location: SandboxLocation, attempt: number): SandboxVerdict {
+  const { podIp } = location;
   const { hostname, domain } = hostnameOf(pod);
   const qualified = domain === '' ? hostname : `${hostname}.${domain}`;
   const isQualified = pod.spec.setHostnameAsFQDN === true;
@@ -38,13 +38,13 @@ export function sandboxConfigOf(pod: Pod, place: SandboxPlace, attempt: number):
     uid: uidOf(pod),
     attempt,
     // With the machine's network comes the machine's name.
-    hostname: podIp === null ? place.nodeName : isQualified ? qualified : hostname,
+    hostname: podIp === null ? location.nodeName : isQualified ? qualified : hostname,
     annotations: annotationsOf(pod),
     ownNames: domain === '' ? [hostname] : [qualified, hostname],
     hostAliases: aliases,
     ...(Object.keys(namespaces).length === 0 ? {} : { namespaces }),
     ...(portMappings.length === 0 ? {} : { portMappings }),
-    ...place,
+    ...location,
   };
   return { type: 'made', config };
 }

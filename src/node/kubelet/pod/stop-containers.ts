@@ -9,7 +9,7 @@ import type { ContainerRecord } from '../container/container-record.ts';
 import { stopContainer } from '../container/container-stop.ts';
 import type { PodContainers } from '../container/pod-containers.ts';
 import type { PodScope } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 
 /**
  * Takes the steps that are possible now; returns whether all containers have stopped. They are killed at `killAtMs`.
@@ -18,14 +18,14 @@ export function stopContainers(
   { init, main, ephemeral }: PodContainers,
   killAtMs: number,
   scope: PodScope,
-  turn: Turn,
+  pass: SyncPass,
 ): boolean {
   const stopAll = (records: readonly ContainerRecord[]): boolean =>
-    records.map((record) => stop(record, killAtMs, scope, turn, true)).every((hasStopped) => hasStopped);
+    records.map((record) => stop(record, killAtMs, scope, pass, true)).every((hasStopped) => hasStopped);
   let isNext = stopAll(main);
   let areStopped = stopAll(ephemeral) && isNext;
   for (const record of init.toReversed()) {
-    const hasStopped = stop(record, killAtMs, scope, turn, isNext);
+    const hasStopped = stop(record, killAtMs, scope, pass, isNext);
     areStopped &&= hasStopped;
     if (record.role === 'sidecar') isNext &&= hasStopped;
   }
@@ -33,10 +33,10 @@ export function stopContainers(
 }
 
 /** Returns whether the container has stopped. */
-function stop(record: ContainerRecord, killAtMs: number, scope: PodScope, turn: Turn, isItsTurn: boolean): boolean {
+function stop(record: ContainerRecord, killAtMs: number, scope: PodScope, pass: SyncPass, isItsTurn: boolean): boolean {
   const { instance } = record;
   if (instance?.state !== 'running') return record.operation === null;
-  advanceProbes(record, instance, scope, turn, true);
-  stopContainer(record, scope, turn, killAtMs, `Stopping container ${record.spec.name}`, isItsTurn);
+  advanceProbes(record, instance, scope, pass, true);
+  stopContainer(record, scope, pass, killAtMs, `Stopping container ${record.spec.name}`, isItsTurn);
   return false;
 }

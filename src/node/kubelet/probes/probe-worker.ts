@@ -49,10 +49,10 @@ export class ProbeWorker {
   }
 
   /**
-   * Takes a result, or null when the runtime did not answer, which does not count. Returns whether the verdict has
+   * Takes a result, or null when the runtime did not respond, which does not count. Returns whether the verdict has
    * changed.
    */
-  answered(isSuccessful: boolean | null): boolean {
+  replied(isSuccessful: boolean | null): boolean {
     this.#isUnderWay = false;
     if (isSuccessful === null) return false;
     this.#repliesInRow = this.#lastReply === isSuccessful ? this.#repliesInRow + 1 : 1;

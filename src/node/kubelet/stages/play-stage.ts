@@ -1,5 +1,5 @@
 /**
- * Plays one stage: takes its steps in order, and repeats each write until an API server answers. Templates get the pod
+ * Plays one stage: takes its steps in order, and repeats each write until an API server responds. Templates get the pod
  * as it was when the stage was chosen.
  * Models kwok pkg/utils/lifecycle/next.go doStageSteps and pkg/kwok/controllers/stage_controller.go playStage.
  */
@@ -52,7 +52,7 @@ export function* playStage(play: StagePlay, context: PlayContext): Flow<PlayResu
 }
 
 function* takeStep(step: StageStep, { pod }: StagePlay, context: PlayContext): Flow<StepEnd> {
-  const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), because: causeIn(pod) };
+  const target = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), because: causeIn(pod) };
   const data = context.templateDataOf(context.wallMs());
   switch (step.type) {
     case 'event': {
@@ -65,7 +65,7 @@ function* takeStep(step: StageStep, { pod }: StagePlay, context: PlayContext): F
     case 'finalizers': {
       const body = finalizersPatch(step.finalizers, pod);
       if (body === null) return { type: 'done', pod: null };
-      return yield* write({ ...place, verb: 'patch', patch: 'merge', body }, context);
+      return yield* write({ ...target, verb: 'patch', patch: 'merge', body }, context);
     }
     case 'delete': {
       yield* stayVisible(pod);
@@ -76,7 +76,7 @@ function* takeStep(step: StageStep, { pod }: StagePlay, context: PlayContext): F
       const { subresource, patch } = step.patch;
       const rendered = renderPatch(step.patch, pod, data);
       if (rendered.type === 'faulty') return { type: 'failed', message: `template, ${rendered.message}` };
-      return yield* write({ ...place, verb: 'patch', patch, subresource, body: rendered.value }, context);
+      return yield* write({ ...target, verb: 'patch', patch, subresource, body: rendered.value }, context);
     }
   }
 }

@@ -58,9 +58,9 @@ export function* syncPodStatus(
 
 function* writeStatus(api: ApiServerClient, { pod, status }: DesiredPod): Flow<ApiOutcome> {
   const body = { metadata: { uid: uidOf(pod) }, status: statusPatchOf(status) };
-  const place = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), subresource: 'status' };
+  const target = { resource: pods, namespace: namespaceOf(pod), name: nameOf(pod), subresource: 'status' };
   const because = causeIn(pod);
-  return yield* api.call({ verb: 'patch', patch: 'strategic', body, because, ...place });
+  return yield* api.call({ verb: 'patch', patch: 'strategic', body, because, ...target });
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { TokenVerdict } from '../context/volume-verdict.ts';
 
 /** Share of its lifetime after which a token is renewed, and the time after which it is renewed at the latest. */
@@ -36,14 +36,14 @@ export class PodTokens {
    * Returns the token for an audience. Requests one if there is none or if it has to be renewed; `onChange` runs when
    * that request has been answered.
    */
-  find(pod: Pod, audience: string, expirationSeconds: number, turn: Turn, onChange: () => void): TokenVerdict {
+  find(pod: Pod, audience: string, expirationSeconds: number, pass: SyncPass, onChange: () => void): TokenVerdict {
     const key = `${expirationSeconds}/${audience}`;
     const cached = this.#tokens.get(key) ?? { token: null, renewAtMs: 0, isRequested: false, error: '', retryAtMs: 0 };
     this.#tokens.set(key, cached);
-    if (!cached.isRequested && turn.nowMs >= Math.max(cached.renewAtMs, cached.retryAtMs)) {
-      this.#request(cached, pod, audience, expirationSeconds, turn, onChange);
+    if (!cached.isRequested && pass.nowMs >= Math.max(cached.renewAtMs, cached.retryAtMs)) {
+      this.#request(cached, pod, audience, expirationSeconds, pass, onChange);
     }
-    if (!cached.isRequested) turn.wakeAt(Math.max(cached.renewAtMs, cached.retryAtMs));
+    if (!cached.isRequested) pass.wakeAt(Math.max(cached.renewAtMs, cached.retryAtMs));
     if (cached.token !== null) return { type: 'found', token: cached.token };
     return cached.error === '' ? { type: 'waiting' } : { type: 'missing', message: cached.error };
   }
@@ -61,7 +61,7 @@ export class PodTokens {
     pod: Pod,
     audience: string,
     expirationSeconds: number,
-    turn: Turn,
+    pass: SyncPass,
     onChange: () => void,
   ): void {
     cached.isRequested = true;
@@ -73,7 +73,7 @@ export class PodTokens {
       audience,
       expirationSeconds,
     };
-    turn.requestToken(request, (reply, later) => {
+    pass.requestToken(request, (reply, later) => {
       cached.isRequested = false;
       if (reply.type === 'issued') {
         cached.token = reply.token;

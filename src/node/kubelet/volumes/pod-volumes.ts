@@ -14,7 +14,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import type { NodeFacts } from '../context/pod-context.ts';
-import type { Turn } from '../context/turn.ts';
+import type { SyncPass } from '../context/sync-pass.ts';
 import type { VolumeSources, VolumeVerdict } from '../context/volume-verdict.ts';
 import { PodTokens } from './pod-tokens.ts';
 import { volumeContentOf } from './volume-content.ts';
@@ -80,19 +80,19 @@ export class PodVolumes {
   }
 
   /** Takes every step that is possible now; returns whether all volumes are set up. */
-  advance(pod: Pod, turn: Turn): boolean {
-    if (this.#tokens.nextAtMs() <= turn.nowMs) this.markStale();
+  advance(pod: Pod, pass: SyncPass): boolean {
+    if (this.#tokens.nextAtMs() <= pass.nowMs) this.markStale();
     let areSet = true;
     for (const volume of this.#mountedOf(pod)) {
       const state = this.#stateOf(volume.name);
-      if (state.operation === null && (state.isStale || state.reportAtMs <= turn.nowMs)) {
-        this.#setUp(pod, volume, state, turn);
+      if (state.operation === null && (state.isStale || state.reportAtMs <= pass.nowMs)) {
+        this.#setUp(pod, volume, state, pass);
       }
-      if (state.operation === null && state.reportAtMs > turn.nowMs) turn.wakeAt(state.reportAtMs);
+      if (state.operation === null && state.reportAtMs > pass.nowMs) pass.wakeAt(state.reportAtMs);
       areSet &&= state.content !== null;
     }
     // A token that is due already is renewed when the call that is under way has been answered.
-    if (this.#tokens.nextAtMs() > turn.nowMs) turn.wakeAt(this.#tokens.nextAtMs());
+    if (this.#tokens.nextAtMs() > pass.nowMs) pass.wakeAt(this.#tokens.nextAtMs());
     return areSet;
   }
 
@@ -117,33 +117,33 @@ export class PodVolumes {
     return state;
   }
 
-  #setUp(pod: Pod, volume: Volume, state: VolumeState, turn: Turn): void {
+  #setUp(pod: Pod, volume: Volume, state: VolumeState, pass: SyncPass): void {
     state.isStale = false;
-    const verdict = volumeContentOf(volume, this.#sourcesOf(pod, turn));
+    const verdict = volumeContentOf(volume, this.#sourcesOf(pod, pass));
     if (verdict.type === 'waiting') return clearError(state);
     if (verdict.type === 'missing') {
       const text = verdict.isOfClaim
         ? unmountedError(volume.name, `failed to process volumes=[${volume.name}]: ${verdict.message}`)
         : setUpError(volume.name, verdict.message);
-      return this.#reportError(state, text, 0, turn);
+      return this.#reportError(state, text, 0, pass);
     }
     state.attachment = verdict.attachment;
     const isDetached = verdict.attachment !== '' && !this.#facts.isAttached(verdict.attachment);
     if (isDetached && state.content === null) {
       const text = unmountedError(volume.name, 'failed to process volumes=[]: timed out waiting for the condition');
-      this.#reportError(state, text, this.#facts.limits.attachPatienceMs, turn);
+      this.#reportError(state, text, this.#facts.limits.attachPatienceMs, pass);
     } else if (state.content !== null && state.content === digestOf(verdict.content)) clearError(state);
-    else this.#passToRuntime(pod, volume.name, verdict, state, turn);
+    else this.#passToRuntime(pod, volume.name, verdict, state, pass);
     return undefined;
   }
 
-  #sourcesOf(pod: Pod, turn: Turn): VolumeSources {
+  #sourcesOf(pod: Pod, pass: SyncPass): VolumeSources {
     const { objects } = this.#facts;
     return {
       pod,
       place: this.#facts,
       objects,
-      token: (audience, seconds) => this.#tokens.find(pod, audience, seconds, turn, () => this.markStale()),
+      token: (audience, seconds) => this.#tokens.find(pod, audience, seconds, pass, () => this.markStale()),
     };
   }
 
@@ -152,12 +152,12 @@ export class PodVolumes {
     name: string,
     { content }: Extract<VolumeVerdict, { type: 'found' }>,
     state: VolumeState,
-    turn: Turn,
+    pass: SyncPass,
   ): void {
     assert(state.operation === null, 'a volume is set up by one call at a time', { name });
     const operation = {};
     state.operation = operation;
-    turn.call('setVolume', { podUid: uidOf(pod), name, content }, (reply, later) => {
+    pass.call('setVolume', { podUid: uidOf(pod), name, content }, (reply, later) => {
       if (state.operation !== operation) return;
       state.operation = null;
       if (reply.type === 'done') {
@@ -173,17 +173,17 @@ export class PodVolumes {
   /**
    * Reports by events why a volume cannot be set up: the first after `timeoutMs`, the next after waits that double.
    */
-  #reportError(state: VolumeState, error: string, timeoutMs: number, turn: Turn): void {
+  #reportError(state: VolumeState, error: string, timeoutMs: number, pass: SyncPass): void {
     const { mountRetryMinMs, mountRetryMaxMs } = this.#facts.limits;
     if (state.error !== error) {
       state.error = error;
       state.backoffMs = 0;
-      state.reportAtMs = turn.nowMs + timeoutMs;
+      state.reportAtMs = pass.nowMs + timeoutMs;
     }
-    if (turn.nowMs < state.reportAtMs) return;
-    turn.event('Warning', 'FailedMount', error);
+    if (pass.nowMs < state.reportAtMs) return;
+    pass.event('Warning', 'FailedMount', error);
     state.backoffMs = nextBackoffMs(state.backoffMs, mountRetryMinMs, mountRetryMaxMs);
-    state.reportAtMs = turn.nowMs + state.backoffMs;
+    state.reportAtMs = pass.nowMs + state.backoffMs;
   }
 }
 

@@ -5,7 +5,7 @@
 
 import type { ApiServerClient } from '../../../kubernetes/client/api-client.ts';
 import { type Flow, sleep } from '../../../runtime/actor/flow.ts';
-import type { TokenReply } from '../context/turn.ts';
+import type { TokenReply } from '../context/sync-pass.ts';
 import type { TokenRequest } from '../context/volume-verdict.ts';
 
 const accounts = { group: '', version: 'v1', resource: 'serviceaccounts' };
@@ -23,9 +23,9 @@ export function* requestToken(api: ApiServerClient, request: TokenRequest, retry
       boundObjectRef: { apiVersion: 'v1', kind: 'Pod', ...pod },
     },
   };
-  const place = { resource: accounts, namespace, name: account, subresource: 'token' };
+  const target = { resource: accounts, namespace, name: account, subresource: 'token' };
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-    const reply = yield* api.call({ ...place, verb: 'create', body });
+    const reply = yield* api.call({ ...target, verb: 'create', body });
     if (reply.type === 'refused') return { type: 'refused', message: reply.status.message ?? '' };
     if (reply.type === 'done') {
       const { spec, status } = reply.object as { spec?: { expirationSeconds?: number }; status?: { token?: string } };

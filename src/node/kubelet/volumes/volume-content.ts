@@ -18,7 +18,7 @@ import type {
 } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
 import type { VolumeFile } from '../../../kubernetes/protocol/runtime.ts';
-import { metadataField, type PodPlace, resourceField } from '../context/downward.ts';
+import { metadataField, type PodHost, resourceField } from '../context/downward.ts';
 import {
   foundVolume,
   missing,
@@ -122,10 +122,10 @@ function downwardFiles(
 function resourceOf(
   reference: NonNullable<DownwardVolumeFile['resourceFieldRef']>,
   pod: Pod,
-  place: PodPlace,
+  location: PodHost,
 ): string | undefined {
   const container = containersOf(pod).find(({ name }) => name === reference.containerName);
-  return container === undefined ? undefined : resourceField(reference, container, pod, place);
+  return container === undefined ? undefined : resourceField(reference, container, pod, location);
 }
 
 function projectedFiles(

@@ -102,7 +102,7 @@ export class GrpcClient {
     const deadline = Date.now() + timeoutMs;
     return client.makeUnaryRequest(method, toBuffer, asItIs, bytes, { deadline }, (error, reply) => {
       if (error !== null) this.#fail(call, error, true);
-      else if (this.#calls.delete(call)) this.#emit({ type: 'answered', call, bytes: reply ?? new Uint8Array(0) });
+      else if (this.#calls.delete(call)) this.#emit({ type: 'replied', call, bytes: reply ?? new Uint8Array(0) });
     });
   }
 

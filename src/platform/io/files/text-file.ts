@@ -31,8 +31,8 @@ export function unreadableText(path: string, { code = '', message }: NodeJS.Errn
 }
 
 /** Resolves with the text of a file. Rejects with TextFileError. Its message begins with the full path. */
-export async function readTextFile(place: string | URL, bytesMax = textBytesMax): Promise<string> {
-  const path = place instanceof URL ? fileURLToPath(place) : resolve(place);
+export async function readTextFile(location: string | URL, bytesMax = textBytesMax): Promise<string> {
+  const path = location instanceof URL ? fileURLToPath(location) : resolve(location);
   const bytes = await readAtMost(path, bytesMax).catch((error: NodeJS.ErrnoException) => {
     throw new TextFileError(unreadableText(path, error), error.code);
   });

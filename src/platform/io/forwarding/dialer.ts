@@ -1,4 +1,6 @@
-/** The Dialer port on an HTTP server that answers CONNECT. Other threads find it in the port table of the cluster. */
+/**
+ * The Dialer port on an HTTP server that responds to CONNECT. Other threads find it in the port table of the cluster.
+ */
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { threadId } from 'node:worker_threads';

@@ -1,6 +1,6 @@
 /**
  * Connects to an endpoint: directly, through the dialer if it is a simulated pod, or through the tunnel of the machine
- * that has it. Dialer and tunnel are servers of the same cluster that answer CONNECT (RFC 9110 section 9.3.6).
+ * that has it. Dialer and tunnel are servers of the same cluster that respond to CONNECT (RFC 9110 section 9.3.6).
  */
 import { type ClientRequest, request as plainRequest } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
@@ -25,7 +25,7 @@ interface DirectOptions {
 const serverName = 'kubernetes';
 
 /**
- * Calls exactly one of `connected` and `failed`, the latter also if the endpoint does not answer in time. The socket
+ * Calls exactly one of `connected` and `failed`, the latter also if the endpoint does not respond in time. The socket
  * allows half-open connections.
  */
 export function connectEndpoint(

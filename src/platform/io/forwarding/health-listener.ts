@@ -1,5 +1,5 @@
 /**
- * Answers the health checks of load balancers, which ask a node whether it has endpoints of a Service.
+ * Responds to the health checks of load balancers, which ask a node whether it has endpoints of a Service.
  * Models kubernetes pkg/proxy/healthcheck/service_health.go.
  */
 import { createServer, type Server } from 'node:http';

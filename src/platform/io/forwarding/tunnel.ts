@@ -1,4 +1,4 @@
-/** The Tunnel port on an HTTPS server that answers CONNECT, and upgrades to `connect-udp` for datagrams. */
+/** The Tunnel port on an HTTPS server that responds to CONNECT, and upgrades to `connect-udp` for datagrams. */
 import { createServer, type Server, type ServerOptions } from 'node:https';
 import { isIPv4, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';

@@ -83,7 +83,7 @@ class ExtensionExchange {
     const head = { id, status: response.statusCode ?? 0, headers: responseHeaders(response) };
     const failed = (message: string): void => this.#fail(message);
     if (isStreamed) return this.#stream(response, head);
-    const whole = (bytes: Uint8Array): void => this.#complete({ type: 'answered', ...head, bytes });
+    const whole = (bytes: Uint8Array): void => this.#complete({ type: 'replied', ...head, bytes });
     return readWhole(response, responseBytesMax, whole, failed);
   }
 

@@ -42,7 +42,7 @@ export class ForwardedExchange {
   forward(command: ForwardCommand): void {
     const { headers, prefix } = command;
     this.#upstream.open(command, this.#request.method, { ...headers, ...framingOf(this.#request) }, (upstream) => {
-      upstream.on('response', (reply) => this.#answered(reply, prefix, headers['host'] ?? ''));
+      upstream.on('response', (reply) => this.#replied(reply, prefix, headers['host'] ?? ''));
       upstream.on('information', () => {});
       sendBody(this.#request, upstream);
     });
@@ -81,7 +81,7 @@ export class ForwardedExchange {
     this.#request.resume();
   }
 
-  #answered(reply: IncomingMessage, prefix: string, host: string): void {
+  #replied(reply: IncomingMessage, prefix: string, host: string): void {
     const { statusCode = 502, rawHeaders } = reply;
     const headers = returnedHeaders(rawHeaders, prefix, host);
     const steps =

@@ -47,7 +47,7 @@ export function openHttpsListener(emit: Emit): Port<ListenerCommand> {
 
 /** The time for which a stopping server still serves everything. */
 const lingerMs = 50;
-/** HTTP/1.1 has no flow control, so TLS would encrypt a large answer in one turn. */
+/** HTTP/1.1 has no flow control, so TLS would encrypt a large reply in one turn. */
 const pieceBytes = 1024 * 1024;
 
 class HttpsListener {

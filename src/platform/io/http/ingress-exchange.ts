@@ -23,7 +23,7 @@ type IngressResponse = ServerResponse | Http2ServerResponse;
 
 export interface IngressExchange {
   forward(endpoint: SocketAddress): void;
-  answer(status: number, text: string): void;
+  respond(status: number, text: string): void;
   /** Called when the client has disconnected. */
   close(): void;
 }
@@ -104,7 +104,7 @@ export class PlainExchange implements IngressExchange {
     this.#backend.connect(endpoint, (socket) => this.#send(socket));
   }
 
-  answer(status: number, text: string): void {
+  respond(status: number, text: string): void {
     if (this.#response.headersSent || this.#response.destroyed) return;
     const body = Buffer.from(text);
     const headers = { 'content-type': 'text/plain; charset=utf-8', 'content-length': body.length };
@@ -127,7 +127,7 @@ export class PlainExchange implements IngressExchange {
         headers: { ...passedHeaders(this.#request, this.#isSecure), ...framingOf(this.#request), connection: 'close' },
         createConnection: () => socket,
       });
-      upstream.on('response', (respond) => this.#answered(respond));
+      upstream.on('response', (respond) => this.#replied(respond));
       // After the response has begun, its own stream reports errors.
       upstream.on('error', () => {
         if (!this.#hasResponded) this.#broken(502, 'the backend broke the connection off');
@@ -142,7 +142,7 @@ export class PlainExchange implements IngressExchange {
     }
   }
 
-  #answered(respond: IncomingMessage): void {
+  #replied(respond: IncomingMessage): void {
     this.#hasResponded = true;
     const response = this.#response as ServerResponse;
     keepUntilSent(this.#request, response);
@@ -162,7 +162,7 @@ export class PlainExchange implements IngressExchange {
   #broken(status: number, text: string): void {
     this.#backend.close();
     if (this.#response.headersSent) breakOff(this.#request, this.#response);
-    else this.answer(status, `${text}\n`);
+    else this.respond(status, `${text}\n`);
   }
 }
 
@@ -193,7 +193,7 @@ export class UpgradeExchange implements IngressExchange {
     this.#backend.connect(endpoint, (socket) => this.#send(socket));
   }
 
-  answer(status: number, text: string): void {
+  respond(status: number, text: string): void {
     this.#passed.respond(status, { 'content-type': 'text/plain; charset=utf-8' }, Buffer.from(text));
   }
 
@@ -212,6 +212,6 @@ export class UpgradeExchange implements IngressExchange {
 
   #broken(): void {
     this.#backend.close();
-    this.answer(502, 'the backend broke the connection off\n');
+    this.respond(502, 'the backend broke the connection off\n');
   }
 }

@@ -69,7 +69,7 @@ class IngressServer {
       case 'forward':
         return this.#exchanges.get(command.exchange)?.forward(command);
       case 'answer':
-        return this.#exchanges.get(command.exchange)?.answer(command.status, command.text);
+        return this.#exchanges.get(command.exchange)?.respond(command.status, command.text);
       default:
         return unreachable(command);
     }

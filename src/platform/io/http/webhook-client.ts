@@ -61,7 +61,7 @@ class WebhookExchange {
     const { id, responseBytesMax } = this.#command;
     const { statusCode: status = 0, headers } = response;
     const contentType = headers['content-type'] ?? '';
-    const whole = (bytes: Uint8Array): void => this.#complete({ type: 'answered', id, status, contentType, bytes });
+    const whole = (bytes: Uint8Array): void => this.#complete({ type: 'replied', id, status, contentType, bytes });
     readWhole(response, responseBytesMax, whole, (message) => this.#fail(message));
   }
 

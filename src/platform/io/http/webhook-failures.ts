@@ -31,9 +31,9 @@ export function failureText(error: NodeJS.ErrnoException, { host, port }: Target
   // If a name has several addresses, the error contains one error for each.
   const [first] = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [];
   const { code = '', message } = first ?? error;
-  const place = isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
+  const address = isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
   const refusal = connectTexts[code];
-  if (refusal !== undefined) return `dial tcp ${place}: connect: ${refusal}`;
+  if (refusal !== undefined) return `dial tcp ${address}: connect: ${refusal}`;
   if (code === 'ENOTFOUND') return `dial tcp: lookup ${host}: no such host`;
   if (code === 'EAI_AGAIN') return `dial tcp: lookup ${host}: temporary failure in name resolution`;
   const problem = certificateTexts[code];

@@ -10,7 +10,7 @@ import type { ImageStore } from '../images/image-store.ts';
 import { LinuxContainers } from '../linux/linux-containers.ts';
 import { blockerOfContainers } from '../linux/node-namespaces.ts';
 import type { ProgramFolders } from '../programs/folders.ts';
-import type { Program } from '../programs/program.ts';
+import type { RunningProgram } from '../programs/running-program.ts';
 import type { BuildCache } from './build-cache.ts';
 import { type NewEntry, type StoredLayer, writeLayer } from './layer-writer.ts';
 
@@ -110,7 +110,7 @@ export class BuildContainers {
 
   #start(container: string, image: string, { argv, env, workingDirectory, line }: RunStep): Promise<number> {
     return new Promise((resolve, reject) => {
-      let program: Program | null = null;
+      let program: RunningProgram | null = null;
       program = this.#containers.start(
         0,
         {

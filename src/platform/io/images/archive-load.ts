@@ -9,7 +9,7 @@ import { registryUrl } from '../../../node/images/reference.ts';
 import {
   type ListedImage,
   listImages,
-  type RegistryPlace,
+  type RegistryEndpoint,
   uploadBlob,
   uploadManifests,
 } from '../../../node/images/upload-flow.ts';
@@ -23,7 +23,7 @@ export interface LoadedImage extends ImageName {
 type NamedImage = ArchivedImage & { readonly name: ImageName };
 
 /** Returns a registry with the credentials of its owner. `scope` is the one for tokens. */
-export function placeOf(registry: string, owner: Credential | null, scope = 'registry:catalog:*'): RegistryPlace {
+export function endpointOf(registry: string, owner: Credential | null, scope = 'registry:catalog:*'): RegistryEndpoint {
   const url = registryUrl(registry);
   return { registry, url, session: sessionOf(owner === null ? [] : [owner], scope, url) };
 }
@@ -33,7 +33,7 @@ export function placeOf(registry: string, owner: Credential | null, scope = 'reg
  * is no archive of images, or with the error of the registry.
  */
 export async function loadArchive(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   file: string,
   name: string | null,
 ): Promise<readonly LoadedImage[]> {
@@ -51,19 +51,19 @@ export async function loadArchive(
     const needing = repositories.get(digest);
     // Only the first copy of a file is needed.
     repositories.delete(digest);
-    await store(place, digest, [...(needing ?? [])], new EntryBytes(pieces));
+    await store(endpoint, digest, [...(needing ?? [])], new EntryBytes(pieces));
   }
   const loaded: LoadedImage[] = [];
   for (const image of images) {
-    const { digest } = mustSucceed(await runUpload(uploadManifests(place, image.name, image.manifests)));
+    const { digest } = mustSucceed(await runUpload(uploadManifests(endpoint, image.name, image.manifests)));
     loaded.push({ ...image.name, digest });
   }
   return loaded;
 }
 
 /** Lists the images of a registry. Rejects with the error of the registry. */
-export async function listRegistry(place: RegistryPlace): Promise<readonly ListedImage[]> {
-  return mustSucceed(await runUpload(listImages(place))).images;
+export async function listRegistry(endpoint: RegistryEndpoint): Promise<readonly ListedImage[]> {
+  return mustSucceed(await runUpload(listImages(endpoint))).images;
 }
 
 function withNames(file: string, images: readonly ArchivedImage[], name: string | null): readonly NamedImage[] {
@@ -95,14 +95,14 @@ function repositoriesOf(images: readonly NamedImage[]): Map<string, Set<string>>
 
 /** Uploads a blob to the first repository. The registry copies it to the others. */
 async function store(
-  place: RegistryPlace,
+  endpoint: RegistryEndpoint,
   digest: string,
   repositories: readonly string[],
   content: EntryBytes,
 ): Promise<void> {
   const [first = null] = repositories;
   for (const repository of repositories) {
-    const problem = await runUpload(uploadBlob(place, repository, digest, repository === first ? null : first), () =>
+    const problem = await runUpload(uploadBlob(endpoint, repository, digest, repository === first ? null : first), () =>
       content.read(),
     );
     if (problem !== null) throw new Error(problem.message);

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { Header } from 'tar';
 import type { ImageReference } from '../../../node/images/reference.ts';
 import { type SavedImage, type SaveResponse, type SaveStep, saveImage } from '../../../node/images/save-flow.ts';
-import type { RegistryPlace } from '../../../node/images/upload-flow.ts';
+import type { RegistryEndpoint } from '../../../node/images/upload-flow.ts';
 import { prepareOutputFile } from '../files/output-file.ts';
 import { ownArchitecture } from './architecture.ts';
 import { download, request } from './registry-client.ts';
@@ -19,7 +19,11 @@ const { signal } = new AbortController();
  * Saves an image. Afterwards, `file` is complete, or is as it was before. Rejects with the error of the registry or of
  * the file system.
  */
-export async function saveArchive(place: RegistryPlace, reference: ImageReference, file: string): Promise<SavedImage> {
+export async function saveArchive(
+  endpoint: RegistryEndpoint,
+  reference: ImageReference,
+  file: string,
+): Promise<SavedImage> {
   const there = await stat(file).catch(() => null);
   if (there !== null && !there.isFile())
     throw new Error(`${file} is not a regular file, so no archive can be saved there`);
@@ -27,7 +31,7 @@ export async function saveArchive(place: RegistryPlace, reference: ImageReferenc
   const draft = `${file}.draft`;
   try {
     await writeFile(draft, '');
-    const flow = saveImage(place, reference, ownArchitecture);
+    const flow = saveImage(endpoint, reference, ownArchitecture);
     let next = flow.next();
     while (next.done !== true) next = flow.next(await perform(draft, next.value));
     if (next.value.type === 'failed') throw new Error(next.value.message);

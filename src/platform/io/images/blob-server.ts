@@ -130,10 +130,10 @@ class BlobServer {
   }
 
   /** Replaces a file atomically. After a crash, it has either the old or the new content. */
-  async #settle(draft: string, place: string): Promise<void> {
+  async #settle(draft: string, path: string): Promise<void> {
     const file = await open(draft, 'r+');
     await file.sync().finally(() => file.close());
-    await replaceFile(draft, place);
+    await replaceFile(draft, path);
   }
 
   #remove(part: 'uploads' | 'blobs', name: string): void {

@@ -57,9 +57,9 @@ export async function pushLayers(
   const { registry, repository, tag } = reference;
   const url = registryUrl(registry);
   const session = sessionOf(credentials, `repository:${repository}:pull,push`, url);
-  const place = { registry, url, session };
+  const endpoint = { registry, url, session };
   const store = async (digest: string, read: ReadPart): Promise<void> => {
-    const problem = await runUpload(uploadBlob(place, repository, digest, null), read);
+    const problem = await runUpload(uploadBlob(endpoint, repository, digest, null), read);
     if (problem !== null) throw new Error(problem.message);
   };
   for (const { digest, file } of layers) await withParts(file, (read) => store(digest, read));
@@ -69,7 +69,7 @@ export async function pushLayers(
   const bytes = manifestOf({ digest, sizeBytes: config.length }, layers);
   const name = { repository, tag: tag ?? 'latest' };
   const stored = mustSucceed(
-    await runUpload(uploadManifests(place, name, [{ digest: null, mediaType: manifestType, bytes }])),
+    await runUpload(uploadManifests(endpoint, name, [{ digest: null, mediaType: manifestType, bytes }])),
   );
   return imageIdOf(reference, stored.digest);
 }

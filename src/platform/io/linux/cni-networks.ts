@@ -35,7 +35,7 @@ umount -l "$1"/*.net 2>/dev/null
 rm -rf "$1"
 `;
 
-export interface CniPlace {
+export interface CniAttachment {
   /** The address that the plugins gave to the pod. */
   readonly address: string;
   /** True if a plugin makes the host ports of the pod available. */
@@ -63,11 +63,11 @@ export class CniNetworks {
   }
 
   /** Connects a pod. `namespace` is the file of its network namespace. Rejects with a message for users. */
-  async add(node: NodeNamespaces, sandbox: string, namespace: string, spec: SandboxSpec): Promise<CniPlace> {
+  async add(node: NodeNamespaces, sandbox: string, namespace: string, spec: SandboxSpec): Promise<CniAttachment> {
     try {
-      const place = await this.#add(node, sandbox, namespace, spec);
+      const attachment = await this.#add(node, sandbox, namespace, spec);
       this.#problem = null;
-      return place;
+      return attachment;
     } catch (error) {
       this.#problem = (error as Error).message;
       await this.remove(node, sandbox);
@@ -75,7 +75,7 @@ export class CniNetworks {
     }
   }
 
-  async #add(node: NodeNamespaces, sandbox: string, namespace: string, spec: SandboxSpec): Promise<CniPlace> {
+  async #add(node: NodeNamespaces, sandbox: string, namespace: string, spec: SandboxSpec): Promise<CniAttachment> {
     const network = this.#network();
     const folder = this.#makeFolder(node);
     const own = join(folder, `${sandbox}.net`);

@@ -12,7 +12,12 @@ import type { ProgramLimits } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerLimits } from '../../../node/oci/resources.ts';
 import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { ChildStreams } from '../programs/child-streams.ts';
-import { exitCodes, type Program, type ProgramListener, type ProgramUsage } from '../programs/program.ts';
+import {
+  exitCodes,
+  type ProgramListener,
+  type ProgramUsage,
+  type RunningProgram,
+} from '../programs/running-program.ts';
 import { type NodeNamespaces, quoted, textOf, toolPath } from './node-namespaces.ts';
 
 export interface ContainerProgramOptions {
@@ -51,7 +56,7 @@ for round in 1 2; do
 done
 `;
 
-export class ContainerProgram implements Program {
+export class ContainerProgram implements RunningProgram {
   readonly #options: ContainerProgramOptions;
   readonly #child: ChildProcess;
   readonly #streams: ChildStreams;

@@ -13,8 +13,8 @@ import { commandLineOf } from '../../../node/images/launch.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference, withRegistry } from '../../../node/images/reference.ts';
 import { signalNumber, signalProblem } from '../../../node/images/stop-signal.ts';
-import type { NodePlace } from '../../../node/network/fault-rules.ts';
-import { hostPortPlaces } from '../../../node/network/host-ports.ts';
+import type { NodeAddresses } from '../../../node/network/fault-rules.ts';
+import { hostPortBindings } from '../../../node/network/host-ports.ts';
 import { capabilitiesIn } from '../../../node/oci/capabilities.ts';
 import {
   type Counted,
@@ -33,9 +33,9 @@ import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import type { ProgramFolders } from '../programs/folders.ts';
 import { accountsBytesMax } from '../programs/limits.ts';
 import { readEndWithin } from '../programs/open-within.ts';
-import type { Program, ProgramListener, ProgramUsage } from '../programs/program.ts';
 import type { FindImage, FoundImage, MakeFolder, ProgramRuntime } from '../programs/program-runtime.ts';
 import { throughLinks } from '../programs/root-files.ts';
+import type { ProgramListener, ProgramUsage, RunningProgram } from '../programs/running-program.ts';
 import { CniNetworks } from './cni-networks.ts';
 import { type ContainerChanges, changesOf } from './container-changes.ts';
 import { ContainerProgram, type ContainerProgramOptions, filesOf } from './container-program.ts';
@@ -43,7 +43,7 @@ import { machineDevices, makeContainerRoot, openVolumes, withRoot } from './cont
 import { makeImageVolumes } from './image-volumes.ts';
 import { blockerOfContainers, isInUserNamespace, NodeNamespaces, textOf } from './node-namespaces.ts';
 import { PacketRules } from './packet-rules.ts';
-import { linkOf, makePodNamespaces, type PodPlace, removePodNamespaces } from './pod-namespaces.ts';
+import { linkOf, makePodNamespaces, type PodNamespaces, removePodNamespaces } from './pod-namespaces.ts';
 import { securityOf } from './security-profiles.ts';
 import { bindParts } from './volume-parts.ts';
 
@@ -69,16 +69,16 @@ export class LinuxContainers implements ProgramRuntime {
   /** Null for the built-in network. */
   readonly #cni: CniNetworks | null;
   readonly #hostPorts = new HostPorts();
-  readonly #sandboxes = new Map<string, PodPlace>();
+  readonly #sandboxes = new Map<string, PodNamespaces>();
   readonly #containers = new Map<string, Container>();
   #creating: Promise<NodeNamespaces> | undefined;
   #node: NodeNamespaces | undefined;
   #isClosed = false;
 
-  constructor(folders: ProgramFolders, place: NodePlace, images: ImageStore, cni: CniSettings | null = null) {
+  constructor(folders: ProgramFolders, node: NodeAddresses, images: ImageStore, cni: CniSettings | null = null) {
     this.#folders = folders;
-    this.#nodeAddress = place.address;
-    this.#rules = new PacketRules(place);
+    this.#nodeAddress = node.address;
+    this.#rules = new PacketRules(node);
     this.#images = images;
     this.#cni = cni === null ? null : new CniNetworks(cni);
   }
@@ -108,10 +108,10 @@ export class LinuxContainers implements ProgramRuntime {
       if (cni === null) await this.#openPorts(sandbox, spec, address);
       const node = await this.#makeNamespaces(sandbox, spec, cni !== null);
       if (cni === null) return null;
-      const place = await cni.add(node, sandbox, join(this.#sandboxFolder(sandbox), 'net'), spec);
-      this.#rules.setOuterAddress(linkOf(node, this.#sandboxFolder(sandbox)), place.address);
-      if (!place.hasPorts) await this.#openPorts(sandbox, spec, place.address);
-      return place.address;
+      const attachment = await cni.add(node, sandbox, join(this.#sandboxFolder(sandbox), 'net'), spec);
+      this.#rules.setOuterAddress(linkOf(node, this.#sandboxFolder(sandbox)), attachment.address);
+      if (!attachment.hasPorts) await this.#openPorts(sandbox, spec, attachment.address);
+      return attachment.address;
     } catch (error) {
       await this.removeSandbox(sandbox);
       throw error;
@@ -119,8 +119,8 @@ export class LinuxContainers implements ProgramRuntime {
   }
 
   #openPorts(sandbox: string, { portMappings }: SandboxSpec, address: string | null): Promise<void> {
-    const places = address === null ? [] : hostPortPlaces(portMappings, address, this.#nodeAddress);
-    return this.#hostPorts.open(sandbox, places);
+    const bindings = address === null ? [] : hostPortBindings(portMappings, address, this.#nodeAddress);
+    return this.#hostPorts.open(sandbox, bindings);
   }
 
   async #makeNamespaces(sandbox: string, spec: SandboxSpec, hasCni: boolean): Promise<NodeNamespaces> {
@@ -189,12 +189,12 @@ export class LinuxContainers implements ProgramRuntime {
   }
 
   /** Starts the program of a container, or another command in it. Throws an error with a message for users. */
-  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
     if (spec.type !== 'containers') throw new Error(`a program of the type ${spec.type} is not a Linux container`);
     const { linux } = spec;
     const container = this.#containers.get(spec.container);
-    const place = this.#sandboxes.get(linux.sandbox);
-    if (container === undefined || place === undefined || this.#node === undefined) {
+    const location = this.#sandboxes.get(linux.sandbox);
+    if (container === undefined || location === undefined || this.#node === undefined) {
       throw new Error(`the container ${spec.container} has ended`);
     }
     const { config } = container.image;
@@ -213,8 +213,8 @@ export class LinuxContainers implements ProgramRuntime {
       root: join(container.folder, 'root'),
       hostname: spec.hostname,
       binds: container.binds,
-      sharedMemory: place.sharedMemory,
-      namespaces: { ...place, pid: this.#pidNamespaceOf(place, linux.target) },
+      sharedMemory: location.sharedMemory,
+      namespaces: { ...location, pid: this.#pidNamespaceOf(location, linux.target) },
       cgroup: isInUserNamespace() ? null : `${this.#node.cgroup}/${spec.container}`,
       limits: { ...linux, memoryLimitBytes: spec.memoryLimitBytes },
       counted: countedBy(this.#node),
@@ -260,10 +260,10 @@ export class LinuxContainers implements ProgramRuntime {
 
   /** Returns the process namespace for a new container. Throws if it must join one that does not exist. */
   #pidNamespaceOf(
-    place: PodPlace,
+    location: PodNamespaces,
     target: Extract<ProgramSpec, { type: 'containers' }>['linux']['target'],
   ): string | null {
-    if (target === undefined || place.pid !== 'own') return place.pid;
+    if (target === undefined || location.pid !== 'own') return location.pid;
     const pid = this.#containers.get(target.container ?? '')?.pid ?? null;
     if (pid === null) throw new Error(`the target container "${target.name}" is not running`);
     return `/proc/${pid}/ns/pid`;

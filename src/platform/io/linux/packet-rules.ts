@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as setTimeoutAsync } from 'node:timers/promises';
 import { noTunnels, type RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import { type NodePlace } from '../../../node/network/fault-rules.ts';
+import { type NodeAddresses } from '../../../node/network/fault-rules.ts';
 import { type PacketRulesInput, type PodLink, packetRules } from '../../../node/network/packet-rules.ts';
 import { RefusedRules } from '../../../node/network/refused-rules.ts';
 import { noPodFaults, type PodFaults } from '../../../runtime/ports/pod-faults.ts';
@@ -18,7 +18,7 @@ const writeEveryMs = 20;
 const loadAttemptsMax = 100;
 
 export class PacketRules {
-  readonly #place: NodePlace;
+  readonly #addresses: NodeAddresses;
   readonly #pods = new Map<string, PodLink>();
   readonly #refused = new RefusedRules();
   #routes: RouteChanges = { isWhole: true, set: [], removed: [] };
@@ -34,8 +34,8 @@ export class PacketRules {
   #faultChanges = 0;
   #faultError: string | null = null;
 
-  constructor(place: NodePlace) {
-    this.#place = place;
+  constructor(node: NodeAddresses) {
+    this.#addresses = node;
   }
 
   /** Adds the link of a new pod. Throws if the last rules were refused. */
@@ -140,12 +140,12 @@ export class PacketRules {
     return {
       table: tableOf(node),
       linkPrefix: node.linkPrefix,
-      nodeAddress: this.#place.address,
+      nodeAddress: this.#addresses.address,
       pods,
       routes: set,
       limits,
       tunnels,
-      faults: { faults: this.#faults, place: this.#place, version: this.#versionChain },
+      faults: { faults: this.#faults, place: this.#addresses, version: this.#versionChain },
     };
   }
 

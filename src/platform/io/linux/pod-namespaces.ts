@@ -20,7 +20,7 @@ import { sysctlFile } from '../../../node/oci/sysctls.ts';
 import type { NodeNamespaces } from './node-namespaces.ts';
 
 /** The paths of a pod's namespaces. Null means that the pod uses that of the machine. */
-export interface PodPlace {
+export interface PodNamespaces {
   readonly network: string | null;
   readonly ipc: string | null;
   readonly uts: string | null;
@@ -109,7 +109,7 @@ export async function makePodNamespaces(
   { hostname, address, namespaces }: SandboxSpec,
   nodeAddress: string,
   hasCni: boolean,
-): Promise<PodPlace> {
+): Promise<PodNamespaces> {
   if (address !== null && !isIPv4(address)) throw new Error(`a pod needs an IPv4 address, not ${address}`);
   mkdirSync(join(folder, 'shm'), { recursive: true, mode: 0o755 });
   for (const name of ['net', 'ipc', 'uts', 'pid']) writeFileSync(join(folder, name), '');

@@ -43,11 +43,11 @@ export async function bindParts(
       const file = openWithin(source, subPath, { makes: true, root: node.pathOf('') });
       if (file === null) throw new Error(`subPath "${subPath}" leads out of its volume`);
       files.push(file);
-      const place = join(folder, String(places.length));
-      places.push(place);
-      if (fstatSync(file).isDirectory()) mkdirSync(place);
-      else writeFileSync(place, '');
-      return { ...mount, source: place };
+      const path = join(folder, String(places.length));
+      places.push(path);
+      if (fstatSync(file).isDirectory()) mkdirSync(path);
+      else writeFileSync(path, '');
+      return { ...mount, source: path };
     });
     if (places.length > 0) await bind(node, files, places);
     return placed;

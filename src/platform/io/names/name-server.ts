@@ -41,7 +41,7 @@ class NameServer {
   readonly #emit: Emit;
   readonly #connections = new QuestionConnections((message, reply) => this.#ask(message, messageBytesMax, reply));
   /** The functions that close the listeners. */
-  readonly #places = new Set<() => void>();
+  readonly #closers = new Set<() => void>();
   readonly #asked = new Map<number, Asked>();
   #lastQuery = 0;
   #isClosed = false;
@@ -64,7 +64,7 @@ class NameServer {
 
   close(): void {
     this.#isClosed = true;
-    for (const close of this.#places) close();
+    for (const close of this.#closers) close();
     this.#connections.close();
     this.#machine.close();
   }
@@ -75,20 +75,20 @@ class NameServer {
     this.#connections.serve(server);
     socket.on('message', (message, from) =>
       this.#ask(message, null, (bytes) => {
-        if (bytes.length > 0 && this.#places.has(close)) socket.send(bytes, from.port, from.address, () => {});
+        if (bytes.length > 0 && this.#closers.has(close)) socket.send(bytes, from.port, from.address, () => {});
       }),
     );
     const fail = ({ message }: Error, at = port): void => {
-      if (this.#isClosed || !this.#places.has(close)) return;
+      if (this.#isClosed || !this.#closers.has(close)) return;
       close();
       this.#emit({ type: 'failed', host, port: at, message });
     };
     const close = (): void => {
-      this.#places.delete(close);
+      this.#closers.delete(close);
       server.close();
       socket.close();
     };
-    this.#places.add(close);
+    this.#closers.add(close);
     try {
       server.listen(port, host);
       await once(server, 'listening');

@@ -4,9 +4,9 @@
  */
 import { connect, type Socket } from 'node:net';
 import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
-import type { Program, ProgramListener } from './program.ts';
+import type { ProgramListener, RunningProgram } from './running-program.ts';
 
-export class ConnectionProgram implements Program {
+export class ConnectionProgram implements RunningProgram {
   readonly #socket: Socket;
   #outputBytes = 0;
   #isConnected = false;

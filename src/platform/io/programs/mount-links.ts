@@ -17,23 +17,23 @@ export async function linkMount(root: string, mount: LinkedMount, isForProcess: 
   if (containerPath.isRoot) throw new Error('a volume cannot be mounted at /');
   // A mount inside another mount gets no link. Worker programs know all mounts, but a process only sees the outer one.
   if (hasLinkOnWay(root, containerPath.parent)) return;
-  const place = containerPath.below(root);
+  const path = containerPath.below(root);
   await mkdir(containerPath.parent.below(root), { recursive: true });
-  await rm(place, { recursive: true, force: true });
-  if (system.hasSymbolicLinks) await symlink(source, place);
-  else if (isForProcess) await linkWithoutRight(mount, place);
-  else if (statSync(source).isDirectory()) await mkdir(place);
-  else await writeFile(place, '');
+  await rm(path, { recursive: true, force: true });
+  if (system.hasSymbolicLinks) await symlink(source, path);
+  else if (isForProcess) await linkWithoutRight(mount, path);
+  else if (statSync(source).isDirectory()) await mkdir(path);
+  else await writeFile(path, '');
 }
 
 /** Every user of Windows can make junctions and hard links, but only some file systems have them. */
-async function linkWithoutRight({ containerPath, source, isReadOnly }: LinkedMount, place: string): Promise<void> {
+async function linkWithoutRight({ containerPath, source, isReadOnly }: LinkedMount, path: string): Promise<void> {
   try {
-    await (statSync(source).isDirectory() ? symlink(source, place, 'junction') : link(source, place));
-    statSync(place);
+    await (statSync(source).isDirectory() ? symlink(source, path, 'junction') : link(source, path));
+    statSync(path);
   } catch (error) {
     // Writes to a copy would be lost without notice.
-    if (isReadOnly) return cp(source, place, { recursive: true });
+    if (isReadOnly) return cp(source, path, { recursive: true });
     const remedy = 'keep the volume and the data of the cluster on one NTFS drive, or use the runtime "worker"';
     throw new Error(`the volume at ${containerPath.text} cannot be linked (${(error as Error).message}): ${remedy}`, {
       cause: error,

@@ -46,7 +46,7 @@ function probeTcp(host: string, port: number, timeoutMs: number): Promise<ProbeV
 }
 
 const serving = 1;
-/** A health service answers with a few bytes. */
+/** A health service responds with a few bytes. */
 const replyBytesMax = 10 * 1024;
 
 /** Calls the standard health service. The two messages are so short that they are encoded by hand. */

@@ -23,7 +23,7 @@ import { system } from '../../system/system.ts';
 import { linksMax, openFoldersMax } from './limits.ts';
 import { resolvedWithin } from './resolved-within.ts';
 
-/** Opens a place without the right to read it. Node.js has no name for this flag of Linux. */
+/** Opens a path without the permission to read it. Node.js has no name for this flag of Linux. */
 export const pathOnly = 0o10_000_000;
 const permissions = 0o7777;
 
@@ -147,13 +147,13 @@ function openFile(base: string, path: string, options: OpenOptions): number | nu
     if (resolved === null || statSync(resolved, { throwIfNoEntry: false })?.isFile() !== true) return null;
     return openSync(resolved, flags | constants.O_NOFOLLOW);
   }
-  const place = openWithin(base, path, options);
-  if (place === null) return null;
+  const index = openWithin(base, path, options);
+  if (index === null) return null;
   try {
     // Opening a device could already have an effect.
-    return fstatSync(place).isFile() ? openSync(pathOfOpen(place), flags) : null;
+    return fstatSync(index).isFile() ? openSync(pathOfOpen(index), flags) : null;
   } finally {
-    closeSync(place);
+    closeSync(index);
   }
 }
 

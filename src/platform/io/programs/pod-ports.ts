@@ -1,7 +1,7 @@
 /** The sandboxes of pods whose programs run on this machine: they only have host ports. */
 
 import type { SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
-import { hostPortPlaces } from '../../../node/network/host-ports.ts';
+import { hostPortBindings } from '../../../node/network/host-ports.ts';
 import { HostPorts } from '../forwarding/host-ports.ts';
 
 export class PodPorts {
@@ -14,9 +14,9 @@ export class PodPorts {
 
   /** Listens for a pod. The pod also starts if its host ports are not available. */
   open(sandbox: string, spec: SandboxSpec): Promise<void> {
-    const places = hostPortPlaces(spec.portMappings, this.#boundAddress(spec.address), this.#boundAddress(null))
+    const places = hostPortBindings(spec.portMappings, this.#boundAddress(spec.address), this.#boundAddress(null))
       .filter(({ host, port, endpoint }) => host !== endpoint.host || port !== endpoint.port)
-      .map((place) => ({ ...place, isRequired: false }));
+      .map((binding) => ({ ...binding, isRequired: false }));
     return this.#ports.open(sandbox, places);
   }
 

@@ -14,7 +14,7 @@ import { ChildStreams } from './child-streams.ts';
 import { type Guard, markVariable } from './guard.ts';
 import type { OutputPipes } from './output-pipes.ts';
 import type { ProcessTable } from './process-table.ts';
-import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
+import { exitCodes, type ProgramListener, type ProgramUsage } from './running-program.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
 
 export interface ProcessProgramOptions {

@@ -15,8 +15,8 @@ import { findImage } from './images.ts';
 import { OutputPipes } from './output-pipes.ts';
 import { ProcessProgram, sharedPortsAdvice } from './process-program.ts';
 import { ProcessTable } from './process-table.ts';
-import type { Program, ProgramListener } from './program.ts';
 import type { FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
+import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { startWithTerminal } from './terminal-program.ts';
 
 const note = 'The runtime "process" runs programs of the machine: the image is a name only.';
@@ -74,7 +74,7 @@ export class ProcessRuntime implements ProgramRuntime {
     return this.#node.folders.removeRoot(container);
   }
 
-  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
     const { container, stdin, tty, memoryLimitBytes } = spec;
     const { folders, guard } = this.#node;
     const [name = '', ...rest] = commandLineOf(spec);

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { system } from '../../system/system.ts';
 import { processesMax, processLookMs } from './limits.ts';
-import type { ProgramUsage } from './program.ts';
+import type { ProgramUsage } from './running-program.ts';
 
 type Excess = 'memory' | 'processes';
 

@@ -3,12 +3,12 @@
 import type { ProgramSpec, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type { PodFaults, RealPod } from '../../../runtime/ports/pod-faults.ts';
 import { currentPodFaults, followPodFaults } from '../../pod-fault-board.ts';
-import type { Program } from './program.ts';
 import type { ProgramRuntime } from './program-runtime.ts';
+import type { RunningProgram } from './running-program.ts';
 import type { WorkerConnections } from './worker-connections.ts';
 
 interface Running {
-  readonly program: Program;
+  readonly program: RunningProgram;
   readonly spec: ProgramSpec;
 }
 
@@ -28,7 +28,7 @@ export class ProgramFaults {
   }
 
   /** Takes a program that has just been started. One in a paused pod, such as a probe, is paused too. */
-  add(number: number, program: Program, spec: ProgramSpec): void {
+  add(number: number, program: RunningProgram, spec: ProgramSpec): void {
     this.#running.set(number, { program, spec });
     const faults = currentPodFaults();
     if (this.#isPaused(faults, spec)) void program.setFaults?.(faults, true);

@@ -16,7 +16,7 @@ import type { ImageStore } from '../images/image-store.ts';
 import type { ProgramFolders } from './folders.ts';
 import type { Guard } from './guard.ts';
 import type { PodPorts } from './pod-ports.ts';
-import type { Program, ProgramListener } from './program.ts';
+import type { ProgramListener, RunningProgram } from './running-program.ts';
 import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
@@ -37,7 +37,7 @@ export interface ProgramRuntime {
   makeFolder(asked: MakeFolder): Promise<void>;
   removeFolder(container: string): Promise<void>;
   /** `program` is unique in the node. */
-  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program;
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram;
   /** Returns the last `bytesMax` bytes of a file in a container. Returns an empty string if it cannot be read. */
   read(container: string, path: string, bytesMax: number): string;
   /** Gets all present routes after each change. Null if they are not known yet. */

@@ -16,15 +16,15 @@ import { nameOnMachine } from '../../system/file-names.ts';
 export function resolvedWithin(base: string, path: ContainerPath): string | null {
   const start = targetOf(base);
   if (start === null) return null;
-  let place = start;
+  let location = start;
   for (const part of path.parts) {
-    place = join(place, nameOnMachine(part));
-    if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;
-    const target = targetOf(place);
+    location = join(location, nameOnMachine(part));
+    if (lstatSync(location, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;
+    const target = targetOf(location);
     if (target === null || (target !== start && !target.startsWith(start + sep))) return null;
-    place = target;
+    location = target;
   }
-  return place;
+  return location;
 }
 
 function targetOf(link: string): string | null {

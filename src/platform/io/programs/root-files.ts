@@ -65,6 +65,7 @@ export async function makeWorkingDirectory(
 ): Promise<void> {
   const path = throughLinks(root, wanted, (each) => mounts.some(({ containerPath }) => containerPath.equals(each)));
   const mount = mountAt(path, mounts);
-  const place = mount === undefined ? path.below(root) : resolvedWithin(mount.source, path.from(mount.containerPath));
-  if (place !== null && !existsSync(place)) await mkdir(place, { recursive: true });
+  const location =
+    mount === undefined ? path.below(root) : resolvedWithin(mount.source, path.from(mount.containerPath));
+  if (location !== null && !existsSync(location)) await mkdir(location, { recursive: true });
 }

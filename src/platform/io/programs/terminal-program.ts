@@ -6,10 +6,10 @@ import type { ProgramLimits } from '../../../kubernetes/ports/programs-port.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { typeaheadBytesMax } from './limits.ts';
-import type { Program, ProgramListener, ProgramUsage } from './program.ts';
+import type { ProgramListener, ProgramUsage, RunningProgram } from './running-program.ts';
 
 /** A program that can handle the control keys of a terminal. */
-export interface ForegroundProgram extends Program {
+export interface ForegroundProgram extends RunningProgram {
   /** Ctrl-C. */
   interrupt(): void;
   /** Ctrl-D on an empty line. */
@@ -19,11 +19,11 @@ export interface ForegroundProgram extends Program {
 type Start = (listener: ProgramListener) => ForegroundProgram;
 
 /** Starts a program, behind a terminal if `tty` is set. */
-export function startWithTerminal(tty: boolean, listener: ProgramListener, start: Start): Program {
+export function startWithTerminal(tty: boolean, listener: ProgramListener, start: Start): RunningProgram {
   return tty ? new TerminalProgram(listener, start) : start(listener);
 }
 
-class TerminalProgram implements Program {
+class TerminalProgram implements RunningProgram {
   readonly #discipline = new LineDiscipline();
   readonly #listener: ProgramListener;
   readonly #program: ForegroundProgram;

@@ -13,7 +13,7 @@ import {
 } from '../../../kubernetes/ports/container-thread.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
-import { isBroken, type Link, type PodFaults, PodLinks, type PodPlace } from '../../../runtime/ports/pod-faults.ts';
+import { isBroken, type Link, type PodFaults, PodLinks, type PodLocation } from '../../../runtime/ports/pod-faults.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { followPodFaults } from '../../pod-fault-board.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
@@ -21,7 +21,7 @@ import { abandonSocket, disturbSockets } from '../forwarding/joined-sockets.ts';
 import { LocalEnds } from '../forwarding/local-ends.ts';
 
 interface Connection {
-  readonly from: PodPlace;
+  readonly from: PodLocation;
   readonly dial: Dial;
   readonly remote: Socket;
   /** True once the pod at one end has vanished behind a cut. */
@@ -72,7 +72,7 @@ export class WorkerConnections {
    * Replies with an address for one connection to the peer, or with null if it is refused. `settled` is called when
    * there is nothing left to cancel. Returns the function to call if the program will not connect.
    */
-  open(from: PodPlace, dial: Dial, reply: (address: SocketAddress | null) => void, settled: () => void): () => void {
+  open(from: PodLocation, dial: Dial, reply: (address: SocketAddress | null) => void, settled: () => void): () => void {
     let isCancelled = false;
     let cancelEnd = (): void => {};
     const opened = (address: SocketAddress | null): void => {

@@ -17,7 +17,7 @@ import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { endpointConnectMs } from '../forwarding/limits.ts';
 import { faultWaitMs, firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';
-import { exitCodes, type ProgramListener, type ProgramUsage } from './program.ts';
+import { exitCodes, type ProgramListener, type ProgramUsage } from './running-program.ts';
 import type { SharedMemory } from './shared-memory.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
 import { threadNanoseconds } from './thread-time.ts';
@@ -179,7 +179,7 @@ export class WorkerProgram implements ForegroundProgram {
       this.#tell({ type: 'endpoints', id, endpoints: address === null ? [] : [address] });
     this.#dials.set(
       id,
-      connections.open(startup.place, routed, reply, () => this.#dials.delete(id)),
+      connections.open(startup.location, routed, reply, () => this.#dials.delete(id)),
     );
   }
 

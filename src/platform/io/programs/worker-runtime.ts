@@ -13,8 +13,8 @@ import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
 import { findImage } from './images.ts';
-import type { Program, ProgramListener } from './program.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
+import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
 import { WorkerChildren } from './worker-children.ts';
@@ -82,7 +82,7 @@ export class WorkerRuntime implements ProgramRuntime {
     return this.#node.folders.removeRoot(container);
   }
 
-  start(program: number, spec: ProgramSpec, listener: ProgramListener): Program {
+  start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
     const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService } = this.#node.settings;
@@ -130,7 +130,7 @@ export class WorkerRuntime implements ProgramRuntime {
         tty,
         mark,
         networkChannel: connections.channelName,
-        place: { address: boundAddress(address), node: { name, address: boundAddress(null) } },
+        location: { address: boundAddress(address), node: { name, address: boundAddress(null) } },
         ...(nameServer === undefined ? {} : { nameServer }),
         ...(apiService === undefined ? {} : { apiService }),
       },

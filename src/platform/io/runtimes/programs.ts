@@ -20,9 +20,9 @@ import { ProgramFolders } from '../programs/folders.ts';
 import { Guard } from '../programs/guard.ts';
 import { probeNetwork } from '../programs/network-probe.ts';
 import { PodPorts } from '../programs/pod-ports.ts';
-import type { Program, ProgramListener } from '../programs/program.ts';
 import { ProgramFaults } from '../programs/program-faults.ts';
 import type { NodeParts, ProgramRuntime } from '../programs/program-runtime.ts';
+import type { ProgramListener, RunningProgram } from '../programs/running-program.ts';
 import { WorkerConnections } from '../programs/worker-connections.ts';
 import { WorkerRoutes } from '../programs/worker-routes.ts';
 import { boundAddress } from '../sockets/addresses.ts';
@@ -51,7 +51,7 @@ class Programs {
   readonly #runtimes: Readonly<Record<ProgramType, ProgramRuntime>>;
   /** The runtimes of sandboxes and containers, by their ids. */
   readonly #runtimeOf = new Map<string, ProgramRuntime>();
-  readonly #running = new Map<number, Program>();
+  readonly #running = new Map<number, RunningProgram>();
   #guard: Guard | undefined;
   #isClosed = false;
 

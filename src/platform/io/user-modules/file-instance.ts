@@ -3,7 +3,7 @@ import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-po
 import { evaluate, evaluateAsync } from './evaluation.ts';
 import { type FileScope, type Importer, scopeOf } from './file-scope.ts';
 import { asNamespace, asNodeNamespace, asRequired, type Exports, exportAll } from './interop.ts';
-import { type FileFunction, functionOf } from './program.ts';
+import { type FileFunction, functionOf } from './module-files.ts';
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>;
 

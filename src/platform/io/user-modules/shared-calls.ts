@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { currentSimulation } from '../../nodejs/scopes/scope.ts';
 import { captureStack, framesOf } from '../../system/stack-frames.ts';
-import { isLoadedFile } from './program.ts';
+import { isLoadedFile } from './module-files.ts';
 import { isAlwaysShared } from './resolve.ts';
 
 const framesMax = 12;

@@ -15,12 +15,12 @@ export function mapStackTraces({ name, sourceMap }: CompiledFile): void {
   if (former === installed) return;
   installed = (error, frames) => {
     const stack: unknown = former?.(error, frames) ?? [error, ...frames].join('\n    at ');
-    return typeof stack === 'string' ? frames.reduce(withOriginalPlace, stack) : stack;
+    return typeof stack === 'string' ? frames.reduce(withOriginalPosition, stack) : stack;
   };
   Error.prepareStackTrace = installed;
 }
 
-function withOriginalPlace(stack: string, frame: NodeJS.CallSite): string {
+function withOriginalPosition(stack: string, frame: NodeJS.CallSite): string {
   const name = frame.getFileName() ?? '';
   const known = maps.get(name);
   if (known === undefined) return stack;

@@ -28,7 +28,7 @@ export function readInPieces<S extends Server>(server: S, describe = describeAs,
       accept.call(server, socket);
       return readByStream(socket);
     }
-    // Node.js does this for the sockets that it reads itself. Otherwise each small answer can take 40 ms.
+    // Node.js does this for the sockets that it reads itself. Otherwise each small reply can take 40 ms.
     socket.setNoDelay(true);
     server.prependOnceListener('session', (session) => describe(session, socket));
     accept.call(server, new PieceSocket(socket, new Http2Cutter(onReset)));
@@ -139,7 +139,7 @@ function describeAs(session: Http2Session, socket: Socket): void {
     Object.defineProperty(seen, name, { get, configurable: true });
   }
   if (!(socket instanceof TLSSocket)) return;
-  // It stays the same, and Node.js takes as long to read it as to answer a small request.
+  // It stays the same, and Node.js takes as long to read it as to respond to a small request.
   const certificates = new Map<boolean, unknown>();
   const getPeerCertificate = (isDetailed = false): unknown => {
     if (!certificates.has(isDetailed)) certificates.set(isDetailed, socket.getPeerCertificate(isDetailed));

@@ -1,5 +1,5 @@
 /**
- * Remembers who has sent datagrams to the sockets of this thread. NetworkPolicies always allow answers. The connection
+ * Remembers who has sent datagrams to the sockets of this thread. NetworkPolicies always allow replies. The connection
  * tracking of Linux does the same for other containers, and forgets a peer after the same time.
  */
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

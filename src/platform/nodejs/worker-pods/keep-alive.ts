@@ -1,6 +1,6 @@
 /**
  * Fails the connections of this thread whose keep-alive probes a fault would lose. The real probes only go as far as
- * the node that relays a connection, which always answers.
+ * the node that relays a connection, which always responds.
  */
 import { Socket } from 'node:net';
 import { BroadcastChannel } from 'node:worker_threads';

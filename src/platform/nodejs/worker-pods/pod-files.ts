@@ -61,9 +61,9 @@ type Style = 'sync' | 'callback' | 'promise';
 function redirect(own: Call, name: string, style: Style, volumes: Volumes): Call {
   return function (this: unknown, ...args): unknown {
     const found = (uses[name] ?? []).map((_, index) => volumes.find(args[index]));
-    if (found.every((place) => place === null)) return own.apply(this, args);
+    if (found.every((each) => each === null)) return own.apply(this, args);
     const callback = args.at(-1) as Call;
-    const refused = found.find((place, index) => place?.mount.isReadOnly && isWrite(name, index, args, place));
+    const refused = found.find((each, index) => each?.mount.isReadOnly && isWrite(name, index, args, each));
     if (refused) {
       const error = readOnlyError(name, refused.given);
       if (style === 'sync') throw error;
@@ -78,7 +78,7 @@ function redirect(own: Call, name: string, style: Style, volumes: Volumes): Call
   };
 }
 
-function isWrite(name: string, index: number, [, flags]: readonly unknown[], { host }: Place): boolean {
+function isWrite(name: string, index: number, [, flags]: readonly unknown[], { host }: MountedPath): boolean {
   // A folder that exists is left as it is, so that is no error of the file system.
   if (name === 'mkdir') return !fs.existsSync(host);
   const use = uses[name]?.[index];
@@ -96,7 +96,7 @@ function readOnlyError(syscall: string, path: string): Error {
   return Object.assign(error, { errno: errorNumber('EROFS'), code: 'EROFS', syscall, path });
 }
 
-interface Place {
+interface MountedPath {
   readonly given: string;
   readonly host: string;
   readonly mount: Mount;
@@ -123,7 +123,7 @@ class Volumes {
   }
 
   /** Returns where an argument of a call leads, or null if it is no path in a volume. */
-  find(argument: unknown): Place | null {
+  find(argument: unknown): MountedPath | null {
     const given = textOf(argument);
     const path = absolute(given);
     const mount = path === null ? undefined : mountAt(path, this.#mounts);

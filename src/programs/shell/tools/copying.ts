@@ -41,8 +41,8 @@ function waysOf({ files }: ToolCall, options: Options): readonly Way[] {
 }
 
 /**
- * Returns whether a source can replace an existing target. With `-i`, the target is kept, because no user can answer
- * the request.
+ * Returns whether a source can replace an existing target. With `-i`, the target is kept, because no user can respond
+ * to the request.
  */
 function mayReplace({ files }: ToolCall, options: Options, { source, target }: Way): boolean {
   const present = attempt(() => files.lstat(target));
@@ -110,8 +110,8 @@ function* copyFolder(call: ToolCall, options: Options, { source, target }: Way, 
   if (present !== undefined && present.type !== 'folder') {
     throw new Error(`cannot overwrite non-directory '${target}' with directory '${source}'`);
   }
-  const place = `${files.absolute(source)}/`.replace('//', '/');
-  if (`${files.absolute(folderName(target))}/`.startsWith(place)) {
+  const path = `${files.absolute(source)}/`.replace('//', '/');
+  if (`${files.absolute(folderName(target))}/`.startsWith(path)) {
     throw new Error(`cannot copy a directory, '${source}', into itself, '${target}'`);
   }
   if (present === undefined) {

@@ -67,8 +67,8 @@ function* cut(call: ToolCall): Task<number> {
   const ranges = rangesOf(list);
   const delimiter = fields === undefined ? '' : (options.value('d') ?? '\t');
   const joint = options.value('output-delimiter') ?? delimiter;
-  const isWanted = (place: number): boolean =>
-    ranges.some(({ from, to }) => place >= from && place <= to) !== options.has('complement');
+  const isWanted = (position: number): boolean =>
+    ranges.some(({ from, to }) => position >= from && position <= to) !== options.has('complement');
   return yield* eachInput(call, options.operands, function* (reader) {
     for (let line = yield* readLine(reader, call.memory); line !== null; line = yield* readLine(reader, call.memory)) {
       if (fields !== undefined && !line.includes(delimiter)) {
@@ -97,11 +97,11 @@ function* tr(call: ToolCall): Task<number> {
   const isSqueezed = (character: string): boolean =>
     options.has('s') && (to.length === 0 && options.has('c') ? !places.has(character) : squeezed.has(character));
   const translate = (character: string): string => {
-    const place = places.get(character);
-    if ((place === undefined) !== options.has('c')) return character;
+    const position = places.get(character);
+    if ((position === undefined) !== options.has('c')) return character;
     if (isDeleted) return '';
-    if (options.has('t') && (place ?? 0) >= to.length) return character;
-    return to[options.has('c') ? to.length - 1 : Math.min(place ?? 0, to.length - 1)] ?? character;
+    if (options.has('t') && (position ?? 0) >= to.length) return character;
+    return to[options.has('c') ? to.length - 1 : Math.min(position ?? 0, to.length - 1)] ?? character;
   };
   const input = new TextSource(call.stdin);
   let last = '';

@@ -168,23 +168,23 @@ const realOptions = optionTable(
 function* readlink(call: ToolCall): Task<number> {
   const options = readOptions(call.args, linkOptions);
   const ending = options.has('z') ? '\0' : options.has('n') ? '' : '\n';
-  if (options.has('f', 'e', 'm')) return yield* tellPlaces(call, options, ending);
+  if (options.has('f', 'e', 'm')) return yield* printPaths(call, options, ending);
   return yield* forEach(call, options.operands, (path) => call.stdout.write(call.files.readlink(path) + ending));
 }
 
 function realpath(call: ToolCall): Task<number> {
   const options = readOptions(call.args, realOptions);
-  return tellPlaces(call, options, options.has('z') ? '\0' : '\n');
+  return printPaths(call, options, options.has('z') ? '\0' : '\n');
 }
 
-function tellPlaces(call: ToolCall, options: Options, ending: string): Task<number> {
+function printPaths(call: ToolCall, options: Options, ending: string): Task<number> {
   return forEach(call, options.operands, (path) => {
     const { files } = call;
     if (options.has('e')) files.stat(path);
-    const place = options.has('m')
+    const absolute = options.has('m')
       ? (attempt(() => files.absolute(path)) ?? joinPath(path.startsWith('/') ? '/' : files.folder, path))
       : files.absolute(path);
-    return call.stdout.write(place + ending);
+    return call.stdout.write(absolute + ending);
   });
 }
 

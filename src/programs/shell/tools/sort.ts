@@ -148,9 +148,9 @@ function* check(
 
 /** Shuffles lines. Equal lines stay together. */
 function shuffled({ machine }: ToolCall, lines: readonly string[]): readonly string[] {
-  const places = new Map([...new Set(lines)].map((line) => [line, machine.random(4).join('.')]));
-  const placeOf = (line: string): string => places.get(line) ?? '';
-  return lines.toSorted((left, right) => (placeOf(left) < placeOf(right) ? -1 : 1));
+  const ranks = new Map([...new Set(lines)].map((line) => [line, machine.random(4).join('.')]));
+  const rankOf = (line: string): string => ranks.get(line) ?? '';
+  return lines.toSorted((left, right) => (rankOf(left) < rankOf(right) ? -1 : 1));
 }
 
 export const sortTools: Readonly<Record<string, Tool>> = { sort };

@@ -56,7 +56,7 @@ export function missing(summary: string, reason: string): Command {
   };
 }
 
-/** Answers with a redirect and a page for browsers without support for it, as servers in Go do. */
+/** Responds with a redirect and a page for browsers without support for it, as servers in Go do. */
 export function redirectTo(
   { method }: IncomingMessage,
   response: ServerResponse,

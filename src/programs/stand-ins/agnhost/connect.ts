@@ -29,11 +29,11 @@ export const connectTo = command({
   async run({ container, stderr }, { timeout, protocol, 'udp-data': data }, _log, operands) {
     const [target = '', ...more] = operands;
     if (operands.length !== 1) throw new FlagError(`accepts 1 arg(s), received ${more.length + Number(target !== '')}`);
-    const place = placeOf(target, (host) => container.resolve(host));
+    const address = addressOf(target, (host) => container.resolve(host));
     let outcome: string | null;
-    if (typeof place === 'string') outcome = place;
-    else if (protocol === 'tcp') outcome = await attempt(place, timeout);
-    else if (protocol === 'udp') outcome = await exchange(container, place, timeout, data);
+    if (typeof address === 'string') outcome = address;
+    else if (protocol === 'tcp') outcome = await attempt(address, timeout);
+    else if (protocol === 'udp') outcome = await exchange(container, address, timeout, data);
     else outcome = `UNKNOWN: no protocol ${protocol} under the runtime "worker"`;
     if (outcome === null) return 0;
     await stderr.write(`${outcome}\n`);
@@ -46,8 +46,8 @@ interface HostAndPort {
   readonly port: number;
 }
 
-/** Returns the place, or an error message. */
-function placeOf(target: string, resolveHost: (host: string) => string): HostAndPort | string {
+/** Returns the address, or an error message. */
+function addressOf(target: string, resolveHost: (host: string) => string): HostAndPort | string {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]*)):(\d+)$/.exec(target) ?? [];
   if (port === undefined || Number(port) > 65_535) {
     return `UNKNOWN: address ${target}: ${target.includes(':') ? 'invalid port' : 'missing port in address'}`;
@@ -81,8 +81,8 @@ function reasonOf({ code = '', message }: NodeJS.ErrnoException): string {
 }
 
 /** Resolves with the reason for a failure, or with null if the connection succeeds. */
-function attempt(place: HostAndPort, timeoutMs: number): Promise<string | null> {
-  const socket = connect(place);
+function attempt(address: HostAndPort, timeoutMs: number): Promise<string | null> {
+  const socket = connect(address);
   return new Promise<string | null>((resolve) => {
     if (timeoutMs > 0) socket.setTimeout(timerDelayMs(timeoutMs), () => resolve('TIMEOUT'));
     socket.once('connect', () => resolve(null));

@@ -1,6 +1,6 @@
 /**
  * The open asks of one host: asks of its actors, until the reply, a failure or the deadline, and asks to its actors,
- * until they answer or the asking actor is gone. Every ask has exactly one outcome.
+ * until they respond or the asking actor is gone. Every ask has exactly one outcome.
  */
 
 import { assert } from '../../../base/assert.ts';

@@ -65,7 +65,7 @@ export function dispatchEnvelope(parts: HostParts, link: InboundLink, envelope: 
       return children.receive(envelope[1], envelope[2]);
     case operation.marker:
       consume(arrival);
-      return envelope[1] ? parts.drain.answered(peer) : transport.pass(peer, [operation.marker, true]);
+      return envelope[1] ? parts.drain.replied(peer) : transport.pass(peer, [operation.marker, true]);
     case operation.ping:
       kernel.send(peer, kernel.thread, peer, [operation.pong]);
       return;
@@ -82,14 +82,14 @@ function isAboutToStart({ children, lifecycle }: HostParts, path: string): boole
   return children.hosted.isExpected(path) || lifecycle.isExpected(path);
 }
 
-/** Returns whether the host keeps an envelope for a later incarnation, or answers it itself. */
+/** Returns whether the host keeps an envelope for a later incarnation, or responds to it itself. */
 function intercept(parts: HostParts, peer: string, envelope: Envelope, bytes: number): boolean {
   const { kernel, held, children, stops } = parts;
   const isAddressed =
     envelope[0] === operation.tell || envelope[0] === operation.ask || envelope[0] === operation.subscribe;
   if (isAddressed && children.hosted.isExpected(envelope[1])) children.hosted.holdMessages(envelope[1]);
   else if (envelope[0] === operation.ask && isStopRequest(envelope[6])) {
-    // The supervisor of the top-level actors is no spawned actor, and answers for itself.
+    // The supervisor of the top-level actors is no spawned actor, and responds for itself.
     const role = kernel.cellAt(envelope[1])?.role;
     if (role !== undefined && role.isSpawned !== true) return false;
     stops.receive(peer, envelope, envelope[6]);

@@ -9,7 +9,7 @@ import type { Transport } from './transport.ts';
 export class Drain {
   readonly #transport: Transport;
   readonly #childChanges: () => number;
-  /** The threads that cannot answer. Null unless the thread is draining. */
+  /** The threads that cannot respond. Null unless the thread is draining. */
   #paused: ReadonlySet<string> | null = null;
   /** The peers that have not returned their marker. */
   readonly #awaited = new Set<string>();
@@ -28,7 +28,7 @@ export class Drain {
   }
 
   /** Takes a returned marker, or the loss of its link. */
-  answered(peer: string): void {
+  replied(peer: string): void {
     this.#awaited.delete(peer);
   }
 

@@ -1,6 +1,6 @@
 /**
  * The envelopes of messages between two hosts. They are arrays instead of objects, because each message has one:
- * `[operation, ...]`. Asks and subscriptions have a number that is unique on the asking host. Answers refer to this
+ * `[operation, ...]`. Asks and subscriptions have a number that is unique on the asking host. Replies refer to this
  * number, so they need no path.
  */
 

@@ -5,7 +5,7 @@ import type { ActorFaultRule } from './actor-faults.ts';
 import type { DiskFault } from './faulty-disk.ts';
 import type { ProcessorFault } from './slow-processor.ts';
 
-/** The host answers some requests to an actor itself, so that the actor never sees them. */
+/** The host responds to some requests to an actor itself, so that the actor never sees them. */
 export interface Refusal {
   /** The path of the actor. */
   readonly of: string;

@@ -133,8 +133,8 @@ function usesTcp({ tcpMembers }: PlacedRule, from: string, to: string): boolean 
 }
 
 function applies(rule: PlacedRule, from: string, to: string): boolean {
-  const sender = placeOf(rule, from);
-  const receiver = placeOf(rule, to);
+  const sender = effectivePathOf(rule, from);
+  const receiver = effectivePathOf(rule, to);
   if (memberOf(sender) === memberOf(receiver) && !separates(rule, sender, receiver)) return false;
   return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
 }
@@ -145,7 +145,7 @@ function separates({ from, to }: FaultRule, sender: string, receiver: string): b
 }
 
 /** A spawned actor and its children count as the member on which it lives, unless the rule names them. */
-function placeOf({ homes, from, to, except }: PlacedRule, path: string): string {
+function effectivePathOf({ homes, from, to, except }: PlacedRule, path: string): string {
   if (homes === undefined || !Object.hasOwn(homes, memberOf(path))) return path;
   const isNamed = isWithin(path, from) || isWithin(path, to) || except?.some((scope) => isWithin(path, scope));
   return isNamed ? path : (homes[memberOf(path)] ?? path);

@@ -1,6 +1,6 @@
 /**
  * Processors that run a thread only for a part of the time, as when other programs need the processor. The thread is
- * slow, but not dead: it still answers, and its timers fire late.
+ * slow, but not dead: it still responds, and its timers fire late.
  */
 import { assert } from '../../../base/assert.ts';
 

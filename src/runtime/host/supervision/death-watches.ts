@@ -1,7 +1,7 @@
 /**
  * Watches between actors. A watch refers to a path and continues when either side is restarted. The watcher gets
  * `terminated` when the actor or its thread dies, and `running` when an actor starts at the path again. A thread that
- * does not answer pings is `unresponsive` until it sends something.
+ * does not respond to pings is `unresponsive` until it sends something.
  *
  * Links can lose messages. So this host repeats a watch until it has a reply, and the other host repeats each change
  * until it is acknowledged (remote-watchers.ts).
@@ -27,7 +27,7 @@ interface Interest {
   readonly stopFollowing: () => void;
   /** That of the latest report from `peer`. */
   version: number;
-  /** False until the host of the path has answered. */
+  /** False until the host of the path has replied. */
   isKnown: boolean;
   peer: string | null;
   /** True if the path leads to another thread now, but `peer` has not reported the end of its actor yet. */

@@ -1,6 +1,6 @@
 /**
  * Stops actors by their paths, whether they are children or not, and whether they run, wait for their restart or are
- * held down by a fault. The host answers a stop request itself, when the actor has ended for good.
+ * held down by a fault. The host responds to a stop request itself, when the actor has ended for good.
  */
 import type { StopRequest } from '../../actor/control.ts';
 import { type AskEnvelope, type Envelope, operation } from '../delivery/envelope.ts';

@@ -41,7 +41,7 @@ export function storeErrorOf({ code, message, isSent }: FailedCall): StoreError 
   return indefiniteError('timeout', `the outcome in the etcd is unknown: ${message}`);
 }
 
-/** Returns whether another member of the etcd may answer, because this one does not or has no leader. */
+/** Returns whether another member of the etcd may respond, because this one does not or has no leader. */
 export function isMemberSuspect({ code, message, isSent }: FailedCall): boolean {
   return (
     !isSent || code === deadlineExceeded || code === grpcCodes.unavailable || message === failures.noLeader.message

@@ -23,7 +23,7 @@ import type { StoreRequest } from '../store-request.ts';
 import type { Fence } from './election.ts';
 
 /** The key of a contender in a queue. */
-export interface Place {
+export interface QueueEntry {
   readonly fence: Fence;
   /** True if the queue has no other key. Otherwise only `lookAhead` tells who is first. */
   readonly isAlone: boolean;
@@ -65,7 +65,7 @@ export function enqueueIfFree(prefix: string, lease: LeaseId): Transaction {
 }
 
 /** Reads the result of `enqueue`. Returns null if the contender has not joined. */
-export function readPlace(results: readonly OperationResult[]): Place | null {
+export function readQueueEntry(results: readonly OperationResult[]): QueueEntry | null {
   const [own, queue] = results.slice(-2);
   assert(own?.type === 'range' && queue?.type === 'range', 'the place is read last');
   const [found] = own.range.keyValues;

@@ -7,7 +7,7 @@ import { singleKey } from '../../mvcc/key-range.ts';
 import type { LeaseId } from '../../mvcc/key-value.ts';
 import type { Operation, OperationResult, Transaction } from '../../mvcc/transaction.ts';
 import { campaign } from './election.ts';
-import { enqueue, isEmpty, type Place, queueRange, readPlace, release } from './lock.ts';
+import { enqueue, isEmpty, type QueueEntry, queueRange, readQueueEntry, release } from './lock.ts';
 
 /** Takes the leadership if there is neither a leader nor a queue. Otherwise reads the leader's key, and queues. */
 export function campaignOrEnqueue(key: string, queue: string, name: Uint8Array, lease: LeaseId): Transaction {
@@ -22,9 +22,9 @@ export function campaignOrEnqueue(key: string, queue: string, name: Uint8Array, 
 }
 
 /** Reads the result of `campaignOrEnqueue`. Returns null if the candidate leads. */
-export function readCandidatePlace({ results }: { readonly results: readonly OperationResult[] }): Place | null {
+export function readCandidateEntry({ results }: { readonly results: readonly OperationResult[] }): QueueEntry | null {
   const joined = results.at(-1);
-  return joined?.type === 'transaction' ? readPlace(joined.results) : null;
+  return joined?.type === 'transaction' ? readQueueEntry(joined.results) : null;
 }
 
 /** Takes the leadership if there is no leader, and then leaves the queue. Otherwise reads the leader's key. */

@@ -28,9 +28,9 @@ test("requests to a Service's name or address are balanced round robin", async (
   const client = new ServiceClient(cluster, 'node-1');
   const outcomes: Outcome[] = [];
   for (let each = 0; each < 3; each += 1) outcomes.push(await client.get('default/web', 'http'));
-  expect(new Set(outcomes.map((outcome) => (outcome.type === 'answered' ? outcome.pod : outcome))).size).toBe(3);
+  expect(new Set(outcomes.map((outcome) => (outcome.type === 'replied' ? outcome.pod : outcome))).size).toBe(3);
   const { spec } = (await cluster.api.get('service/web')) as unknown as { spec: { clusterIP: string } };
-  expect((await client.get(spec.clusterIP, 80)).type).toBe('answered');
+  expect((await client.get(spec.clusterIP, 80)).type).toBe('replied');
   expect(await client.get(spec.clusterIP, 81)).toMatchObject({
     type: 'refused',
     message: expect.stringContaining('no Service'),
@@ -87,7 +87,7 @@ test('a rolling replacement and a node failure lose only a request in flight on 
   state.isOver = true;
   await asking;
   expect(outcomes.length).toBeGreaterThan(200);
-  const lost = outcomes.filter(({ type }) => type !== 'answered');
+  const lost = outcomes.filter(({ type }) => type !== 'replied');
   // The client has one request under way at a time. One that a pod of the dead node was answering has nobody to answer
   // it.
   expect(lost.length).toBeLessThanOrEqual(1);

@@ -14,15 +14,15 @@ export function eventsOf(plan: KubeObject, fault: FaultProgress, nodes: readonly
   const { step, targets, prevented } = fault;
   const problem = faultProblem(fault);
   const failure = prevented === null ? 'FaultNotHealed' : 'FaultPrevented';
-  const place = `step ${step} (${fault.fault})`;
+  const label = `step ${step} (${fault.fault})`;
   const about = (object: KubeObject, message: string): Occurrence => {
     const type = problem === null ? 'Normal' : 'Warning';
     return { object, fieldPath: '', type, reason: problem === null ? 'FaultBegan' : failure, message };
   };
-  if (problem !== null) return [about(plan, `${place}: ${problem}`)];
+  if (problem !== null) return [about(plan, `${label}: ${problem}`)];
   const concerned = targets.flatMap((target) => objectOf(fault, target, nodes));
   const message = `${fault.fault} by the fault plan ${plan.metadata.name}`;
-  return [about(plan, `${place} of ${targets.join(', ')}`), ...concerned.map((object) => about(object, message))];
+  return [about(plan, `${label} of ${targets.join(', ')}`), ...concerned.map((object) => about(object, message))];
 }
 
 /** Returns the object that stands for a target in the API. Masters have none. */

@@ -107,8 +107,8 @@ function clusterRoleBinding(name: string, subjects: string): Binding {
 }
 
 function roleBinding(path: string, subjects: string): Binding {
-  const [place, target] = halves(path, ' ');
-  const [namespace, name] = halves(place, '/');
+  const [scope, target] = halves(path, ' ');
+  const [namespace, name] = halves(scope, '/');
   return binding('RoleBinding', { ...metadata(name), namespace }, 'Role', target, subjects);
 }
 

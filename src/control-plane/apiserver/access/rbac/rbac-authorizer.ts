@@ -176,19 +176,19 @@ export class RbacAuthorizer {
     for (const subject of subjects) {
       const text = subjectKey(subject, namespace);
       if (text === null) continue;
-      const place = `${text}@${namespace}`;
-      const grants = this.#grants.get(place) ?? new Map<string, Grant>();
-      this.#grants.set(place, grants.set(key, { key, namespace, name, roleRef, subject }));
-      indexed.push(place);
+      const location = `${text}@${namespace}`;
+      const grants = this.#grants.get(location) ?? new Map<string, Grant>();
+      this.#grants.set(location, grants.set(key, { key, namespace, name, roleRef, subject }));
+      indexed.push(location);
     }
     this.#subjects.set(key, indexed);
   }
 
   #remove(key: string): void {
-    for (const place of this.#subjects.get(key) ?? []) {
-      const grants = this.#grants.get(place);
+    for (const location of this.#subjects.get(key) ?? []) {
+      const grants = this.#grants.get(location);
       grants?.delete(key);
-      if (grants?.size === 0) this.#grants.delete(place);
+      if (grants?.size === 0) this.#grants.delete(location);
     }
     this.#subjects.delete(key);
   }

@@ -31,11 +31,11 @@ export function* parametersOf(
 ): Flow<readonly (AnyObject | null)[]> {
   if (paramKind === undefined || paramRef === undefined) return [null];
   const served = servedOf(environment, paramKind);
-  const place = namespaceOf(served, paramRef, namespace);
+  const scope = namespaceOf(served, paramRef, namespace);
   const found =
     paramRef.selector === undefined
-      ? yield* named(environment, served, place, paramRef.name ?? '')
-      : selected(environment, served, place, paramRef);
+      ? yield* named(environment, served, scope, paramRef.name ?? '')
+      : selected(environment, served, scope, paramRef);
   if (found.length === 0 && paramRef.parameterNotFoundAction === 'Deny') {
     throw new ConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
   }

@@ -82,7 +82,7 @@ export class AuditLog {
   }
 
   /** Records a response. Returns it with the id of its events. */
-  answered(request: ApiRequest, response: ApiResponse): ApiResponse {
+  replied(request: ApiRequest, response: ApiResponse): ApiResponse {
     const isStranger = response.status === 401 && !this.#records.has(request) && this.#begin(request, null);
     const id = this.#records.get(request)?.id;
     if (id === undefined) return response;

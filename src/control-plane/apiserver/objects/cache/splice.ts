@@ -121,10 +121,10 @@ function valueStart(bytes: Uint8Array, path: FieldPath): number | undefined {
 
 /** Returns the position after the string that opens at `at`. Most strings are too short for `indexOf` to pay. */
 function endOfString(bytes: Uint8Array, at: number): number {
-  for (let place = at + 1; place < bytes.length; place += 1) {
-    const byte = bytes[place];
-    if (byte === quote) return place + 1;
-    if (byte === backslash) place += 1;
+  for (let index = at + 1; index < bytes.length; index += 1) {
+    const byte = bytes[index];
+    if (byte === quote) return index + 1;
+    if (byte === backslash) index += 1;
   }
   assert(false, 'a string of a stored object ends', { at });
 }
@@ -132,15 +132,15 @@ function endOfString(bytes: Uint8Array, at: number): number {
 /** Returns the position after the value that begins at `at`, in JSON without white space. */
 function endOfValue(bytes: Uint8Array, at: number): number {
   let depth = 0;
-  for (let place = at; place < bytes.length; place += 1) {
-    const byte = bytes[place];
-    if (byte === quote) place = endOfString(bytes, place) - 1;
+  for (let index = at; index < bytes.length; index += 1) {
+    const byte = bytes[index];
+    if (byte === quote) index = endOfString(bytes, index) - 1;
     else if (byte === openBrace || byte === openBracket) depth += 1;
     else if (byte === closeBrace || byte === closeBracket) depth -= 1;
     // The value has ended, or a number is followed by the end of the surrounding object or array.
-    if (depth < 0) return place;
-    const next = bytes[place + 1];
-    if (depth === 0 && (next === comma || next === closeBrace || next === closeBracket)) return place + 1;
+    if (depth < 0) return index;
+    const next = bytes[index + 1];
+    if (depth === 0 && (next === comma || next === closeBrace || next === closeBracket)) return index + 1;
   }
   assert(false, 'a value of a stored object ends', { at });
 }

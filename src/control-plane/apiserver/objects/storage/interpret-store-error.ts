@@ -1,5 +1,5 @@
 /**
- * Translates errors of the store into answers for clients. A write without effect is repeated. A write that may have
+ * Translates errors of the store into replies for clients. A write without effect is repeated. A write that may have
  * taken effect is answered with 504, and the client has to check the result before it tries again.
  */
 

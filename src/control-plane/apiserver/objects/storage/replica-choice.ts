@@ -1,6 +1,6 @@
 /**
- * Chooses the store replica for requests: the preferred one, on the same master, until it is gone or does not answer.
- * Then another replica is used until that one fails, too, or the preferred one answers again. So if a replica is cut
+ * Chooses the store replica for requests: the preferred one, on the same master, until it is gone or does not respond.
+ * Then another replica is used until that one fails, too, or the preferred one responds again. So if a replica is cut
  * off, only one request has to wait for its timeout. Other clients of the store have no preferred replica, so they use
  * a FailoverList. This class also remembers when each replica failed.
  */
@@ -76,7 +76,7 @@ export class ReplicaChoice {
     return candidate !== undefined && rank(candidate, nowMs) === 0;
   }
 
-  /** Records that a replica did not answer, or does not know the leader. */
+  /** Records that a replica did not respond, or does not know the leader. */
   suspect(path: string, nowMs: MonotonicMs): void {
     this.noteLeader(path, false);
     const candidate = this.#find(path);
@@ -93,7 +93,7 @@ export class ReplicaChoice {
     if (candidate !== undefined) candidate.connectsAtMs = atMs;
   }
 
-  /** Uses the preferred replica again, because it answers. */
+  /** Uses the preferred replica again, because it responds. */
   restore(): void {
     const { preferred } = this.#candidates;
     preferred.isGone = false;

@@ -1,6 +1,6 @@
 /**
  * Sends requests as the client of etcd does in kube-apiserver: to each connected replica in turn. A replica that has
- * stopped answering gets its share until the keepalive of its connection fails.
+ * stopped responding gets its share until the keepalive of its connection fails.
  */
 
 import type { MonotonicMs } from '../../../../base/brand.ts';

@@ -1,5 +1,5 @@
 /**
- * Sends requests of flows to the store. They go to a replica that answers. If a request had no effect, it is retried
+ * Sends requests of flows to the store. They go to a replica that responds. If a request had no effect, it is retried
  * until the deadline of the flow.
  */
 
@@ -111,8 +111,8 @@ export function* passBarrier(environment: ObjectEnvironment): Flow<void> {
 }
 
 /**
- * Checks whether the replica in use still answers. If another replica than the preferred one is in use, checks whether
- * the preferred one answers again. Returns the revision of the store.
+ * Checks whether the replica in use still responds. If another replica than the preferred one is in use, checks whether
+ * the preferred one responds again. Returns the revision of the store.
  */
 export function* probeReplicas(environment: ObjectEnvironment): Flow<Revision> {
   const { replicas } = environment;

@@ -1,7 +1,7 @@
 /**
  * Decides whether this API server has lost the store. Then its cache may be outdated for a long time, so its clients
  * should use the API server of another master. The store is lost if no replica serves a watch, or if no replica that
- * knows a leader has answered a request for a while. This also happens if the master can only send or only receive.
+ * knows a leader has replied to a request for a while. This also happens if the master can only send or only receive.
  */
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { storeLostMs, storeSilenceMs } from '../limits.ts';
@@ -60,7 +60,7 @@ export class StoreContact {
     return this.#hasPeers() && this.isSilent(nowMs);
   }
 
-  /** Returns whether the store has not answered for a while. */
+  /** Returns whether the store has not replied for a while. */
   isSilent(nowMs: MonotonicMs): boolean {
     const isSilent = this.#repliedAtMs !== null && nowMs - this.#repliedAtMs >= storeSilenceMs;
     const isUnwatched = this.#unwatchedSinceMs !== null && nowMs - this.#unwatchedSinceMs >= storeLostMs;

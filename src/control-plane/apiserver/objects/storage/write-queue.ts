@@ -56,11 +56,11 @@ export class WriteQueue {
 
   leave(key: string, signal: string): void {
     const queue = this.#queues.get(key);
-    const place = queue?.signals.indexOf(signal) ?? -1;
-    assert(queue !== undefined && place !== -1, 'a change leaves its queue once', { key, signal });
-    queue.signals.splice(place, 1);
+    const index = queue?.signals.indexOf(signal) ?? -1;
+    assert(queue !== undefined && index !== -1, 'a change leaves its queue once', { key, signal });
+    queue.signals.splice(index, 1);
     const [next] = queue.signals;
-    if (next !== undefined && place === 0) this.#given.push(next);
+    if (next !== undefined && index === 0) this.#given.push(next);
     this.tidy(key, queue);
   }
 
@@ -73,7 +73,7 @@ export class WriteQueue {
 export class WriteTurn {
   readonly #turns: WriteQueue;
   readonly #key: string;
-  #place: { readonly signal: string; readonly queue: Queue } | null = null;
+  #ticket: { readonly signal: string; readonly queue: Queue } | null = null;
   /** The draft with which this change has passed its turn on, until its transaction is answered. */
   #passed: { readonly queue: Queue; readonly version: TurnVersion } | null = null;
 
@@ -84,9 +84,9 @@ export class WriteTurn {
 
   /** Waits for the turn if the change does not have it already. Returns whether other changes came first. */
   *take(): Flow<boolean> {
-    if (this.#place !== null) return false;
-    this.#place = this.#turns.join(this.#key);
-    const { signal, queue } = this.#place;
+    if (this.#ticket !== null) return false;
+    this.#ticket = this.#turns.join(this.#key);
+    const { signal, queue } = this.#ticket;
     if (queue.signals[0] === signal) return queue.latest !== null;
     yield* waitFor(signal);
     assert(queue.signals[0] === signal, 'one change of a key at a time', { key: this.#key });
@@ -95,7 +95,7 @@ export class WriteTurn {
 
   /** The last version of a turn of this queue; null if there is none, or if its transaction has failed. */
   get latest(): TurnVersion | null {
-    return this.#place?.queue.latest ?? null;
+    return this.#ticket?.queue.latest ?? null;
   }
 
   /**
@@ -103,21 +103,21 @@ export class WriteTurn {
    * response. `draft` is only called if a change waits.
    */
   pass(draft: () => TurnVersion): void {
-    const place = this.#place;
+    const place = this.#ticket;
     if (place === null || place.queue.signals.length === 1 || place.queue.open >= openWritesMax) return;
     const { queue, signal } = place;
     const version = draft();
     queue.latest = version;
     queue.open += 1;
     this.#passed = { queue, version };
-    this.#place = null;
+    this.#ticket = null;
     this.#turns.leave(this.#key, signal);
   }
 
   /** Passes the written version on to the next change. `entry` is only called if it is needed. */
   written(entry: () => CacheEntry | null): void {
     const passed = this.#passed;
-    const held = this.#place?.queue;
+    const held = this.#ticket?.queue;
     const isAwaited = passed === null ? (held?.signals.length ?? 0) > 1 : passed.queue.latest === passed.version;
     const queue = passed?.queue ?? held;
     if (queue !== undefined && isAwaited) {
@@ -132,7 +132,7 @@ export class WriteTurn {
    * not passed it on.
    */
   failed(): void {
-    const queue = this.#passed?.queue ?? this.#place?.queue;
+    const queue = this.#passed?.queue ?? this.#ticket?.queue;
     if (queue !== undefined) queue.latest = null;
     this.#onReply();
   }
@@ -140,9 +140,9 @@ export class WriteTurn {
   /** Ends the turn. `take` begins a new one. Has no effect if there is no turn. */
   end(): void {
     if (this.#passed !== null) this.failed();
-    if (this.#place === null) return;
-    const { signal } = this.#place;
-    this.#place = null;
+    if (this.#ticket === null) return;
+    const { signal } = this.#ticket;
+    this.#ticket = null;
     this.#turns.leave(this.#key, signal);
   }
 

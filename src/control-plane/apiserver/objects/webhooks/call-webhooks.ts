@@ -41,9 +41,9 @@ function prepare(
   environment: ObjectEnvironment,
   { client, review, timeoutMs }: WebhookRequest,
 ): WebhookOrder | WebhookReply {
-  const { url: place, endpoints } = destinationOf(environment, client);
+  const { url: address, endpoints } = destinationOf(environment, client);
   // The parameter tells the webhook its time limit.
-  const url = `${webhookUrl(place)}?timeout=${Math.ceil(timeoutMs / 1_000)}s`;
+  const url = `${webhookUrl(address)}?timeout=${Math.ceil(timeoutMs / 1_000)}s`;
   if (endpoints !== null && 'problem' in endpoints) {
     return replyOf({ type: 'failed', id: 0, message: endpoints.problem }, url);
   }

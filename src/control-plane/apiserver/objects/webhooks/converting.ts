@@ -99,7 +99,7 @@ function* learn(
   ]);
   const response = reply as WebhookReply;
   const converted =
-    response.type === 'answered'
+    response.type === 'replied'
       ? convertedObjects(response.review, uid, version, objects, apiVersion)
       : `failed: ${response.message}`;
   if (typeof converted === 'string') {

@@ -15,5 +15,5 @@ export const conversionTimeoutMs = 30_000;
  */
 export const conversionRoundsMax = 1_000;
 
-/** The number of bytes of an invalid answer that the client's error message contains. */
+/** The number of bytes of an invalid reply that the client's error message contains. */
 export const shownResponseBytesMax = 2_048;

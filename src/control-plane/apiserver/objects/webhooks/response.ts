@@ -19,7 +19,7 @@ import type { WebhookEvent } from '../../../../kubernetes/ports/webhooks-port.ts
 import { shownResponseBytesMax } from './limits.ts';
 
 export type WebhookReply =
-  | { readonly type: 'answered'; readonly review: JsonObject }
+  | { readonly type: 'replied'; readonly review: JsonObject }
   | { readonly type: 'failed'; readonly message: string }
   /** The webhook was not called, because its configuration is invalid. */
   | { readonly type: 'unusable'; readonly message: string };
@@ -36,7 +36,7 @@ const texts: Readonly<Record<number, string>> = {
   504: 'the server was unable to return a response in the time allotted, but may still be processing the request',
 };
 
-/** Returns the parsed answer of a webhook. `url` is the URL of the request. */
+/** Returns the parsed reply of a webhook. `url` is the URL of the request. */
 export function replyOf(event: WebhookEvent, url: string): WebhookReply {
   if (event.type === 'failed') return failed(`Post ${quoted(url)}: ${event.message}`);
   const { status, contentType, bytes } = event;
@@ -47,7 +47,7 @@ export function replyOf(event: WebhookEvent, url: string): WebhookReply {
   const tree = treeOf(bytes);
   if (typeof tree === 'string') return failed(tree);
   return isJsonObject(tree.value)
-    ? { type: 'answered', review: tree.value }
+    ? { type: 'replied', review: tree.value }
     : failed(
         `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonTypeOf(tree.value)} into Go value`,
       );
@@ -64,7 +64,7 @@ function treeOf(bytes: Uint8Array): { readonly value: Json } | string {
 }
 
 /** Returns the text of a refusal. A Status in the response is more specific than the status code. */
-function refusalText({ status, contentType, bytes }: Extract<WebhookEvent, { readonly type: 'answered' }>): string {
+function refusalText({ status, contentType, bytes }: Extract<WebhookEvent, { readonly type: 'replied' }>): string {
   const tree = bytes.length === 0 ? '' : treeOf(bytes);
   if (typeof tree !== 'string' && isJsonObject(tree.value) && fieldOf(tree.value, 'status') === 'Failure') {
     const message = fieldOf(tree.value, 'message');

@@ -65,7 +65,7 @@ function* examineServer(environment: RequestEnvironment, extension: Extension): 
   const path = `apis/${apiVersionOf(extension)}`;
   const [list, index] = yield* fetchDocuments(environment, extension, [`/${path}`, '/openapi/v3']);
   const origin = `https://${name}.${namespace}.svc:${extension.service.port}`;
-  if (list.type === 'answered') environment.extensions.silences.heard(origin);
+  if (list.type === 'replied') environment.extensions.silences.heard(origin);
   discovered.learn(extension.name, discoveredIn(path, list, index));
   return availabilityOf(`${origin}/${path}`, list);
 }
@@ -79,7 +79,7 @@ function discoveredIn(path: string, list: Reply, index: Reply): Discovered | nul
 }
 
 function isFound(reply: Reply): reply is ExtensionResponse {
-  return reply.type === 'answered' && reply.status === 200;
+  return reply.type === 'replied' && reply.status === 200;
 }
 
 function* fetchDocuments(

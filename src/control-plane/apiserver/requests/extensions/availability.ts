@@ -26,16 +26,16 @@ export function problemOfService(
   service: Service | undefined,
   slices: readonly EndpointSlice[],
 ): Availability | null {
-  const place = `service/${name} in ${JSON.stringify(namespace)}`;
-  if (service === undefined) return unavailable('ServiceNotFound', `${place} is not present`);
+  const label = `service/${name} in ${JSON.stringify(namespace)}`;
+  if (service === undefined) return unavailable('ServiceNotFound', `${label} is not present`);
   const { type = 'ClusterIP', ports = [] } = service.spec;
   if (type !== 'ClusterIP') return null;
   const found = ports.find((each) => each.port === port);
-  if (found === undefined) return unavailable('ServicePortError', `${place} is not listening on port ${port}`);
-  if (slices.length === 0) return unavailable('EndpointsNotFound', `cannot find endpointslices for ${place}`);
+  if (found === undefined) return unavailable('ServicePortError', `${label} is not listening on port ${port}`);
+  if (slices.length === 0) return unavailable('EndpointsNotFound', `cannot find endpointslices for ${label}`);
   const { name: portName = '' } = found;
   if (slices.some((slice) => hasEndpoint(slice, portName))) return null;
-  const message = `endpointslices for ${place} have no addresses with port name ${JSON.stringify(portName)}`;
+  const message = `endpointslices for ${label} have no addresses with port name ${JSON.stringify(portName)}`;
   return unavailable('MissingEndpoints', message);
 }
 
@@ -46,7 +46,7 @@ function hasEndpoint({ endpoints, ports }: EndpointSlice, portName: string): boo
 
 /** Decides by the response to a request for the discovery document at `url`. */
 export function availabilityOf(url: string, event: ExtensionResponse | ExtensionFailure): Availability {
-  const hasResponded = event.type === 'answered';
+  const hasResponded = event.type === 'replied';
   if (hasResponded && event.status >= 200 && event.status < 300) return passed;
   const cause = hasResponded
     ? `bad status from ${url}: ${event.status}`

@@ -1,13 +1,13 @@
 /**
- * Records which extension API servers have not answered for a while. Controllers have few workers, which must not wait
- * for a server that hangs. So the requests of controllers fail at once until the server answers any client, or until
- * the time limit of the unanswered request has passed.
+ * Records which extension API servers have not replied for a while. Controllers have few workers, which must not wait
+ * for a server that hangs. So the requests of controllers fail at once until the server responds to any client, or
+ * until the time limit of the unanswered request has passed.
  */
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import { extensionPatienceMs, extensionTimeoutMs } from './limits.ts';
 
 export class CircuitBreaker {
-  /** The time of the first request after which the server has not answered. By origin. */
+  /** The time of the first request after which the server has not replied. By origin. */
   readonly #sinceMs = new Map<string, MonotonicMs>();
 
   asked(origin: string, nowMs: MonotonicMs): void {

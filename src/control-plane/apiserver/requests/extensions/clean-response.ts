@@ -34,7 +34,7 @@ export function cleanObject(object: Json | undefined): JsonObject | null {
   return { apiVersion: textOr(apiVersion), kind: textOr(kind), metadata: cleanMetadata(metadata) };
 }
 
-/** Returns the checked answer. Throws StatusError if it is not an object, or not a list of objects. */
+/** Returns the checked reply. Throws StatusError if it is not an object, or not a list of objects. */
 export function cleanResponse(verb: Verb, response: ApiResponse): ApiResponse {
   const tree = jsonIn(response.bytes);
   const none = unreachable('the response is not an object');

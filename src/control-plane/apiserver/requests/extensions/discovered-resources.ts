@@ -17,7 +17,7 @@ export interface Discovered {
    * document of v2.
    */
   readonly openapiUrl: string;
-  /** The server did not answer the last request. */
+  /** The server did not respond to the last request. */
   readonly isStale: boolean;
 }
 
@@ -38,7 +38,7 @@ export class DiscoveredResources {
   }
 
   /**
-   * Records the discovery documents of a server. `found` is null if the server did not answer; then its former
+   * Records the discovery documents of a server. `found` is null if the server did not respond; then its former
    * resources become stale.
    */
   learn(name: string, found: Discovered | null): void {

@@ -1,7 +1,7 @@
 /**
  * Forwards requests to extension API servers. The requests have been authenticated and authorized. Models
- * kube-aggregator pkg/apiserver/handler_proxy.go, which answers some errors with plain text. This API server answers
- * them with a Status.
+ * kube-aggregator pkg/apiserver/handler_proxy.go, which responds to some errors with plain text. This API server
+ * responds to them with a Status.
  */
 
 import { emptyBytes } from '../../../../base/bytes.ts';
@@ -58,8 +58,8 @@ export function* handleExtension(
 }
 
 /**
- * Answers a discovery request of one of the cluster's own actors from the last known state, without a request to the
- * server. Refuses if that state is unknown or stale.
+ * Responds to a discovery request of one of the cluster's own actors from the last known state, without a request to
+ * the server. Refuses if that state is unknown or stale.
  */
 function whatItServes(environment: RequestEnvironment, extension: Extension): HandlerResult {
   const { resources, isStale } = environment.extensions.discovered.of(extension);
@@ -90,8 +90,8 @@ function* watchForCache(
 }
 
 /**
- * Answers a request for a document of an extension API server. Returns null if this API server answers the request
- * itself.
+ * Responds to a request for a document of an extension API server. Returns null if this API server responds to the
+ * request itself.
  */
 export function* handleExtensionPath(
   environment: RequestEnvironment,
@@ -114,7 +114,7 @@ export function* handleExtensionPath(
   return 'type' in order ? order : yield* forward(environment, order);
 }
 
-/** Returns the request for the extension API server, or an immediate answer if the server cannot be used. */
+/** Returns the request for the extension API server, or an immediate reply if the server cannot be used. */
 export function orderFor(
   environment: RequestEnvironment,
   request: ApiRequest,

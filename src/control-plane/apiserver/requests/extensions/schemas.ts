@@ -1,6 +1,6 @@
 /**
  * The OpenAPI v2 documents of extension API servers. They are needed by kubectl before 1.29, and by clients that
- * request v3 from a server that has only v2. If a server does not answer, its last document is used as long as the
+ * request v3 from a server that has only v2. If a server does not respond, its last document is used as long as the
  * server is registered.
  */
 
@@ -41,7 +41,7 @@ export class ExtensionSchemas {
   take(extension: Extension, response: ExtensionResponse | ExtensionFailure, askedAtMs: MonotonicMs): void {
     const service = serviceOf(extension);
     const known = this.#byService.get(service) ?? { etag: '', bytes: emptyBytes };
-    if (response.type !== 'answered' || response.status !== 200) {
+    if (response.type !== 'replied' || response.status !== 200) {
       this.#byService.set(service, { ...known, askedAtMs });
       return;
     }

@@ -151,7 +151,7 @@ function command(body: ExtensionCommand): Effect {
   return { type: 'io', port: 'extensions', command: body };
 }
 
-/** Answers with a Status instead of the stream. */
+/** Responds with a Status instead of the stream. */
 function refused(stream: StreamId, error: StatusError): readonly Effect[] {
   const { bytes, ...head } = errorResponse(error);
   return [

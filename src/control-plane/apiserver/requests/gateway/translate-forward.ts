@@ -12,7 +12,7 @@ import { bareRequest, orRefused, type Refused, readRequest } from './translate.t
 
 export type ForwardTranslation =
   | { readonly type: 'session'; readonly request: ResourceRequest; readonly handshake: ForwardHandshake }
-  /** The gateway answers this request itself. */
+  /** The gateway responds to this request itself. */
   | Refused;
 
 export function translateForward(http: HttpRequest): ForwardTranslation {

@@ -32,7 +32,7 @@ export interface Refused {
 }
 
 /**
- * `call`: the request has one response. `open`: the response is a stream. `refuse`: the gateway answers the request
+ * `call`: the request has one response. `open`: the response is a stream. `refuse`: the gateway responds to the request
  * itself.
  */
 export type Translation =
@@ -119,7 +119,7 @@ function translate(http: HttpRequest): Exclude<Translation, Refused> {
     }
   };
   const isProxied = info.subresource === 'proxy';
-  // Proxies and sessions do not answer with objects, so the Accept header does not concern the API server.
+  // Proxies and sessions do not respond with objects, so the Accept header does not concern the API server.
   const accept = isProxied || upgradable.has(`${info.resource}/${info.subresource}`) ? undefined : acceptOf(http);
   const context = isReview(info.group, info.resource) ? 'review' : 'resource';
   const encodings = info.verb === 'watch' ? (['json'] as const) : undefined;

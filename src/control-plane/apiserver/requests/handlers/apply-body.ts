@@ -34,7 +34,7 @@ export function configurationOf(
     throw badRequest('metadata.managedFields must be nil');
   }
   const findings = checkConfiguration(shapes.kind(kind), tree);
-  // Kubernetes answers with status 500 here. The client has caused the error, so this is 400.
+  // Kubernetes responds with status 500 here. The client has caused the error, so this is 400.
   if (findings.length > 0) {
     const subject = `failed to create typed patch object (${nameForPeople(tree)})`;
     throw badRequest(`${subject}: ${formatFindings(findings)}`);

@@ -57,7 +57,7 @@ export function* handleApply(environment: RequestEnvironment, call: Call, part: 
     const { object, entries } = applied(environment, call, options, null, part);
     checkReadable(object.metadata);
     delete (object.metadata as Mutable<ObjectMeta>).resourceVersion;
-    // The right to patch does not include the right to create.
+    // The permission to patch does not include the permission to create.
     yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
     try {
       const ownership = { type: 'applied', entries } as const;

@@ -1,6 +1,6 @@
 /**
  * Finds the handler of a resource request and runs it. Handlers refuse a request by throwing a StatusError, which
- * answer.ts converts into a response.
+ * respond.ts converts into a response.
  */
 
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';
@@ -58,7 +58,7 @@ type Handler = (environment: RequestEnvironment, call: Call) => Flow<HandlerResu
 /** The proxy subresources accept all these verbs. */
 const connectVerbs = ['get', 'create', 'update', 'patch', 'delete', 'options'];
 
-/** Refusals that say nothing about the object: it is missing, has changed, or the store does not answer. */
+/** Refusals that say nothing about the object: it is missing, has changed, or the store does not respond. */
 const passing: ReadonlySet<number> = new Set([404, 409, 503]);
 
 const requests = 'certificates.k8s.io/certificatesigningrequests';
@@ -121,7 +121,7 @@ function handleAnyPatch(environment: RequestEnvironment, call: Call, part: Part)
   return isApply(call) ? handleApply(environment, call, part) : handlePatch(environment, call, part);
 }
 
-/** Answers a resource request. Throws StatusError. */
+/** Responds to a resource request. Throws StatusError. */
 export function* handleResource(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const user = yield* identify(environment, request);
   const isWhy = request.subresource === whySubresource && request.verb === 'get';

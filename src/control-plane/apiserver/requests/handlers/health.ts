@@ -1,6 +1,6 @@
 /**
- * Answers /livez, /readyz and the older /healthz. Each check also has its own path. The parameter `verbose` lists the
- * checks. Models apiserver pkg/server/healthz/healthz.go.
+ * Responds to /livez, /readyz and the older /healthz. Each check also has its own path. The parameter `verbose` lists
+ * the checks. Models apiserver pkg/server/healthz/healthz.go.
  */
 
 import { utf8 } from '../../../../base/bytes.ts';
@@ -61,7 +61,7 @@ export function readinessOf(environment: RequestEnvironment): ApiServerReadiness
   };
 }
 
-/** Answers a path for which `isHealthPath` is true. Throws StatusError NotFound for an unknown check. */
+/** Responds to a path for which `isHealthPath` is true. Throws StatusError NotFound for an unknown check. */
 export function* healthOf(environment: RequestEnvironment, path: string, query: Query): Flow<ApiResponse> {
   const [, root = '', ...rest] = path.split('/');
   const all = checksOf(environment, root);
@@ -93,7 +93,7 @@ export function* healthOf(environment: RequestEnvironment, path: string, query: 
   return plainText(isPassed ? 200 : 500, `${lines.join('\n')}\n`);
 }
 
-/** Answers `/metrics/slis`. Runs all checks, because usually nobody else does so regularly. */
+/** Responds to `/metrics/slis`. Runs all checks, because usually nobody else does so regularly. */
 export function* healthMetrics(environment: RequestEnvironment): Flow<ApiResponse> {
   for (const root of roots) {
     const round = new Round(environment, root);

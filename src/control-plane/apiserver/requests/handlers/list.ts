@@ -149,8 +149,8 @@ function* readAt(
 }
 
 /**
- * Throws StatusError Expired if the store has compacted `revision`. The cache could still answer if nothing has changed
- * since then, but clients rely on the end of old lists.
+ * Throws StatusError Expired if the store has compacted `revision`. The cache could still respond if nothing has
+ * changed since then, but clients rely on the end of old lists.
  */
 function* expectHistory(environment: RequestEnvironment, { served }: Call, revision: number): Flow<void> {
   const { prefix } = served.stored;

@@ -1,6 +1,6 @@
 /**
- * Answers requests for discovery, OpenAPI, version and health. Documents are created on first use, and kept with their
- * ETag until the served resources change.
+ * Responds to requests for discovery, OpenAPI, version and health. Documents are created on first use, and kept with
+ * their ETag until the served resources change.
  */
 
 import type { WallMs } from '../../../../base/brand.ts';
@@ -49,8 +49,8 @@ import { versionDocument } from './version.ts';
 const healthMetricsPath = '/metrics/slis';
 
 /**
- * The media types of OpenAPI in protobuf: first the name in requests, then the name in answers. They differ because
- * Go's parser of media types rejects the `@` in answers.
+ * The media types of OpenAPI in protobuf: first the name in requests, then the name in replies. They differ because
+ * Go's parser of media types rejects the `@` in replies.
  */
 const protobufTypes = {
   v2: [
@@ -86,8 +86,10 @@ export class NonResourcePaths {
     this.#openapi = new OpenapiDocuments(environment);
   }
 
-  /** Answers a request. Throws StatusError NotFound for an unknown path, and NotAcceptable for an unknown format. */
-  *answer(request: NonResourceRequest): Flow<ApiResponse> {
+  /**
+   * Responds to a request. Throws StatusError NotFound for an unknown path, and NotAcceptable for an unknown format.
+   */
+  *respond(request: NonResourceRequest): Flow<ApiResponse> {
     const path = request.path === '/' ? '/' : trimRight(request.path, '/');
     const { verb = 'get' } = request;
     if (verb !== 'get' && verb !== 'head') yield* this.#refuseVerb(path);

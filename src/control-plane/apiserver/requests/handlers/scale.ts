@@ -76,7 +76,7 @@ type Want = (before: JsonObject, owners: ScaleOwners, object: Scalable) => Wante
 export function* handleUpdateScale(environment: RequestEnvironment, call: Call): Flow<HandlerResult> {
   const options = writeOptions(call.request, 'UpdateOptions');
   const scale = decodeBodyAs(environment, call, scaleKind, bodyOf(call, scaleKind), options.fieldValidation) as Scale;
-  checkPlace(call, scale);
+  checkNames(call, scale);
   return yield* changeScale(environment, call, options.isDryRun, (before, owners, object) => {
     checkUid(call.served, call.request, scale.metadata, uidOf(object));
     const manager = managerName(call, options.fieldManager);
@@ -127,7 +127,7 @@ function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boo
     const subject = { operation: 'UPDATE', kind: scaleKind, oldObject: scaleOf(call, object) } as const;
     const owners = new ScaleOwners(environment, storedAsServed(call), object);
     const { scale: sent, ownership } = want(treeOf(scaleOf(call, object)), owners, object);
-    checkPlace(call, sent);
+    checkNames(call, sent);
     const scale = (yield* mutated(environment, call, { ...subject, object: sent })) as Scale;
     // A custom resource is validated as a whole afterwards.
     if (call.served.custom === null) checkScale(call, scale, uidOf(object));
@@ -140,7 +140,7 @@ function* changeScale(environment: RequestEnvironment, call: Call, isDryRun: boo
   return yield* scaleResponse(environment, call, bytes);
 }
 
-function checkPlace(call: Call, scale: Scale): void {
+function checkNames(call: Call, scale: Scale): void {
   placeInNamespace(scale, call.served, call.request.namespace);
   checkName(call, scale);
 }

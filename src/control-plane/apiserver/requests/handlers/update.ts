@@ -110,7 +110,7 @@ export function* handleUpdate(environment: RequestEnvironment, call: Call, part:
   checkReadable(object.metadata);
   const sent = { ...object.metadata };
   delete (object.metadata as Mutable<ObjectMeta>).resourceVersion;
-  // The right to update does not include the right to create.
+  // The permission to update does not include the permission to create.
   yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
   const bytes = yield* createObject(environment, { ...target, object, ownership, call });
   return yield* createdResponse(environment, call, echoed(bytes, sent, options.isDryRun), warnings);

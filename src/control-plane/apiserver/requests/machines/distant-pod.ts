@@ -13,7 +13,7 @@ import { extensionTimeoutMs } from '../extensions/limits.ts';
 import { protocolHeaders } from '../extensions/upgrade.ts';
 import { orderTo, otherMachineOf } from './machine-request.ts';
 
-/** Returns the response of a handler, or one that leads to the machine of the kubelet to which that answer leads. */
+/** Returns the response of a handler, or redirects it if its kubelet is on another machine. */
 export function whereItRuns(
   environment: RequestEnvironment,
   { request, user }: Call,

@@ -27,7 +27,7 @@ export function isPublished({ group }: ResourceRequest): boolean {
   return Object.hasOwn(versions, group);
 }
 
-/** Answers a request for published metrics. Throws StatusError NotFound if the metric does not exist. */
+/** Responds to a request for published metrics. Throws StatusError NotFound if the metric does not exist. */
 export function* handlePublished(environment: RequestEnvironment, request: ResourceRequest): Flow<HandlerResult> {
   const isRead = request.verb === 'get' || request.verb === 'list';
   if (!isRead || request.version !== versions[request.group]) throw notServed();

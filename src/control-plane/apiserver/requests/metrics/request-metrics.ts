@@ -86,11 +86,11 @@ export class RequestMetrics {
    */
   ended(api: ApiRequest, sinceMs: number, code: number | null): void {
     this.#inProgress(api).add(-1, this.#nowMs());
-    if (code !== null) this.answered(api, sinceMs, code);
+    if (code !== null) this.replied(api, sinceMs, code);
   }
 
   /** Counts a request by its response. */
-  answered(api: ApiRequest, sinceMs: number, code: number): void {
+  replied(api: ApiRequest, sinceMs: number, code: number): void {
     this.#seriesOf(api)?.count(code, (this.#nowMs() - sinceMs) / 1000);
   }
 

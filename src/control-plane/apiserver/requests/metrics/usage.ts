@@ -1,6 +1,6 @@
 /**
  * Collects the CPU and memory usage of nodes and pods. When a client requests metrics, all kubelets are asked. Their
- * responses are reused for a short time, so that many clients cause one round of requests. Nodes that do not answer in
+ * responses are reused for a short time, so that many clients cause one round of requests. Nodes that do not respond in
  * time are omitted. See docs/internals/adr/0012-metrics-on-request.md.
  */
 
@@ -45,7 +45,7 @@ function* gather(environment: RequestEnvironment): Flow<UsageRound> {
   }
 }
 
-/** Reads the usage of nodes on other machines, in the same order; null for those that do not answer. */
+/** Reads the usage of nodes on other machines, in the same order; null for those that do not respond. */
 function* askOthers(environment: RequestEnvironment, names: readonly string[]): Flow<readonly (UsageSummary | null)[]> {
   const orders = names.flatMap((name) => {
     const machine = otherMachineOf(environment, name);
@@ -53,7 +53,7 @@ function* askOthers(environment: RequestEnvironment, names: readonly string[]): 
   });
   const responses = yield* environment.extensions.client.askAll(orders);
   return responses.map((response) =>
-    response.type === 'answered' && response.status === 200
+    response.type === 'replied' && response.status === 200
       ? (JSON.parse(utf8Text(response.bytes)) as UsageSummary)
       : null,
   );

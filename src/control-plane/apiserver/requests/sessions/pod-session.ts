@@ -43,8 +43,8 @@ function* open(
   kind: string,
   targetOf: (pod: Pod) => SessionTarget,
 ): Flow<HandlerResult> {
-  // A WebSocket starts with a GET. The right to get must not be enough to run commands, so the user also needs the
-  // right to create.
+  // A WebSocket starts with a GET. The permission to get must not be enough to run commands, so the user also needs the
+  // permission to create.
   if (call.request.verb === 'get') yield* authorizeRequest(environment, call.user, { ...call.request, verb: 'create' });
   const entry = yield* readEntry(environment, call);
   const pod = entry.object as Pod;

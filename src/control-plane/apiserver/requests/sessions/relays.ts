@@ -113,7 +113,7 @@ export class Relays {
     return [emit(relay, { type: 'head', status: 200, contentType: relay.contentType, headers: {} })];
   }
 
-  /** Answers with a Status instead of logs. */
+  /** Responds with a Status instead of logs. */
   #refuse(relay: Relay, { status }: StatusError): readonly Effect[] {
     this.#forget(relay, status.code);
     const { bytes, ...head } = statusResponse(status);

@@ -21,7 +21,7 @@ import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 
 /** The kubelet of a session, and the request that opens it there. */
-export interface SessionPlace {
+export interface SessionRoute {
   readonly to: ActorPath<KubeletProtocol>;
   readonly request: SessionRequest;
   /** The number of items that the client can still receive. */
@@ -67,7 +67,7 @@ export class SessionRelays {
   /** Opens a session. Its items go to `reader`. */
   open(
     stream: StreamId,
-    { to, request, credit }: SessionPlace,
+    { to, request, credit }: SessionRoute,
     reader: StreamReader<KubeletSessionItem>,
     counted: OpenRequest,
   ): readonly Effect[] {

@@ -98,8 +98,8 @@ export class Sessions {
     const { requestMetrics, audit } = this.#environment;
     if (end.type !== 'returned' || end.result.type !== 'session') {
       const response = refusalOf(end);
-      requestMetrics.answered(api.request, opening.sinceMs, response.status);
-      return refuse(stream, audit?.answered(api.request, response) ?? response);
+      requestMetrics.replied(api.request, opening.sinceMs, response.status);
+      return refuse(stream, audit?.replied(api.request, response) ?? response);
     }
     const { session, to } = end.result;
     const isPort = session.target.type === 'reach' && api.port !== null;

@@ -61,9 +61,9 @@ export class WatchHub {
     this.#touched.add(watcher);
     if (plan.isRefused) return;
     const index = this.#indexOf(plan.form.served.stored);
-    const place = placeOf(plan.form.served.stored, plan.selection);
-    const sharing = index.get(place);
-    if (sharing === undefined) index.set(place, new Set([watcher]));
+    const indexKey = indexKeyOf(plan.form.served.stored, plan.selection);
+    const sharing = index.get(indexKey);
+    if (sharing === undefined) index.set(indexKey, new Set([watcher]));
     else sharing.add(watcher);
   }
 
@@ -79,7 +79,7 @@ export class WatchHub {
     if (watcher.plan.isRefused) return;
     const { stored } = watcher.plan.form.served;
     const index = this.#indexOf(stored);
-    const place = placeOf(stored, watcher.plan.selection);
+    const place = indexKeyOf(stored, watcher.plan.selection);
     const sharing = must(index.get(place), 'a watcher is indexed');
     assert(sharing.delete(watcher), 'a watcher is at its place in the index', { place });
     if (sharing.size === 0) index.delete(place);
@@ -100,9 +100,9 @@ export class WatchHub {
       const index = this.#byResource.get(stored);
       if (index === undefined || index.size === 0) continue;
       this.#offer(index.get('all'), event);
-      this.#offer(index.get(namespacePlace(namespace)), event);
-      this.#offer(index.get(namePlace(namespace, name)), event);
-      if (namespace !== '') this.#offer(index.get(namePlace('', name)), event);
+      this.#offer(index.get(namespaceIndexKey(namespace)), event);
+      this.#offer(index.get(nameIndexKey(namespace, name)), event);
+      if (namespace !== '') this.#offer(index.get(nameIndexKey('', name)), event);
       this.#offerByField(index, event);
       this.#frames.clear();
       event.previous?.forgetFacts();
@@ -215,8 +215,8 @@ export class WatchHub {
   #offerByField(index: Index, event: CacheEvent): void {
     const now = indexedValueOf(event.entry);
     const before = indexedValueOf(event.previous);
-    if (now !== undefined) this.#offer(index.get(fieldPlace(now)), event);
-    if (before !== undefined && before !== now) this.#offer(index.get(fieldPlace(before)), event);
+    if (now !== undefined) this.#offer(index.get(fieldIndexKey(now)), event);
+    if (before !== undefined && before !== now) this.#offer(index.get(fieldIndexKey(before)), event);
   }
 
   #offer(watchers: ReadonlySet<Watcher> | undefined, event: CacheEvent): void {
@@ -253,24 +253,24 @@ export class WatchHub {
 }
 
 /** Returns the key of a watch in the index: the most specific one that its selection allows. */
-function placeOf(stored: StoredResource, selection: Selection): string {
-  if (selection.name !== '') return namePlace(selection.namespace, selection.name);
+function indexKeyOf(stored: StoredResource, selection: Selection): string {
+  if (selection.name !== '') return nameIndexKey(selection.namespace, selection.name);
   const pinned = pinnedValueOf(stored, selection);
-  if (pinned !== undefined) return fieldPlace(pinned);
-  return selection.namespace === '' ? 'all' : namespacePlace(selection.namespace);
+  if (pinned !== undefined) return fieldIndexKey(pinned);
+  return selection.namespace === '' ? 'all' : namespaceIndexKey(selection.namespace);
 }
 
-function namespacePlace(namespace: string): string {
+function namespaceIndexKey(namespace: string): string {
   return `namespace:${namespace}`;
 }
 
 /**
  * Returns the index key for watches of one name. With an empty namespace, the key is for this name in all namespaces.
  */
-function namePlace(namespace: string, name: string): string {
+function nameIndexKey(namespace: string, name: string): string {
   return `name:${namespace}/${name}`;
 }
 
-function fieldPlace(value: string): string {
+function fieldIndexKey(value: string): string {
   return `field:${value}`;
 }

@@ -4,7 +4,7 @@ import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import { type RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
 import { conventionalFields } from '../../../why/conventional-fields.ts';
-import type { Evidence, KnownObject, ObjectEvent, ObjectPlace } from '../../../why/evidence.ts';
+import type { Evidence, KnownObject, ObjectAddress, ObjectEvent } from '../../../why/evidence.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { StoredResource } from '../../objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -65,15 +65,15 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
       children.set(uid, found);
       return found;
     },
-    eventsAbout(place) {
-      const namespace = place.namespace === '' ? 'default' : place.namespace;
+    eventsAbout(address) {
+      const namespace = address.namespace === '' ? 'default' : address.namespace;
       let named = eventsByName.get(namespace);
       if (named === undefined) {
         named = groupedByName(cache.entriesOf(events, namespace));
         eventsByName.set(namespace, named);
       }
-      return (named.get(place.name) ?? [])
-        .filter((entry) => isAbout(entry.object as Event, place))
+      return (named.get(address.name) ?? [])
+        .filter((entry) => isAbout(entry.object as Event, address))
         .map(reportedBy)
         .sort((left, right) => left.firstRevision - right.firstRevision);
     },
@@ -130,7 +130,7 @@ export function knownOf({ stored, namespace, name, object, createRevision, revis
 
 function isAbout(
   { involvedObject }: Event,
-  { kind, name, ...place }: ObjectPlace & { readonly kind: string },
+  { kind, name, ...place }: ObjectAddress & { readonly kind: string },
 ): boolean {
   if (involvedObject.kind !== kind || involvedObject.name !== name) return false;
   const { object } = place as Partial<KnownObject>;

@@ -11,7 +11,7 @@ import type { RequestEnvironment } from '../environment.ts';
 export interface Memories {
   /** In the order of their revisions. */
   readonly writes: readonly RememberedWrite[];
-  /** The paths of API servers that did not answer. */
+  /** The paths of API servers that did not respond. */
   readonly silent: readonly string[];
 }
 

@@ -8,7 +8,7 @@ import { invalidObject, notFound } from '../../../../kubernetes/api/status-error
 import { integerOf, valueOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import { type Flow, waitUntil } from '../../../../runtime/actor/flow.ts';
-import { type Evidence, isSamePlace, type KnownObject, type ObjectPlace } from '../../../why/evidence.ts';
+import { type Evidence, isSameAddress, type KnownObject, type ObjectAddress } from '../../../why/evidence.ts';
 import { explain, subjectsOf, type Why } from '../../../why/why.ts';
 import { authorizeRequest } from '../../access/authorization.ts';
 import { completeJson, type HandlerResult } from '../../objects/calls/handler-result.ts';
@@ -57,14 +57,15 @@ export function* explainCached(
   environment: RequestEnvironment,
   gathered: Gathered,
   stored: StoredResource,
-  { namespace, name, sinceMs }: Pick<ObjectPlace, 'namespace' | 'name'> & Pick<WhyOptions, 'sinceMs'>,
+  { namespace, name, sinceMs }: Pick<ObjectAddress, 'namespace' | 'name'> & Pick<WhyOptions, 'sinceMs'>,
 ): Flow<Why> {
   const { group, resource, isNamespaced } = stored.info;
-  const place = { group, resource, namespace: isNamespaced ? namespace : '', name };
-  const evidence = yield* collect(environment, gathered, place, stored);
-  const target = knownAt(environment, place, stored);
-  if (target === null && !evidence.writes.some((write) => isSamePlace(write, place))) throw notFound(stored.info, name);
-  return explain(evidence, place, target, sinceMs);
+  const location = { group, resource, namespace: isNamespaced ? namespace : '', name };
+  const evidence = yield* collect(environment, gathered, location, stored);
+  const target = knownAt(environment, location, stored);
+  if (target === null && !evidence.writes.some((write) => isSameAddress(write, location)))
+    throw notFound(stored.info, name);
+  return explain(evidence, location, target, sinceMs);
 }
 
 /**
@@ -74,13 +75,13 @@ export function* explainCached(
 function* collect(
   environment: RequestEnvironment,
   gathered: Gathered,
-  place: ObjectPlace,
+  address: ObjectAddress,
   stored: StoredResource,
 ): Flow<Evidence> {
-  const objects = new Set([writeKey(place)]);
+  const objects = new Set([writeKey(address)]);
   let evidence = evidenceOf(environment, gathered);
   for (let round = 0; round < collectionsMax; round += 1) {
-    const target = knownAt(environment, place, stored);
+    const target = knownAt(environment, address, stored);
     const subjects = target === null ? [] : subjectsOf(evidence, target);
     if (round > 0 && subjects.every((subject) => objects.has(writeKey(subject)))) break;
     for (const subject of subjects) objects.add(writeKey(subject));
@@ -93,7 +94,7 @@ function* collect(
 
 function knownAt(
   { cache }: RequestEnvironment,
-  { namespace, name }: ObjectPlace,
+  { namespace, name }: ObjectAddress,
   stored: StoredResource,
 ): KnownObject | null {
   const entry = cache.get(stored, namespace, name);

@@ -16,7 +16,7 @@ import { addTo } from '../../../common/core/collections.ts';
 export interface Model<State, Call> {
   init(): State;
   /**
-   * Returns the state after the call, or undefined if the object could not have given this answer in the given state.
+   * Returns the state after the call, or undefined if the object could not have given this reply in the given state.
    */
   step(state: State, call: Call): State | undefined;
   equal(left: State, right: State): boolean;

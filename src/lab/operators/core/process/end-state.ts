@@ -18,8 +18,8 @@ import {
   type Finding,
   isEmpty,
   isRandom,
-  type Place,
-  randomPlaces,
+  type ObjectField,
+  randomFields,
   replacedValues,
   type States,
   valueAt,
@@ -64,7 +64,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
       return [];
     };
     const runs = { one, other, found, faults, exemption };
-    const random = randomPlaces(one, other);
+    const random = randomFields(one, other);
     const copies = random.filter((place) => !isIgnored(place));
     // An operator that has missed the deletion of an object can renew its values in place.
     const replaced = replacedValues(random, { found, ...whole }).flatMap((finding) =>
@@ -178,7 +178,7 @@ function countText(name: string, usual: number, found: number): string {
   return `there ${found === 1 ? 'is' : 'are'} ${found} ${name}; there ${usual === 1 ? 'is' : 'are'} ${usual}`;
 }
 
-function fieldText({ name, path }: Place, value: string, expected: string): string {
+function fieldText({ name, path }: ObjectField, value: string, expected: string): string {
   if (path === deletionField)
     return value.includes('true') ? `${name} is being deleted; it is not` : `${name} is not being deleted; it is`;
   const isSecret = name.startsWith('secret/') && path.startsWith('data.');

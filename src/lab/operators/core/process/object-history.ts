@@ -173,7 +173,7 @@ function stateOf(key: string, object: AnyObject): ObjectState {
   const { name = '', namespace } = object.metadata;
   // The group follows `/registry/` if there is one.
   const resource = key.split('/')[object.apiVersion.includes('/') ? 3 : 2] ?? '';
-  const place = namespace === undefined || namespace === 'default' ? '' : ` in ${namespace}`;
+  const label = namespace === undefined || namespace === 'default' ? '' : ` in ${namespace}`;
   const path = namespace === undefined ? name : `${namespace}/${name}`;
-  return { name: `${object.kind.toLowerCase()}/${name}${place}`, resource, path, object };
+  return { name: `${object.kind.toLowerCase()}/${name}${label}`, resource, path, object };
 }

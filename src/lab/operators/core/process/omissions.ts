@@ -3,7 +3,7 @@
 import { countText } from '../../../reports/core/format.ts';
 import { type Changes, isRelevant, objectsAfter } from './object-history.ts';
 import { learnNameMask } from './random-names.ts';
-import { randomPlaces } from './random-values.ts';
+import { randomFields } from './random-values.ts';
 import { isFormerRevision, RunState } from './run-state.ts';
 
 /** Why a run was judged less strictly than others, by the names that results have in a search file. */
@@ -29,7 +29,7 @@ export function omissionsOf(first: Changes, second: Changes): readonly string[] 
   );
   const kinds = [...new Set(ofCluster.map(({ object }) => object.kind))].toSorted().join(', ');
   const skipped = one.names.reduce((sum, name) => sum + one.get(name).skippedCount, 0);
-  const random = randomPlaces(one, new RunState(second, maskName)).length;
+  const random = randomFields(one, new RunState(second, maskName)).length;
   return [
     ...counted(ofCluster.length, 'object', `that only the cluster writes: ${kinds}`),
     ...counted(skipped, 'field', 'with a timestamp, a version, a condition message or a value that the cluster chose'),

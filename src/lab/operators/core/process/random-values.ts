@@ -6,7 +6,7 @@
 import type { Difference } from './difference.ts';
 import type { RunState } from './run-state.ts';
 
-export type Place = Pick<Difference, 'name' | 'path'>;
+export type ObjectField = Pick<Difference, 'name' | 'path'>;
 export type Finding = Omit<Difference, 'isWritten'>;
 
 /** The state after a step: in the two runs without faults, and in the run that is judged. */
@@ -23,7 +23,7 @@ const partLengthMin = 8;
 /** Unix times, times of day and durations differ between runs, too, but are rightly written anew. */
 const time = /^"?(?:1\d{9}(?:\d{3}){0,3}(?:\.\d+)?|(?:\d+(?:\.\d+)?(?:[nuµm]?s|m|h))+)"?$|\b\d\d:\d\d:\d\d\b/;
 
-export function valueAt(run: RunState, { name, path }: Place): string {
+export function valueAt(run: RunState, { name, path }: ObjectField): string {
   return run.get(name).fields.get(path)?.join(' ') ?? absent;
 }
 
@@ -31,22 +31,22 @@ export function isEmpty(value: string): boolean {
   return value === absent || value === '""';
 }
 
-export function isRandom(place: Place, one: RunState, other: RunState): boolean {
+export function isRandom(place: ObjectField, one: RunState, other: RunState): boolean {
   const values = [valueAt(one, place), valueAt(other, place)];
   return values[0] !== values[1] && !values.some(isEmpty);
 }
 
-export function randomPlaces(one: RunState, other: RunState): readonly Place[] {
+export function randomFields(one: RunState, other: RunState): readonly ObjectField[] {
   return one.names
     .flatMap((name) => Array.from(one.get(name).fields.keys(), (path) => ({ name, path })))
     .filter((place) => isRandom(place, one, other));
 }
 
 /** Finds fields that no longer have the random value of another field. */
-export function brokenCopies(random: readonly Place[], { one, other, found }: States): readonly Finding[] {
+export function brokenCopies(random: readonly ObjectField[], { one, other, found }: States): readonly Finding[] {
   const places = random.filter((place) => !isEmpty(valueAt(found, place)));
   return places.flatMap((copy, index): readonly Finding[] => {
-    const isBroken = (source: Place, position: number): boolean => {
+    const isBroken = (source: ObjectField, position: number): boolean => {
       // Of two equal fields, the later one counts as the copy.
       if (position >= index && contains(one, source, copy)) return false;
       return contains(one, copy, source) && contains(other, copy, source) && !contains(found, copy, source);
@@ -59,7 +59,7 @@ export function brokenCopies(random: readonly Place[], { one, other, found }: St
 }
 
 /** Finds random values that were overwritten with others. Here `one` and `other` are the whole runs without faults. */
-export function replacedValues(random: readonly Place[], { one, other, found }: States): readonly Finding[] {
+export function replacedValues(random: readonly ObjectField[], { one, other, found }: States): readonly Finding[] {
   return random.flatMap((place): readonly Finding[] => {
     const { name, path } = place;
     if (!found.get(name).changes.some(({ isWritten }) => isWritten)) return [];
@@ -80,8 +80,8 @@ export function replacedValues(random: readonly Place[], { one, other, found }: 
   });
 }
 
-function contains(run: RunState, copy: Place, source: Place): boolean {
-  const texts = ({ name, path }: Place): readonly string[] =>
+function contains(run: RunState, copy: ObjectField, source: ObjectField): boolean {
+  const texts = ({ name, path }: ObjectField): readonly string[] =>
     (run.get(name).fields.get(path) ?? []).map((value) => value.replace(/^"|"$/g, ''));
   const has = (text: string, part: string): boolean =>
     part.length >= partLengthMin ? text.includes(part) : part.length >= equalLengthMin && text === part;

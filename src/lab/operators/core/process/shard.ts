@@ -23,8 +23,8 @@ export function parseShard(text: string): Shard | null {
 }
 
 export function isInShard(fault: OperatorFault, { index, count }: Shard): boolean {
-  const place = 'point' in fault ? pointText(fault.point) : operatorGrammar.text([fault]);
-  return (new Random(0, place).integer(0, 1_000_000) + offsetOf(fault)) % count === index - 1;
+  const location = 'point' in fault ? pointText(fault.point) : operatorGrammar.text([fault]);
+  return (new Random(0, location).integer(0, 1_000_000) + offsetOf(fault)) % count === index - 1;
 }
 
 function offsetOf(fault: OperatorFault): number {

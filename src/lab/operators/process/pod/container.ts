@@ -6,14 +6,14 @@ import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
 import type { Container, Pod, Probe } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { ProbeAction } from '../../../../kubernetes/protocol/runtime.ts';
 import { environmentOf, expand } from '../../../../node/kubelet/container/environment.ts';
-import type { PodPlace } from '../../../../node/kubelet/context/downward.ts';
+import type { PodHost } from '../../../../node/kubelet/context/downward.ts';
 import type { ObjectSource } from '../../../../node/kubelet/context/object-cache.ts';
 import type { EnvironmentScope } from '../../../../node/kubelet/context/pod-context.ts';
 import { probeActionOf } from '../../../../node/kubelet/probes/probe-action.ts';
 import { volumeContentOf } from '../../../../node/kubelet/volumes/volume-content.ts';
 import type { ObjectHistory } from '../../core/process/object-history.ts';
 
-const place: PodPlace = { nodeName: 'node-0', hostIp: '127.0.0.1', allocatable: { cpu: '2', memory: '4Gi' } };
+const place: PodHost = { nodeName: 'node-0', hostIp: '127.0.0.1', allocatable: { cpu: '2', memory: '4Gi' } };
 
 export class OperatorContainer {
   readonly pod: Pod;

@@ -102,7 +102,7 @@ export class Prober {
     const problem = await this.#attempt(active);
     if (!this.#probes.includes(active)) return;
     const isVoid = problem !== null && (wasStarting || isStarting() || this.#process.isPaused());
-    worker.answered(isVoid ? null : problem === null);
+    worker.replied(isVoid ? null : problem === null);
     if (worker.verdict !== 'failure') return;
     this.#hasFailed = true;
     this.#process.fail(active, problem ?? '');

@@ -2,7 +2,7 @@
 
 import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { checking, contestOf } from '../contests.ts';
-import { isInner, isSpawned, isStore, isUser, programPath } from '../places.ts';
+import { isInner, isSpawned, isStore, isUser, programPath } from '../participants.ts';
 import { type Part, type RunMessage, type RunRecord, withUnsent } from '../run-message.ts';
 import { difference, idsIn } from './terms.ts';
 
@@ -65,10 +65,10 @@ export function callsOf(record: RunRecord, end: number): Calls {
     for (const { type, name, content = '' } of isRead && isUser(message.to) ? message.parts : [])
       if (type !== 'written') known.set(`${message.to} ${name}`, content);
     if (!isCall(message, messages)) return [];
-    const answer = replies.get(message.number);
+    const reply = replies.get(message.number);
     const isLast = lastSent.get(message.from) === message && endMs - message.atMs < openMs;
-    const outcome = outcomeOf(message, answer, isLast);
-    return [callOf(message, answer, { outcome, words: wordsOf(message, known) }, end)];
+    const outcome = outcomeOf(message, reply, isLast);
+    return [callOf(message, reply, { outcome, words: wordsOf(message, known) }, end)];
   });
   const ofParty = new Map<string, Call[]>();
   const ofId = new Map<string, Call[]>();
@@ -114,17 +114,17 @@ function wordsOf({ from, parts }: RunMessage, known: ReadonlyMap<string, string>
   return texts.join(' ');
 }
 
-/** `answer` can come after the message `end`. */
+/** `response` can come after the message `end`. */
 function callOf(
   message: RunMessage,
-  answer: RunMessage | undefined,
+  response: RunMessage | undefined,
   { outcome, words }: Pick<Call, 'outcome' | 'words'>,
   end: number,
 ): Call {
   const { number, from, to, type, watch, parts } = message;
-  const reply = answer !== undefined && answer.number <= end ? answer : undefined;
+  const reply = response !== undefined && response.number <= end ? response : undefined;
   const writes = parts.filter((part) => part.type === 'write');
-  const results = answer?.parts ?? [];
+  const results = response?.parts ?? [];
   const written = results.flatMap((part) => (part.type === 'written' ? [part] : []));
   const shown = watch === undefined ? (reply?.parts ?? []) : parts;
   const party = watch === undefined ? from : to;
@@ -140,8 +140,8 @@ function callOf(
     writes: generated === undefined ? writes : writes.map((part) => ({ ...part, name: generated })),
     reads: shown.filter((part) => part.type !== 'written' && 'revision' in part),
     revision: written[0]?.revision ?? 0,
-    hold: holdOf(message, answer),
-    series: seriesOf(message, answer, outcome),
+    hold: holdOf(message, response),
+    series: seriesOf(message, response, outcome),
   };
 }
 

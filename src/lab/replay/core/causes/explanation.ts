@@ -3,7 +3,7 @@
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
 import { seconds } from '../lines.ts';
-import { isStore, isUser, placeOf } from '../places.ts';
+import { displayNameOf, isStore, isUser } from '../participants.ts';
 import { raceOf } from '../remarks/races.ts';
 import type { Remark } from '../remarks/remark.ts';
 import type { Part, RunMessage, RunRecord } from '../run-message.ts';
@@ -132,7 +132,7 @@ function hiddenEffect(call: Call, { all, ofKey }: Graph): readonly Remark[] {
     (other.revision === revision || (other.revision === 0 && other.outcome !== 'refused' && other.writes.some(isSame)));
   const wasThere = isSame(seen.findLast(({ other }) => endOf(other) < call.number)?.part);
   if (call.revision === 0 && (shown === undefined || wasThere || ofKey.get(write.name)?.some(isRival))) return [];
-  const text = `This write took effect at revision ${revision}, but ${placeOf(call.party)} got no confirmation.`;
+  const text = `This write took effect at revision ${revision}, but ${displayNameOf(call.party)} got no confirmation.`;
   return [{ about: call.number, cites: [], text }];
 }
 

@@ -44,9 +44,9 @@ export function ranked(
   const seen = new Set<string>();
   return calls.flatMap((call): readonly Link[] => {
     const type = suspicions.get(call) ?? 'ordinary';
-    const place = `${type} ${streaks.get(call)?.[0]?.number ?? (rounds.get(call)?.calls[0] ?? call).series}`;
-    if (seen.has(place)) return [];
-    seen.add(place);
+    const key = `${type} ${streaks.get(call)?.[0]?.number ?? (rounds.get(call)?.calls[0] ?? call).series}`;
+    if (seen.has(key)) return [];
+    seen.add(key);
     const [first, further] = steps[type];
     if (strangers.has(call) && !isSameKey) return [[call, base + first + strangeness + further * strange++]];
     counts[type] += 1;

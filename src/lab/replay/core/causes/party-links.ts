@@ -1,7 +1,7 @@
 /** Links between the calls of one client or actor, whose state connects them. */
 
 import { groupBy } from '../../../common/core/collections.ts';
-import { isProgram, isSpawned } from '../places.ts';
+import { isProgram, isSpawned } from '../participants.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
 import { interruptionsOf } from './suspicion.ts';
@@ -86,7 +86,7 @@ function handling(call: Call, graph: Graph): readonly Link[] {
   return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
 }
 
-/** Where an actor got stuck with an `ask` that it has never answered: its last calls before the next request. */
+/** Where an actor got stuck with an `ask` that it has never replied: its last calls before the next request. */
 function lastSteps({ number, message, reply }: Call, graph: Graph): readonly Link[] {
   const { to, fault, failure } = message;
   if (reply !== undefined || fault === 'lost' || failure?.code !== 'deadlineExceeded') return [];

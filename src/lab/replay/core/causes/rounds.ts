@@ -1,7 +1,7 @@
 /** The asks that an actor sends to several peers at once. It decides by all results, so a trace shows them all. */
 
 import { groupBy } from '../../../common/core/collections.ts';
-import { isSpawned } from '../places.ts';
+import { isSpawned } from '../participants.ts';
 import type { Remark } from '../remarks/remark.ts';
 import { type Call, endOf } from './calls.ts';
 

@@ -7,7 +7,7 @@ import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
 import { seconds } from '../lines.ts';
-import { isProgram } from '../places.ts';
+import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
 import { mentions, termsOf, vaguenessOf } from './terms.ts';

@@ -3,7 +3,7 @@
  * causes, the nearest first, until the trace is full.
  */
 
-import { isUser } from '../places.ts';
+import { isUser } from '../participants.ts';
 import { type Call, canChange, isCoordination, isUpkeep } from './calls.ts';
 import { type Graph, type Link, ranked } from './graph.ts';
 import { holdLinks } from './hold-links.ts';
@@ -37,7 +37,7 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
   reach(guesses, distanceMax - unlinked);
   const chosen = new Map<string, Call>();
   const nextOf = (): Link | undefined => {
-    const [next] = [...open].filter(([call]) => !chosen.has(placeOf(call, graph))).toSorted(byDistance);
+    const [next] = [...open].filter(([call]) => !chosen.has(groupKeyOf(call, graph))).toSorted(byDistance);
     // If no link leads to a call under suspicion, the last one is still the best guess.
     const hasSuspect = [...chosen.values()].some((call) => graph.suspicions.has(call));
     return next ?? (hasSuspect ? undefined : guesses.toSorted(byDistance)[0]);
@@ -48,8 +48,8 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
     if (next === undefined) break;
     const [call, distance] = next;
     for (const each of [call, ...(graph.rounds.get(call)?.calls ?? []).slice(0, roundMax)]) {
-      if (chosen.has(placeOf(each, graph))) continue;
-      chosen.set(placeOf(each, graph), each);
+      if (chosen.has(groupKeyOf(each, graph))) continue;
+      chosen.set(groupKeyOf(each, graph), each);
       messages += each.reply === undefined ? 1 : 2;
     }
     // What has started a streak matters more than what happened during it.
@@ -58,9 +58,9 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
   // Of equal tells, the first one has changed the state of the receiver.
   const firstOf = (call: Call): Call | undefined =>
     (graph.streaks.get(call) ?? graph.ofSeries.get(call.series))?.find(({ series }) => series === call.series);
-  const isGossip = (place: string, call: Call): boolean =>
-    place !== String(call.number) && call.message.type.startsWith('tell ');
-  return [...chosen].map(([place, call]) => (isGossip(place, call) ? (firstOf(call) ?? call) : call));
+  const isGossip = (key: string, call: Call): boolean =>
+    key !== String(call.number) && call.message.type.startsWith('tell ');
+  return [...chosen].map(([key, call]) => (isGossip(key, call) ? (firstOf(call) ?? call) : call));
 }
 
 function linksOf(call: Call, graph: Graph): readonly Link[] {
@@ -69,7 +69,7 @@ function linksOf(call: Call, graph: Graph): readonly Link[] {
 }
 
 /** One call stands for its repetitions, unless a fault has hit only some of them. */
-function placeOf(given: Call, { suspicions, ofSeries, streaks, rounds }: Graph): string {
+function groupKeyOf(given: Call, { suspicions, ofSeries, streaks, rounds }: Graph): string {
   const call = rounds.get(given)?.alike[0] ?? given;
   const [first] = streaks.get(call) ?? [];
   if (first !== undefined) return `streak ${first.number}`;

@@ -4,7 +4,7 @@
  */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
-import { isProgram } from '../places.ts';
+import { isProgram } from '../participants.ts';
 import type { RunEvent } from '../run-message.ts';
 import {
   acquires,
@@ -80,9 +80,9 @@ function aroundInterruptions({ ofParty }: Calls, events: readonly RunEvent[]): r
   );
   return [...work].flatMap(([party, own]) =>
     interruptionsOf(party, events).flatMap(({ after }) => {
-      const place = countUpTo(own, after, ({ number }) => number);
-      const next = own.slice(place, place + knowledgeMax);
-      return [own[place - 1], next[0], next.find(canChange)].filter((call) => call !== undefined);
+      const index = countUpTo(own, after, ({ number }) => number);
+      const next = own.slice(index, index + knowledgeMax);
+      return [own[index - 1], next[0], next.find(canChange)].filter((call) => call !== undefined);
     }),
   );
 }

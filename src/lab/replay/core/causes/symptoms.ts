@@ -3,7 +3,7 @@
 import { addTo } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { hasName, isNumber } from '../../../stress/core/names.ts';
-import { isProgram, isUser, programPath } from '../places.ts';
+import { isProgram, isUser, programPath } from '../participants.ts';
 import { type Call, type Calls, callsWithId, canChange, isUpkeep } from './calls.ts';
 import { type Graph, type Link, ranked, workOf } from './graph.ts';
 import { idsIn, mentions, vaguenessOf } from './terms.ts';

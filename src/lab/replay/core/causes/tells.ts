@@ -3,7 +3,7 @@
 import { groupBy } from '../../../common/core/collections.ts';
 import { hasName } from '../../../stress/core/names.ts';
 import { seconds } from '../lines.ts';
-import { isSpawned } from '../places.ts';
+import { isSpawned } from '../participants.ts';
 import type { Call } from './calls.ts';
 
 /** For each periodic tell, all tells that one line of a trace can stand for. */

@@ -18,10 +18,10 @@ interface Field {
 }
 
 /** A value, or a container around some. `length` is what it adds to a line, apart from the text of values. */
-interface Place {
+interface PayloadNode {
   readonly path: string;
   readonly length: number;
-  readonly parent: Place | null;
+  readonly parent: PayloadNode | null;
 }
 
 export class PayloadAbridger {
@@ -48,8 +48,9 @@ export class PayloadAbridger {
     let room = lineMax;
     for (const { place, field } of values) {
       const text = excerptOf(field);
-      const added: Place[] = [];
-      for (let each: Place | null = place; each !== null && !kept.has(each.path); each = each.parent) added.push(each);
+      const added: PayloadNode[] = [];
+      for (let each: PayloadNode | null = place; each !== null && !kept.has(each.path); each = each.parent)
+        added.push(each);
       const length = added.reduce((sum, each) => sum + each.length, text.length);
       if (length > room) continue;
       room -= length;
@@ -60,11 +61,16 @@ export class PayloadAbridger {
 }
 
 /** The tag of a union says what the other fields mean. Of fields that have changed together, short ones come first. */
-function rankOf({ path }: Place, { text, changedIn }: Field): number {
+function rankOf({ path }: PayloadNode, { text, changedIn }: Field): number {
   return /^\/"(type|kind)":$/.test(path) ? Number.MAX_SAFE_INTEGER : changedIn - (text.length > valueMax ? 0.5 : 0);
 }
 
-function* valuesOf(tree: PayloadTree, path: string, label: string, parent: Place | null): Iterable<[Place, string]> {
+function* valuesOf(
+  tree: PayloadTree,
+  path: string,
+  label: string,
+  parent: PayloadNode | null,
+): Iterable<[PayloadNode, string]> {
   if (isValue(tree)) return yield [{ path, length: label.length + 1, parent }, wholeText(tree)];
   const place = { path, length: `${label}${tree.open}${tree.close},`.length, parent };
   for (const [index, [name, part]] of tree.entries.entries())

@@ -137,7 +137,10 @@ function branchText({ holding, failing }: Branch): string {
 export function ofStoreReply(reply: StoreReply, request: StoreRequest): Description {
   if (reply.type === 'failed') return described(`refusal (${reply.error.code})`);
   if (reply.type === 'range' && request.type === 'range')
-    return described('answer', request.queuedAt === undefined ? partsOfRead(reply, request) : placeOf(reply, request));
+    return described(
+      'answer',
+      request.queuedAt === undefined ? partsOfRead(reply, request) : partsOfQueue(reply, request),
+    );
   if (reply.type === 'transaction' && request.type === 'transaction') {
     const parts = partsOfResult(request.transaction, reply, reply.revision);
     const entered = standingOf(request.transaction, reply);
@@ -171,7 +174,7 @@ function standingOf({ success: [put], failure: [get] }: Transaction, result: Tra
 }
 
 /** The first in the queue of a lock holds it. The first in that of an election still has to win. */
-function placeOf({ keyValues: [own, ahead] }: RangeReply, { query, queuedAt }: RangeRequest): readonly Part[] {
+function partsOfQueue({ keyValues: [own, ahead] }: RangeReply, { query, queuedAt }: RangeRequest): readonly Part[] {
   const name = nameOfRange(query.range);
   const contest = contestOf(name) ?? name;
   if (own === undefined || own.createRevision !== queuedAt) return [mention(name, 'it has lost its place')];

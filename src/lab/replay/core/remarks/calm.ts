@@ -1,7 +1,7 @@
 /** Faults and elections exempt a cluster that is late, or whose clocks disagree. */
 
 import { countUpTo } from '../../../common/core/collections.ts';
-import { isUser } from '../places.ts';
+import { isUser } from '../participants.ts';
 import type { RunEvent, RunMessage } from '../run-message.ts';
 
 /** Returns a function that tells for how long the members had had no fault and no election when a message was sent. */

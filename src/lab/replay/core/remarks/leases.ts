@@ -1,7 +1,7 @@
 /** Remarks about leases that end at the wrong time. */
 
 import { durationText } from '../../../reports/core/format.ts';
-import { isStore } from '../places.ts';
+import { isStore } from '../participants.ts';
 import { calmBefore } from './calm.ts';
 import { byName, type Evidence, lastBefore, type Remark, said } from './remark.ts';
 

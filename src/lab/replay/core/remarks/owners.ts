@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { durationText } from '../../../reports/core/format.ts';
-import { isCollector, isStore, placeOf } from '../places.ts';
+import { displayNameOf, isCollector, isStore } from '../participants.ts';
 import { shortUid } from '../run-message.ts';
 import { calmBefore } from './calm.ts';
 import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
@@ -56,7 +56,7 @@ function keptObject({ name, uids, message: read }: Said<'read'>, changes: Change
     ?.find((event) => isCollected(event) && event.revision > deletion.revision);
   const own = ofObject.find(({ type }) => type === 'written');
   const sentences = [
-    `${placeOf(seen.message.to)} sees ${name} here, but has not deleted it ${durationText(sinceMs)} later (${read.number}).`,
+    `${displayNameOf(seen.message.to)} sees ${name} here, but has not deleted it ${durationText(sinceMs)} later (${read.number}).`,
     `Its owner with ${shortUid(uid)} is deleted in ${deletion.message.number}.`,
     ...(successor === undefined ? [] : [`${successor.message.number} shows another object with the owner's name.`]),
   ];

@@ -3,7 +3,7 @@
 import { type Call, type Calls, endOf, isUpkeep, revisionOf } from '../causes/calls.ts';
 import { interruptionsOf } from '../causes/suspicion.ts';
 import { contestOf } from '../contests.ts';
-import { isUser, placeOf } from '../places.ts';
+import { displayNameOf, isUser } from '../participants.ts';
 import { covers, type Part, type RunEvent } from '../run-message.ts';
 import { byRevision, type Remark } from './remark.ts';
 
@@ -86,8 +86,8 @@ function remarkOf(write: Call, known: Knowledge, missed: Call, calls: Calls, eve
   const deeds = [deed, ...faultsOf(write.party, call.number, endOf(write))].join(', ');
   const read = calls.ofParty.get(missed.party)?.findLast((each) => each.number < missed.number && each.reads[0]);
   const others = faultsOf(missed.party, read?.number ?? 0, endOf(missed));
-  const other = `${placeOf(missed.party)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
-  const text = `${placeOf(write.party)} ${deeds}, and wrote ${written(write)} after ${other} had written ${written(missed)}.`;
+  const other = `${displayNameOf(missed.party)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
+  const text = `${displayNameOf(write.party)} ${deeds}, and wrote ${written(write)} after ${other} had written ${written(missed)}.`;
   return { about: endOf(write), cites: [endOf(call), endOf(missed)], text };
 }
 

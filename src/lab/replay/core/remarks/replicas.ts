@@ -1,7 +1,7 @@
 /** Remarks about the agreement between the stores of masters. */
 
 import { groupBy } from '../../../common/core/collections.ts';
-import { placeOf } from '../places.ts';
+import { displayNameOf } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
 import { countBefore, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
 
@@ -31,7 +31,7 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
     const confirmed = confirmationOf(first, confirmations.get(from) ?? []);
     if (confirmed !== undefined && confirmed.message.number < number) return [];
     const isLost = confirmed === undefined || hasOtherLeader(messages.slice(number, confirmed.message.number), from);
-    const early = `${placeOf(from)} acknowledged this write before any other master had confirmed that it has a copy.`;
+    const early = `${displayNameOf(from)} acknowledged this write before any other master had confirmed that it has a copy.`;
     const text = isLost ? `${early} No confirmation arrived while it was the leader.` : early;
     return [{ about: number, cites: sent.map((entry) => entry.message.number), text, isLost }];
   });
@@ -39,9 +39,9 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
 }
 
 function confirmationOf(entry: Said<'entry'>, all: readonly Said<'confirmation'>[]): Said<'confirmation'> | undefined {
-  let place = countBefore(all, entry.message.number);
-  while ((all[place]?.index ?? Infinity) < entry.index) place += 1;
-  return all[place];
+  let index = countBefore(all, entry.message.number);
+  while ((all[index]?.index ?? Infinity) < entry.index) index += 1;
+  return all[index];
 }
 
 function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolean {
@@ -60,8 +60,8 @@ export function secondVotes({ messages }: Evidence): readonly Remark[] {
       (each) => each.message.from === from && each.message.number < number && chosen(each) !== to,
     );
     if (earlier === undefined) return [];
-    const first = chosen(earlier) === from ? 'itself, as a candidate' : placeOf(chosen(earlier));
-    const text = `${placeOf(from)} had already voted in term ${term}, for ${first} (${earlier.message.number}).`;
+    const first = chosen(earlier) === from ? 'itself, as a candidate' : displayNameOf(chosen(earlier));
+    const text = `${displayNameOf(from)} had already voted in term ${term}, for ${first} (${earlier.message.number}).`;
     return [{ about: number, cites: ofTerm.map(({ message }) => message.number), text }];
   });
 }

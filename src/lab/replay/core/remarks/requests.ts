@@ -2,7 +2,7 @@
 
 import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { lastSegment } from '../../../stress/core/names.ts';
-import { isInner, isStore, placeOf } from '../places.ts';
+import { displayNameOf, isInner, isStore } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
 import {
   byName,
@@ -23,7 +23,7 @@ export const namedWrite = 'The violation names this write.';
 const alikeMax = 4;
 
 /** Finds reads that lack a write which was acknowledged, or shown by another read, before they began. */
-export function oldAnswers(evidence: Evidence): readonly Remark[] {
+export function oldReplies(evidence: Evidence): readonly Remark[] {
   const answered = said(evidence, 'read').filter(({ message }) => !isInner(message));
   const writes = newestOf(said(evidence, 'written'));
   const reads = newestOf(answered);
@@ -36,9 +36,9 @@ export function oldAnswers(evidence: Evidence): readonly Remark[] {
     const { number, from, answers = 0 } = message;
     if (revision === 0 && countBefore(deletions.get(lastSegment(name)) ?? [], number) > 0) return [];
     // An empty list has the name of its folder, and the revision of the whole store.
-    const place = uids === undefined && text.includes('no objects') ? `${name}/` : name;
+    const key = uids === undefined && text.includes('no objects') ? `${name}/` : name;
     const missed = [writes, reads]
-      .map((known) => lastBefore(known.get(place), answers))
+      .map((known) => lastBefore(known.get(key), answers))
       .find((other) => other !== undefined && other.revision > revision);
     if (missed === undefined) return [];
     const earlier = missed.message.number;
@@ -47,7 +47,7 @@ export function oldAnswers(evidence: Evidence): readonly Remark[] {
     const hasAsked = whileAsked(evidence.messages, message).some((other) => other.from === from && isCheck(other));
     const alone = hasAsked
       ? ''
-      : ` ${placeOf(from)} served the read from its local state, without checking for newer data.`;
+      : ` ${displayNameOf(from)} served the read from its local state, without checking for newer data.`;
     return [{ about: number, cites: [earlier], text: `${old}${alone}` }];
   });
 }
@@ -57,8 +57,8 @@ function newestOf(replies: readonly Said<'written' | 'read'>[]): ReadonlyMap<str
   const newest = new Map<string, Said<'written' | 'read'>[]>();
   for (const reply of replies) {
     const folders = [...reply.name.matchAll(/\//g)].map(({ index }) => reply.name.slice(0, index + 1));
-    for (const place of [reply.name, ...folders])
-      if (reply.revision >= (newest.get(place)?.at(-1)?.revision ?? 0)) addTo(newest, place, reply);
+    for (const key of [reply.name, ...folders])
+      if (reply.revision >= (newest.get(key)?.at(-1)?.revision ?? 0)) addTo(newest, key, reply);
   }
   return newest;
 }
@@ -133,6 +133,6 @@ function unseenWrites(evidence: Evidence, { number, from, parts: [asked] }: RunM
     .slice(-alikeMax);
   if (reactsTo === 0 || later.length === 0) return [];
   const older = `older than its own last writes (revision ${later.map(({ revision }) => revision).join(', ')})`;
-  const text = `${placeOf(from)} reacts here to revision ${reactsTo}, which is ${older}.`;
+  const text = `${displayNameOf(from)} reacts here to revision ${reactsTo}, which is ${older}.`;
   return [{ about: number, cites: later.map(({ message }) => message.number), text }];
 }

@@ -6,7 +6,7 @@
 import { countText, durationText } from '../../../reports/core/format.ts';
 import { lastSegment, wordsIn } from '../../../stress/core/names.ts';
 import type { Stuck } from '../../../stress/core/verdict.ts';
-import { isApiServer, isInner, isProgram, isStore, memberOf, placeOf } from '../places.ts';
+import { displayNameOf, isApiServer, isInner, isProgram, isStore, memberOf } from '../participants.ts';
 import type { Part, RunEvent, RunMessage } from '../run-message.ts';
 import { type Remark, type Said, said } from './remark.ts';
 
@@ -88,11 +88,11 @@ function knowledge(
         to === debtor && messages[answers - 1]?.type === 'list' && fault !== 'lost' && parts.some(isCurrent),
     );
   if (reported.revision < revision && list !== undefined)
-    return [{ about: list.number, cites: [], text: `${placeOf(debtor)} receives that revision here.` }];
+    return [{ about: list.number, cites: [], text: `${displayNameOf(debtor)} receives that revision here.` }];
   const text =
     reported.revision >= revision
-      ? `${placeOf(debtor)} receives that revision here.`
-      : `No watch sends ${placeOf(debtor)} a later revision of it than this one.`;
+      ? `${displayNameOf(debtor)} receives that revision here.`
+      : `No watch sends ${displayNameOf(debtor)} a later revision of it than this one.`;
   const resourceOf = ({ parts }: RunMessage): string | undefined => parts[0]?.text.replace(/, resourceVersion .*/, '');
   const resource = resourceOf(messages[watch - 1] ?? reported.message);
   const again = messages
@@ -147,7 +147,7 @@ function lastRequest(
   if (request === undefined) return [];
   const reply = replyTo(request, messages);
   const about = (reply ?? request).number;
-  const who = placeOf(debtor);
+  const who = displayNameOf(debtor);
   if (own.length === 0)
     return [{ about, cites: [], text: `${who} has sent no request about it. This is its last request.` }];
   const fate =

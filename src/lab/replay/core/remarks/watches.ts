@@ -1,7 +1,7 @@
 /** Remarks about watches that do not show what was written. */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
-import { isStore } from '../places.ts';
+import { isStore } from '../participants.ts';
 import type { Action } from '../run-message.ts';
 import { byName, byRevision, type Evidence, firstAfter, type Remark, type Said, said } from './remark.ts';
 

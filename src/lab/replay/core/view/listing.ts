@@ -23,7 +23,7 @@ export interface Gap {
 export function actorsOf(rows: readonly TraceRow[]): readonly string[] {
   const places = new Set<string>();
   for (const { from, to = '' } of rows) places.add(from).add(to);
-  const actors = [...places].flatMap((place) => place.split(', ')).filter((actor) => actor !== '');
+  const actors = [...places].flatMap((location) => location.split(', ')).filter((actor) => actor !== '');
   const all = new Set([...actors, ...actors.map((actor) => actor.replace(/\/.*/, ''))]);
   return [...all].sort(new Intl.Collator('en', { numeric: true }).compare);
 }
@@ -42,8 +42,8 @@ export function matchingRows(
 ): readonly number[] {
   const wanted = query.trim();
   const pattern = new RegExp(wanted.replace(/[^\w\s]/g, '\\$&'), 'i');
-  const isActor = (place: string): boolean =>
-    place.includes(actor) && place.split(', ').some((each) => `${each}/`.startsWith(`${actor}/`));
+  const isActor = (location: string): boolean =>
+    location.includes(actor) && location.split(', ').some((each) => `${each}/`.startsWith(`${actor}/`));
   const isAbout = known.has(wanted)
     ? ({ names }: TraceRow): boolean => names?.includes(wanted) === true
     : ({ names = [], text }: TraceRow): boolean => pattern.test(text) || names.some((name) => pattern.test(name));
@@ -63,9 +63,9 @@ export function listingOf(
   expanded: readonly RowRange[],
   selected: number,
 ): readonly (number | Gap)[] {
-  const place = countUpTo(matching, selected, (index) => index);
+  const position = countUpTo(matching, selected, (index) => index);
   const candidates =
-    selected < 0 || matching[place - 1] === selected ? matching : matching.toSpliced(place, 0, selected);
+    selected < 0 || matching[position - 1] === selected ? matching : matching.toSpliced(position, 0, selected);
   const listing: (number | Gap)[] = [];
   let first = 0;
   let count = 0;

@@ -2,9 +2,9 @@
 
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
-import { placeOfLine } from '../../../stress/core/source-line.ts';
+import { locationOfLine } from '../../../stress/core/source-line.ts';
 import { messageText } from '../lines.ts';
-import { controllerPath, isProgram, placeOf } from '../places.ts';
+import { controllerPath, displayNameOf, isProgram } from '../participants.ts';
 import {
   conditionsOf,
   inOrder,
@@ -29,7 +29,7 @@ export function runView(record: RunRecord, violation: RunViolation | null, title
   return {
     title,
     problem: detailOf(violation, problemMax),
-    line: placeOfLine(source),
+    line: locationOfLine(source),
     notes: [...(stuck === undefined ? [] : conclusionOf(stuck)), ...faults],
     rows: withViolation(rowsOf(record, traceOf(record, violation)), title, atMs),
     histories,
@@ -58,7 +58,7 @@ function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
 }
 
 function eventRow({ atMs, about, text, handling }: RunEvent): TraceRow {
-  return { type: 'event', atMs, from: about.split(', ').map(placeOf).join(', '), text, cause: handling };
+  return { type: 'event', atMs, from: about.split(', ').map(displayNameOf).join(', '), text, cause: handling };
 }
 
 function messageRow(message: RunMessage, reply: RunMessage | undefined, text: string): TraceRow {
@@ -68,8 +68,8 @@ function messageRow(message: RunMessage, reply: RunMessage | undefined, text: st
     ...(!message.isUnsent && { number }),
     // More digits would only make the file larger.
     atMs: Math.round(atMs * 1_000) / 1_000,
-    from: placeOf(from),
-    to: placeOf(to),
+    from: displayNameOf(from),
+    to: displayNameOf(to),
     text,
     names: unlessEmpty(names),
     fault,

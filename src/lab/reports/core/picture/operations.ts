@@ -6,7 +6,7 @@ import type { AskOutcome } from '../../../../runtime/actor/flow.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
 import type { StoreReply } from '../../../../store/replica/store-request.ts';
 import { describeRequestTo } from '../../../replay/core/messages/describe.ts';
-import { isApiServer, memberOf } from '../../../replay/core/places.ts';
+import { isApiServer, memberOf } from '../../../replay/core/participants.ts';
 import type { ClientOperation } from './recording.ts';
 
 /** The cluster sends these when it finds the target of a fault or changes its masters. */

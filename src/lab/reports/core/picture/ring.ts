@@ -154,9 +154,9 @@ function logRows(members: readonly Member[]): readonly Shape[] {
   const newest = Math.max(entriesShown, ...withLogs.map(({ state }) => state.lastIndex ?? 0));
   const oldest = newest - entriesShown + 1;
   const rows = withLogs.map(({ name, state: { lastIndex = 0, commit = 0 } }, row) => {
-    const entries = Array.from({ length: entriesShown }, (_, place) => {
-      const look = oldest + place > lastIndex ? 'missing' : oldest + place <= commit ? 'committed' : 'uncommitted';
-      return shape('rect', { ...attributesOf(look), x: 72 + place * 9, y: 4, width: 7, height: 10, rx: 2 });
+    const entries = Array.from({ length: entriesShown }, (_, index) => {
+      const look = oldest + index > lastIndex ? 'missing' : oldest + index <= commit ? 'committed' : 'uncommitted';
+      return shape('rect', { ...attributesOf(look), x: 72 + index * 9, y: 4, width: 7, height: 10, rx: 2 });
     });
     const ends = lastIndex > commit ? `${commit} + ${lastIndex - commit} uncommitted` : `${commit} committed`;
     const counts = shape('text', { x: 78 + entriesShown * 9, y: 13, ...softText }, ends);

@@ -111,7 +111,7 @@ export class Player {
   #ask(ref: ActorRef, handler: string, script: Script): Promise<void> {
     const stamp = this.stamp('ask', ref.name);
     return ref.ask(handler, { script, ...stamp } satisfies Message, options).then(
-      (reply) => this.#ended(stamp, this.#answered('reply', stamp, reply as Reply) ? 'done' : 'wrong'),
+      (reply) => this.#ended(stamp, this.#replied('reply', stamp, reply as Reply) ? 'done' : 'wrong'),
       (error: AskFailedError) => this.#failed(stamp, error),
     );
   }
@@ -120,7 +120,7 @@ export class Player {
     const stamp = this.stamp('subscribe', ref.name);
     let missing = count;
     ref.stream$('items', { script: [], count, ...stamp } satisfies Message).subscribe({
-      next: (item) => (missing -= this.#answered('item', stamp, item as Reply) ? 1 : 0),
+      next: (item) => (missing -= this.#replied('item', stamp, item as Reply) ? 1 : 0),
       error: ({ reason }: StreamEndedError) => this.#ended(stamp, reason),
       complete: () => this.#ended(stamp, missing === 0 ? 'done' : 'wrong'),
     });
@@ -134,7 +134,7 @@ export class Player {
   }
 
   /** Returns whether a reply or an item belongs to the request. */
-  #answered(verb: Verb, request: Stamp, { sender, sequence, to, index }: Reply): boolean {
+  #replied(verb: Verb, request: Stamp, { sender, sequence, to, index }: Reply): boolean {
     this.#stage.note({ type: 'received', verb, sender, sequence, request: request.sequence, index });
     return to.sender === request.sender && to.sequence === request.sequence;
   }

@@ -7,7 +7,7 @@ import { callFunction } from './functions.ts';
 import { arrayOf, type Cell, Variables } from './memory.ts';
 import { Patterns } from './patterns.ts';
 import { Record } from './record.ts';
-import type { AssignmentTarget, Expression, Program, Rule, Statement } from './syntax.ts';
+import type { AssignmentTarget, AwkScript, Expression, Rule, Statement } from './syntax.ts';
 import { asNumber, asText, compareValues, formatText, fromOutside, isTrue, joined, type Value } from './values.ts';
 
 /** The result of a statement such as `next`, `exit` or `break`. */
@@ -30,14 +30,14 @@ export class AwkMachine {
   readonly record: Record;
   readonly patterns = new Patterns();
   readonly channels: Channels;
-  readonly #program: Program;
+  readonly #program: AwkScript;
   readonly #pace = new Pace();
   /** Rules with two patterns for which the range is open. */
   readonly #open = new Set<Rule>();
   #depth = 0;
   #code = 0;
 
-  constructor(call: ToolCall, program: Program, operands: readonly string[]) {
+  constructor(call: ToolCall, program: AwkScript, operands: readonly string[]) {
     this.call = call;
     this.#program = program;
     this.variables = new Variables(call.memory);

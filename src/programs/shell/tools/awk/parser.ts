@@ -1,7 +1,7 @@
 /** Parses awk programs. Models the grammar of POSIX.1-2017 awk. */
 import { scriptDepthMax } from '../../limits.ts';
 import { UsageError } from '../../tool.ts';
-import type { AssignmentTarget, Expression, Program, Rule, Statement } from './syntax.ts';
+import type { AssignmentTarget, AwkScript, Expression, Rule, Statement } from './syntax.ts';
 import { type Token, tokensOf } from './tokens.ts';
 
 /** Binary operators, beginning with the lowest precedence. Concatenation is between comparison and addition. */
@@ -11,7 +11,7 @@ const assigning = new Set(['=', '+=', '-=', '*=', '/=', '%=', '^=', '**=']);
 const bare = new Set(['length']);
 
 /** Parses a program. Throws UsageError. */
-export function parseProgram(source: string): Program {
+export function parseProgram(source: string): AwkScript {
   return new Parser(tokensOf(source)).program();
 }
 
@@ -26,7 +26,7 @@ class Parser {
     this.#tokens = tokens;
   }
 
-  program(): Program {
+  program(): AwkScript {
     const rules: Rule[] = [];
     const functions = new Map<string, { parameters: readonly string[]; body: Statement }>();
     for (this.#skipEnds(); this.#token.type !== 'end'; this.#skipEnds()) {

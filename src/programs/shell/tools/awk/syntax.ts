@@ -80,7 +80,7 @@ export interface Rule {
   readonly body: Statement | null;
 }
 
-export interface Program {
+export interface AwkScript {
   readonly rules: readonly Rule[];
   readonly functions: ReadonlyMap<string, { readonly parameters: readonly string[]; readonly body: Statement }>;
 }

@@ -44,14 +44,14 @@ export function isInner({ from, to }: RunMessage): boolean {
 }
 
 /** Returns the name of an actor for people. */
-export function placeOf(path: string): string {
+export function displayNameOf(path: string): string {
   if (isProgram(path)) return path === programPath ? 'client' : path.slice(clientPath('').length);
   return path.replace('/controllers/', '/');
 }
 
 /** Each client and each pod counts as a member of its own. */
 export function memberOf(path: string): string {
-  if (isProgram(path) || path.startsWith('pod/')) return placeOf(path);
+  if (isProgram(path) || path.startsWith('pod/')) return displayNameOf(path);
   return path.split('/', 1)[0] ?? '';
 }
 

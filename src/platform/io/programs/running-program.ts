@@ -15,7 +15,7 @@ export interface ProgramListener {
 /** The usage in a ProgramReading. */
 export type ProgramUsage = Omit<ProgramReading, 'program'>;
 
-export interface Program {
+export interface RunningProgram {
   /**
    * `taken` is called with true when the program has received the bytes, and with false if it will not receive them.
    */

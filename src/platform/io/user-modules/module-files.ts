@@ -15,14 +15,14 @@ export type Parent = Pick<CompiledFile, 'url'> & Partial<Pick<CompiledFile, 'dyn
 
 export type FileFunction = (...scope: readonly unknown[]) => unknown;
 
-const programs = new Map<string, Program>();
+const filesByScript = new Map<string, ModuleFiles>();
 const functions = new WeakMap<CompiledFile, FileFunction>();
 const loadedPaths = new Set<string>();
 
-export function programOf(script: ModuleScript): Program {
-  const program = programs.get(script.name) ?? new Program(script);
-  programs.set(script.name, program);
-  return program;
+export function filesOfModule(script: ModuleScript): ModuleFiles {
+  const moduleFiles = filesByScript.get(script.name) ?? new ModuleFiles(script);
+  filesByScript.set(script.name, moduleFiles);
+  return moduleFiles;
 }
 
 /** Returns the function that transform.ts has made of a file. Debuggers find the source through its source map. */
@@ -74,7 +74,7 @@ export const packageFiles: Files = {
   },
 };
 
-export class Program implements Files {
+export class ModuleFiles implements Files {
   readonly #files: Map<string, CompiledFile>;
   readonly #entries: Map<string, Link>;
 

@@ -1,6 +1,6 @@
 /**
- * One turn of a pod's worker. It has the time, and collects what the worker wants done: calls to the runtime and to the
- * API server, events, and when the next turn is needed. Each call has a callback for its reply.
+ * One pass of a pod's worker. It has the time, and collects what the worker wants done: calls to the runtime and to the
+ * API server, events, and when the next pass is needed. Each call has a callback for its reply.
  */
 
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
@@ -10,17 +10,17 @@ import type { TokenRequest } from './volume-verdict.ts';
 
 type RuntimeAsks = RuntimeProtocol['asks'];
 
-/** The runtime did not answer: it is gone, or too slow. The call may have had its effect all the same. */
+/** The runtime did not respond: it is gone, or too slow. The call may have had its effect all the same. */
 export interface Unreachable {
   readonly type: 'unreachable';
 }
 
-/** A call to the container runtime. `onReply` runs in a later turn. */
+/** A call to the container runtime. `onReply` runs in a later pass. */
 export interface RuntimeCall {
   readonly type: keyof RuntimeAsks;
   readonly request: RequestOf<RuntimeAsks[keyof RuntimeAsks]>;
   readonly timeoutMs: number;
-  readonly onReply: (reply: unknown, turn: Turn) => void;
+  readonly onReply: (reply: unknown, pass: SyncPass) => void;
 }
 
 /** `lifetimeMs`: from when the token was issued. */
@@ -29,10 +29,10 @@ export type TokenReply =
   | { readonly type: 'refused'; readonly message: string }
   | Unreachable;
 
-/** A request for a token to the API server. `onReply` runs in a later turn. */
+/** A request for a token to the API server. `onReply` runs in a later pass. */
 export interface TokenCall {
   readonly request: TokenRequest;
-  readonly onReply: (reply: TokenReply, turn: Turn) => void;
+  readonly onReply: (reply: TokenReply, pass: SyncPass) => void;
 }
 
 /** An event about a pod or one of its containers, as `kubectl describe` shows them. */
@@ -44,13 +44,13 @@ export interface PodEvent {
   readonly fieldPath: string;
 }
 
-export class Turn {
+export class SyncPass {
   readonly nowMs: MonotonicMs;
   readonly wallMs: WallMs;
   readonly calls: RuntimeCall[] = [];
   readonly tokens: TokenCall[] = [];
   readonly events: PodEvent[] = [];
-  /** When the next turn is needed at the latest; infinite when none is. */
+  /** When the next pass is needed at the latest; infinite when none is. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   /** The runtime has to list its containers: their states may not be what the worker takes them for. */
   wantsList = false;
@@ -62,17 +62,17 @@ export class Turn {
     this.wallMs = wallMs;
   }
 
-  /** Calls the runtime. `onReply` runs in a later turn. */
+  /** Calls the runtime. `onReply` runs in a later pass. */
   call<Type extends keyof RuntimeAsks>(
     type: Type,
     request: RequestOf<RuntimeAsks[Type]>,
-    onReply: (reply: ReplyOf<RuntimeAsks[Type]> | Unreachable, turn: Turn) => void,
+    onReply: (reply: ReplyOf<RuntimeAsks[Type]> | Unreachable, pass: SyncPass) => void,
     timeoutMs: number = runtimeCallTimeoutMs,
   ): void {
     this.calls.push({ type, request, timeoutMs, onReply: onReply as RuntimeCall['onReply'] });
   }
 
-  /** Requests a token from the API server. `onReply` runs in a later turn. */
+  /** Requests a token from the API server. `onReply` runs in a later pass. */
   requestToken(request: TokenRequest, onReply: TokenCall['onReply']): void {
     this.tokens.push({ request, onReply });
   }
@@ -81,7 +81,7 @@ export class Turn {
     this.events.push({ type, reason, message, fieldPath });
   }
 
-  /** Asks for another turn at `atMs` at the latest. */
+  /** Asks for another pass at `atMs` at the latest. */
   wakeAt(atMs: number): void {
     this.wakeAtMs = Math.min(this.wakeAtMs, atMs);
   }

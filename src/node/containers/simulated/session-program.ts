@@ -3,7 +3,7 @@
 import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 
-export interface Program {
+export interface SessionProgram {
   /**
    * Returns the next output. Returns null if there is none before `dueAtMs` or the next input. Must not be called again
    * after `exited` or `failed`.

@@ -41,7 +41,7 @@ function isOnThisMachine({ host, namespace }: Holder): boolean {
   return host === hostname() && namespace === ownNamespace();
 }
 
-export class EtcdHold {
+export class EtcdLock {
   readonly #etcd: CheckedEtcd;
   readonly #key: string;
   readonly #space: KeySpace;
