@@ -19,12 +19,14 @@ export class NativeObjects {
 
   /** Must not be called from a callback of one of the objects. */
   release(): void {
-    this.freeParsers.length = 0;
-    for (const parser of this.#parsers.splice(0)) {
+    const free = new Set(this.freeParsers.splice(0));
+    for (const parser of this.#parsers) {
+      // A free parser still points to its last server's list of connections, whose memory can be gone.
+      if (!free.has(parser)) parser.remove();
       if (parser.socket !== null) parser.socket.parser = null;
-      parser.remove();
-      parser.close();
     }
+    // `remove` reads the other parsers of the list, so none is closed earlier.
+    for (const parser of this.#parsers.splice(0)) parser.close();
     for (const stream of this.#streams.splice(0)) stream.deref()?.destroy();
   }
 }
