@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
 
 /** The folder of a test decides its stage. See "Stages" in CONTRIBUTING.md. */
 function testsIn(...folders: readonly string[]): string[] {
@@ -38,6 +38,19 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+/** Vitest does not say which file a process was running when it died. */
+const unfinishedFiles: Reporter = {
+  onTestRunEnd(modules, errors): void {
+    if (errors.length === 0) return;
+    for (const module of modules.filter((each) => ['queued', 'pending'].includes(each.state()))) {
+      const [test] = module.children.allTests('pending');
+      process.stderr.write(
+        ` FAIL  ${module.relativeModuleId}\nIts process ended at or after: ${test?.fullName ?? 'its imports'}\n`,
+      );
+    }
+  },
+};
+
 const pureFolders = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { include: string[] }).include;
 
 export default defineConfig({
@@ -46,7 +59,7 @@ export default defineConfig({
     sequence: { sequencer: LongFirst },
     // Vitest leaves a core to itself, which would be half of a machine that has two.
     maxWorkers: '100%',
-    reporters: ['default'],
+    reporters: ['default', unfinishedFiles],
     coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
     globalSetup: ['test/build-workers.ts'],
     setupFiles: ['test/equal-bytes.ts', 'test/seed-properties.ts'],
