@@ -12,6 +12,7 @@ import {
   SignatureKind,
   SymbolFlags,
   type Type,
+  type TypeReference,
   type Symbol as TypeSymbol,
 } from 'typescript/unstable/sync';
 import { addCommands } from '../src/cli/core/command-line.ts';
@@ -161,6 +162,10 @@ class TypeWalker {
   #partLines(path: string, type: Type, depth: number): readonly string[] {
     if (type.isStringLiteralType()) return [`${path} = '${type.value}'`];
     if (!type.isObjectType() && !type.isIntersectionType()) return [];
+    if (this.#checker.isArrayType(type)) {
+      const [item] = this.#checker.getTypeArguments(type as TypeReference);
+      return this.#isExported(item) || path.endsWith('[][]') ? [] : this.lines(`${path}[]`, item, depth).slice(1);
+    }
     return this.#checker
       .getPropertiesOfType(type)
       .filter((member) => isPublic(this.#checker, member))
