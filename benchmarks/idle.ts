@@ -9,22 +9,29 @@ import { compareReleases } from './rounds.ts';
 import type { Figure } from './statistics.ts';
 
 const settleMs = 5_000;
+/** V8 is still compiling during the first period. */
+const compiledMs = 60_000;
 const idleMs = 8_000;
 
 const program = `
 import(process.argv[1]).then(async ({ Cluster }) => {
   const figures = [];
-  for (const order of ['first', 'second']) {
-    const cluster = await Cluster.start({ masters: 3, nodes: 3 });
-    await cluster.sleep(${settleMs});
+  async function measure(cluster, name) {
     const before = process.resourceUsage();
     await cluster.sleep(${idleMs});
     const after = process.resourceUsage();
-    await cluster.stop();
     const perSecond = (field) => (after[field] - before[field]) / ${idleMs / 1_000};
     const percent = (perSecond('userCPUTime') + perSecond('systemCPUTime')) / 10000;
-    figures.push({ name: order + ' cluster, CPU time', value: percent, unit: '% of a core' });
-    figures.push({ name: order + ' cluster, wake-ups', value: perSecond('voluntaryContextSwitches'), unit: '/s' });
+    figures.push({ name: name + ', CPU time', value: percent, unit: '% of a core' });
+    figures.push({ name: name + ', wake-ups', value: perSecond('voluntaryContextSwitches'), unit: '/s' });
+  }
+  for (const order of ['first', 'second']) {
+    const cluster = await Cluster.start({ masters: 3, nodes: 3 });
+    await cluster.sleep(${settleMs});
+    await measure(cluster, order + ' cluster');
+    await cluster.sleep(${compiledMs - settleMs - idleMs});
+    await measure(cluster, order + ' cluster after a minute');
+    await cluster.stop();
   }
   process.stdout.write(JSON.stringify(figures));
 });
