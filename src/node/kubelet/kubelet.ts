@@ -9,7 +9,7 @@
  *   2. `#syncPod` lets the pod's worker (pod/pod-worker.ts) take every step that is possible now, and computes the
  *      pod's status.
  *   3. `takeWork` returns the worker's calls to the runtime, its events, and the pods whose status has to be written.
- *   4. The pod is synced again when the runtime responds to a call, when one of its containers changes, or when the time
+ *   4. The pod is synced again when the runtime replies to a call, when one of its containers changes, or when the time
  *      has come for which a worker asked.
  *
  * A kubelet starts in this order: `podSet` for each pod of the node, `begin`, `listed`. No worker does anything before

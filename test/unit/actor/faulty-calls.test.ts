@@ -49,7 +49,7 @@ test('an isolated master does not reach the etcd, and then does again', () => {
   plane.setRules([]);
   client.handle({ type: 'call', call: 4 });
   answer({ type: 'replied', call: 4 });
-  expect([sent.at(-1), told.at(-1)]).toEqual(['call 4', 'answered 4']);
+  expect([sent.at(-1), told.at(-1)]).toEqual(['call 4', 'replied 4']);
 });
 
 test('a stream that has lost an event fails, so that its reader continues after the last one', () => {

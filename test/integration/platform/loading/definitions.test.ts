@@ -132,7 +132,7 @@ test.for(Object.entries(layouts))('a module that is %s keeps its definitions', a
       stdin: { contents },
       bundle: true,
       format: 'esm',
-      packages: 'external',
+      external: ['threemaster'],
       write: false,
     });
     const addresses = await positionsIn(built.outputFiles[0]?.text ?? '');
@@ -141,7 +141,7 @@ test.for(Object.entries(layouts))('a module that is %s keeps its definitions', a
 });
 
 test('a function at the very beginning of a module is not its top-level code', async () => {
-  const start = `export let[make]=[n=>defineActor(import.meta.url,()=>n)];import{defineActor}from'threemaster';`;
+  const start = `let make=Object(n=>defineActor(import.meta.url,()=>n));export{make};import{defineActor}from'threemaster';`;
   const addresses = await positionsIn(`${start}let made=['a','b'].map(make);export let all=()=>made`);
   expect(await Promise.all(addresses.map((address) => address && nameAt(address)))).toEqual(['a', 'b', null]);
 
