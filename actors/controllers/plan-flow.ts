@@ -55,7 +55,7 @@ const unanswered: Status = {
   apiVersion: 'v1',
   metadata: {},
   status: 'Failure',
-  message: 'the API server did not answer',
+  message: 'the API server did not respond',
   reason: 'Timeout',
   code: 504,
 };

@@ -104,11 +104,11 @@ export class Members {
     if ((this.#troubles.get(endpoint) ?? null) === trouble) return [];
     if (trouble === null) {
       this.#troubles.delete(endpoint);
-      return [{ type: 'log', level: 'info', message: 'the etcd answers', fields: { endpoint } }];
+      return [{ type: 'log', level: 'info', message: 'the etcd responds', fields: { endpoint } }];
     }
     this.#troubles.set(endpoint, trouble);
     const fields = { endpoint, error: trouble };
-    return [{ type: 'log', level: 'warn', message: 'a member of the etcd does not answer', fields }];
+    return [{ type: 'log', level: 'warn', message: 'a member of the etcd does not respond', fields }];
   }
 }
 

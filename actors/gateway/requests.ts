@@ -125,6 +125,6 @@ function unanswered(definite: boolean): ApiResponse {
   return errorResponse(
     definite
       ? serviceUnavailable('the API server is not running', 1)
-      : timeout('the API server did not answer in time'),
+      : timeout('the API server did not respond in time'),
   );
 }

@@ -9,7 +9,7 @@ import { summarize } from '../../src/node/kubelet/node/usage-flow.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
 
-const late = 'the container runtime does not answer in time';
+const late = 'the container runtime does not respond in time';
 
 export class Replies {
   readonly #kubelet: Kubelet;

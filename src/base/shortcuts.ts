@@ -50,7 +50,7 @@ export const shortcutTable = {
   },
   lenientHealth: {
     taken: '`/livez` and `/healthz` pass without the store. `/readyz` fails after 3 s without it.',
-    real: 'All three ask the store, and fail if it does not answer in 2 s.',
+    real: 'All three ask the store, and fail if it does not respond in 2 s.',
   },
   lastingCache: {
     taken: 'An API server without a majority keeps the watches of its clients open, and serves from its cache.',

@@ -60,7 +60,7 @@ function* repeat(calls: readonly ApiCall[], responses: Map<ApiCall, Reply>, send
     if (open.length === 0) return;
     yield* sleep(retryPauseMs);
     const next = yield* send(open);
-    assert(next.length === open.length, 'each call has an answer', { calls: open.length, responses: next.length });
+    assert(next.length === open.length, 'each call has a reply', { calls: open.length, responses: next.length });
     for (const [index, call] of open.entries()) responses.set(call, next[index] as Reply);
   }
 }

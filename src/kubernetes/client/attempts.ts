@@ -138,7 +138,7 @@ function attemptTimeoutOf(request: ApiRequest): number {
 
 /** Completes "waiting for". */
 export function awaitedBy(request: ApiRequest): string {
-  if (request.type !== 'resource') return `an API server to answer ${request.path}`;
+  if (request.type !== 'resource') return `an API server to serve ${request.path}`;
   const { verb, resource, name } = request;
   return `an API server to ${verb} ${name === '' ? resource : `${resource}/${name}`}`;
 }
@@ -158,7 +158,7 @@ export function replyOf(outcome: AskOutcome<ApiResponse>): ApiResponse {
   return responseOf(
     definite
       ? serviceUnavailable(`no API server took the request: ${code}`)
-      : timeout(`the API server did not answer: ${code}`),
+      : timeout(`the API server did not respond: ${code}`),
   );
 }
 

@@ -61,7 +61,7 @@ export function openSimulatedExtensions(extensions: SimulatedExtensions, time: W
           return later({
             type: 'failed',
             id,
-            message: 'the server answered with a watch, but the request is not a watch',
+            message: 'the server responded with a watch, but the request is not a watch',
           });
         // All parts have the same delay, so that they arrive in order.
         const delayMs = 2 * time.latencyMs();

@@ -128,7 +128,7 @@ export function responseText(registry: string, { status, body }: RegistryRespons
   const { errors } = parseObject(body) ?? {};
   const [first] = Array.isArray(errors) ? (errors as { code?: unknown; message?: unknown }[]) : [];
   const words = [first?.code, first?.message].filter((word) => typeof word === 'string' && word !== '').join(': ');
-  return `${registry} answered ${status}${words === '' ? '' : ` ${words.slice(0, 500)}`}`;
+  return `${registry} responded with ${status}${words === '' ? '' : ` ${words.slice(0, 500)}`}`;
 }
 
 /** Resolves the header `Location` of a response relative to the URL of the request. */

@@ -180,7 +180,7 @@ function* fetchLayer(pull: Pull, layer: LayerDescriptor, diffId: string): PullFl
 
 function* ask({ session }: Pull, request: RegistryRequest): PullFlow<RegistryReply> {
   const response = yield* authorized<PullStep, PullResponse>(session, asStep(request), asStep);
-  return response.type === 'stored' ? failed('no answer') : response;
+  return response.type === 'stored' ? failed('no response') : response;
 }
 
 function asStep(request: RegistryRequest): PullStep {

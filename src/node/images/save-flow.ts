@@ -91,7 +91,7 @@ function* saveManifest(save: Save, name: string, depth: number): SaveFlow<Saved 
     type: 'request',
     request: { method: 'GET', url: `${base}/manifests/${name}`, headers },
   });
-  if (response.type === 'stored') return failed('no answer');
+  if (response.type === 'stored') return failed('no response');
   if (response.type === 'failed') return response;
   if (response.status === 404) {
     const image = base.slice(place.url.length) + (name.includes(':') ? '@' : ':') + name;

@@ -161,7 +161,7 @@ interface Sized {
 function* ask({ session }: RegistryEndpoint, request: RegistryRequest): Flow<RequestStep, RegistryReply> {
   const asStep = (each: RegistryRequest): RequestStep => ({ type: 'request', request: each });
   const response = yield* authorized<RequestStep, UploadResponse>(session, asStep(request), asStep);
-  return response.type === 'part' ? failed('no answer') : response;
+  return response.type === 'part' ? failed('no response') : response;
 }
 
 function isDone(response: RegistryReply): response is RegistryResponse {

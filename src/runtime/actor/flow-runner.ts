@@ -171,7 +171,7 @@ export class FlowRunner {
   }
 
   #end(running: Running, end: FlowEnd<never>, effects: Effect[]): void {
-    assert(running.pending.size === 0, 'a flow ended while it waits for answers', { id: running.id });
+    assert(running.pending.size === 0, 'a flow ended while it waits for replies', { id: running.id });
     this.#running.delete(running.id);
     if (running.hasDeadline) effects.push({ type: 'cancelTimer', key: deadlineKey(running.id) });
     effects.push(...running.onEnd(end));

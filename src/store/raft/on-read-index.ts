@@ -20,6 +20,6 @@ export function onReadIndex(state: RaftState, message: Extract<Message, { type: 
  * requested.
  */
 export function onReadIndexReply(state: RaftState, message: Extract<Message, { type: 'readIndexReply' }>): void {
-  assert(message.from !== state.id, 'an answer comes from another', { from: message.from });
+  assert(message.from !== state.id, 'a reply comes from another', { from: message.from });
   state.outbox.respond(message.contexts, message.index);
 }

@@ -119,7 +119,7 @@ export class LinearizableReads {
   /** Fails the requests whose deadline has passed. */
   expire(nowMs: MonotonicMs): void {
     const { effects } = this.#options;
-    const late = definiteError('timeout', 'no leader answered in time');
+    const late = definiteError('timeout', 'no leader replied in time');
     for (const read of [...this.#queue.expire(nowMs), ...this.#local.expire(nowMs)])
       if (read.type === 'request') effects.fail(read.handle, late);
     for (const handle of this.#asks.expire(nowMs)) effects.fail(handle, late);

@@ -399,7 +399,7 @@ export class Replica {
     const waiting = this.#proposer.length + this.#reads.length;
     return waiting < pendingRequestsMax
       ? null
-      : definiteError('tooManyRequests', `${waiting} requests already wait for an answer`);
+      : definiteError('tooManyRequests', `${waiting} requests already wait for a reply`);
   }
 
   /**

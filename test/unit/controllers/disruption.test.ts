@@ -139,7 +139,7 @@ test.each<[string, ApiOutcome, object]>([
   ['is another one by now', scaleOf('other', 5), syncFailed('found no controllers for pod "x"')],
   ['is gone', refused(notFound({ group, resource: 'webs' }, 'o')), syncFailed('found no controllers for pod "x"')],
   ['has none', refused(notServed()), syncFailed('webs.example.com does not implement the scale subresource')],
-  ['is not told', { type: 'unanswered', definite: true }, syncFailed('the API server did not answer')],
+  ['is not told', { type: 'unanswered', definite: true }, syncFailed('the API server did not respond')],
 ])('the scale of a custom resource %s', (_name, response, expected) => {
   const owner = { apiVersion: `${group}/v1`, kind: 'Web', metadata: { name: 'o', uid: 'o' } };
   const pods = ['x', 'y'].map((name) => pod(name, { owner, isReady: true }));

@@ -220,14 +220,14 @@ describe('an invalid response', () => {
     });
 
   test.each<[string, RegistryReply, string]>([
-    ['no answer', { type: 'failed', message: 'connect ECONNREFUSED' }, 'ECONNREFUSED'],
-    ['an error', respond(500, '<html>'), '127.0.0.1:5000 answered 500'],
+    ['no response', { type: 'failed', message: 'connect ECONNREFUSED' }, 'ECONNREFUSED'],
+    ['an error', respond(500, '<html>'), '127.0.0.1:5000 responded with 500'],
     [
       'an error in words',
       respond(429, '{"errors":[{"code":"TOOMANYREQUESTS","message":"slow down"}]}'),
       '429 TOOMANYREQUESTS: slow down',
     ],
-    ['an error in other words', respond(500, '{"errors":[{"code":5}]}'), 'answered 500'],
+    ['an error in other words', respond(500, '{"errors":[{"code":5}]}'), 'responded with 500'],
     ['no manifest', respond(200, 'x'), 'no JSON object'],
     [
       'the digest of another one',
@@ -240,7 +240,7 @@ describe('an invalid response', () => {
       respond(200, manifest({ config: { mediaType: 'x', digest: layer.digest, size: manifestBytesMax + 1 } })),
       'more than',
     ],
-    ['an unknown challenge', respond(401, '', { 'www-authenticate': 'Negotiate' }), 'answered 401'],
+    ['an unknown challenge', respond(401, '', { 'www-authenticate': 'Negotiate' }), 'responded with 401'],
     ['a refusal', respond(403), 'authorization failed'],
   ])('%s', (_name, reply, message) => {
     expect(pull(() => reply)).toMatchObject({ type: 'failed', message: expect.stringContaining(message) });

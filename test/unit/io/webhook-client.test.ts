@@ -113,7 +113,11 @@ const faults: readonly (readonly [string, RequestListener, string])[] = [
   ['never answers', () => {}, 'context deadline exceeded'],
   ['hangs up', (request) => request.socket.destroy(), 'EOF'],
   ['breaks off', (request, response) => response.write('{', () => request.socket.destroy()), 'unexpected EOF'],
-  ['answers too much', (_request, response) => response.end('x'.repeat(2_000)), 'the answer has more than 1000 bytes'],
+  [
+    'answers too much',
+    (_request, response) => response.end('x'.repeat(2_000)),
+    'the response has more than 1000 bytes',
+  ],
   [
     'changes the protocol',
     (request) => request.socket.write('HTTP/1.1 101 Go\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n'),

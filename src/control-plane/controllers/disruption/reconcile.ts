@@ -115,7 +115,7 @@ function replicasIn({ uid, pod, subject }: ScaledOwner, response: ApiOutcome | u
   if (response?.type === 'done')
     // The number of replicas of a custom resource may be a fraction.
     return uidOf(response.object) === uid ? Math.trunc((response.object as Scale).spec?.replicas ?? 0) : none;
-  if (response?.type !== 'refused') return 'the API server did not answer';
+  if (response?.type !== 'refused') return 'the API server did not respond';
   const { code, details, message = '' } = response.status;
   if (code !== 404) return message;
   const isObjectMissing = details?.name !== undefined;

@@ -89,6 +89,6 @@ function isListed({ verbs }: ExtendedResource): boolean {
 }
 
 function failureOf(info: ExtendedResource, response: ApiOutcome | undefined): string {
-  const message = response?.type === 'refused' ? response.status.message : 'the API server did not answer';
+  const message = response?.type === 'refused' ? response.status.message : 'the API server did not respond';
   return `${formatGroupResource(info)}: ${message}`;
 }

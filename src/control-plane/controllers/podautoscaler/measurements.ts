@@ -21,7 +21,7 @@ export interface Measurement {
 /** Returns an error message if there is no response or the request was refused. */
 export function measurementsIn(response: ApiOutcome | null): readonly Measurement[] | string {
   if (response === null) return 'no such metrics can be asked for';
-  if (response.type === 'unanswered') return 'the API server did not answer';
+  if (response.type === 'unanswered') return 'the API server did not respond';
   if (response.type === 'refused') return response.status.message ?? 'refused';
   const list = treeOf(response.object);
   return itemsOf(partOf(list, 'items')).filter(isJsonObject).map(measurementOf);

@@ -103,7 +103,7 @@ function* makeClaim(claim: ResourceClaim, writer: Writer): Flow<Written> {
   const cause = response.type === 'refused' ? response.status : undefined;
   const former = cause?.reason === 'AlreadyExists' ? yield* read(claim, writer) : undefined;
   if (typeof former === 'object' && controllerOf(former)?.uid === controllerOf(claim)?.uid) return former;
-  return `create claim for extended resources ${wordOf(claim)}: ${cause?.message ?? 'no API server answers'}`;
+  return `create claim for extended resources ${wordOf(claim)}: ${cause?.message ?? 'no API server responds'}`;
 }
 
 /**
@@ -177,7 +177,7 @@ function* write(claim: ResourceClaim, change: Change, { api, fence }: Writer): F
   const target = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
   const response = yield* persist(() => api.call({ ...target, ...change, fence }));
   if (response.type === 'done') return response.object as ResourceClaim;
-  if (response.type === 'unanswered') return `claim ${wordOf(claim)}: no API server answers`;
+  if (response.type === 'unanswered') return `claim ${wordOf(claim)}: no API server responds`;
   if (response.status.code === 409 && !isFenceRefusal(response.status)) return null;
   return `claim ${wordOf(claim)}: ${response.status.message ?? ''}`;
 }
@@ -186,7 +186,7 @@ function* read(claim: ResourceClaim, { api }: Writer): Flow<Written> {
   const target = { resource, namespace: namespaceOf(claim), name: nameOf(claim) };
   const response = yield* persist(() => api.call({ ...target, verb: 'get' }));
   if (response.type === 'done') return response.object as ResourceClaim;
-  const cause = response.type === 'refused' ? (response.status.message ?? '') : 'no API server answers';
+  const cause = response.type === 'refused' ? (response.status.message ?? '') : 'no API server responds';
   return `get updated claim ${wordOf(claim)} after conflict: ${cause}`;
 }
 

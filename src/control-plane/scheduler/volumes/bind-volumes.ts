@@ -83,7 +83,7 @@ function* write(
   const response = yield* persist(() => api.call(patch));
   if (response.type === 'done') return null;
   return unschedulable(
-    `binding volumes: ${response.type === 'refused' ? response.status.message : 'no API server answers'}`,
+    `binding volumes: ${response.type === 'refused' ? response.status.message : 'no API server responds'}`,
   );
 }
 

@@ -44,7 +44,7 @@ export class ProgramImages {
         if (completion.imageId !== '') this.#held.set(imageId, sizeBytes);
         return respond({ type: 'done', imageId, sizeBytes, note });
       }
-      const reason = completion.type === 'failed' ? completion.message : 'no answer';
+      const reason = completion.type === 'failed' ? completion.message : 'no response';
       return respond({ type: 'failed', code: 'pullFailed', message: `failed to pull image "${image}": ${reason}` });
     });
   }

@@ -26,7 +26,7 @@ export function runHook(
         else if (reply.type === 'done') {
           const output = utf8Text(reply.stderr);
           done(`Exec lifecycle hook (${command.join(' ')}) failed: exit code ${reply.exitCode}: ${output}`, later);
-        } else done(reply.type === 'failed' ? reply.message : 'the runtime did not answer', later);
+        } else done(reply.type === 'failed' ? reply.message : 'the runtime did not respond', later);
       },
       timeoutMs + 1_000,
     );
@@ -43,7 +43,7 @@ export function runHook(
     { containerId, action: { ...action, isHook: true }, timeoutMs },
     (reply, later) => {
       if (reply.type === 'done') done(reply.isSuccessful ? null : reply.message, later);
-      else done(reply.type === 'failed' ? reply.message : 'the runtime did not answer', later);
+      else done(reply.type === 'failed' ? reply.message : 'the runtime did not respond', later);
     },
     timeoutMs + 1_000,
   );

@@ -10,7 +10,7 @@ import { ask, type Flow } from '../../../runtime/actor/flow.ts';
 /** `podOf` finds a pod of the node by its uid. */
 export function* summarize(runtime: RuntimeRef, podOf: (uid: string) => Pod | undefined): Flow<UsageSummary> {
   const outcome = yield* ask(runtime, 'stats', null, runtimeCallTimeoutMs);
-  if (outcome.type === 'failed') return { type: 'unknown', message: 'the container runtime does not answer' };
+  if (outcome.type === 'failed') return { type: 'unknown', message: 'the container runtime does not respond' };
   const { reply } = outcome;
   if (reply.type === 'failed') return { type: 'unknown', message: reply.message };
   const { measuredAtMs, windowMs, node, containers } = reply;

@@ -80,7 +80,7 @@ export class PodTokens {
         cached.error = '';
         cached.renewAtMs = renewalOf(reply.lifetimeMs, later.nowMs);
       } else {
-        const why = reply.type === 'refused' ? reply.message : 'the API server did not answer';
+        const why = reply.type === 'refused' ? reply.message : 'the API server did not respond';
         cached.error = `failed to fetch token: ${why}`;
         cached.retryAtMs = later.nowMs + this.#retryMs;
       }

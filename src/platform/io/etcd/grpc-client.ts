@@ -172,7 +172,7 @@ function reasonOf(client: Client, done: (reason: string) => void): void {
   const method = '/etcdserverpb.Maintenance/Status';
   client.makeUnaryRequest(method, toBuffer, asItIs, new Uint8Array(0), { deadline }, (error) => {
     const [, reason] = /Last error: (.*?)(\. Resolution note.*)?$/s.exec(error?.details ?? '') ?? [];
-    done(reason ?? 'it does not answer');
+    done(reason ?? 'it does not respond');
   });
 }
 

@@ -81,7 +81,7 @@ function linkThrough(
     headers: { connection: 'Upgrade', upgrade: datagramProtocol, 'capsule-protocol': '?1' },
   });
   asked.on('error', fail);
-  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
+  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not respond')));
   asked.on('response', () => asked.destroy(new Error('this tunnel takes no datagrams')));
   asked.on('upgrade', (_response, stream, first) => {
     if (isClosed) return stream.destroy();

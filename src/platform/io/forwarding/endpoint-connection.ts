@@ -70,7 +70,7 @@ function connectDirectly(
       failed(message);
     });
   socket.on('error', fail);
-  const giveUp = (): void => fail(new Error(`${host}:${port} does not answer`));
+  const giveUp = (): void => fail(new Error(`${host}:${port} does not respond`));
   if (onAttempt === undefined) socket.setTimeout(endpointConnectMs, giveUp);
   else onAttempt(giveUp);
   socket.on('connect', () =>
@@ -97,7 +97,7 @@ function askFor({ host, port }: SocketAddress): RequestOptions & { readonly allo
 function connectThrough(asked: ClientRequest, connected: Connected, failed: Failed): void {
   const decide = once();
   asked.on('error', ({ message }) => decide(() => failed(message)));
-  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not answer')));
+  asked.on('timeout', () => asked.destroy(new Error('the tunnel does not respond')));
   // Any other reply than to CONNECT.
   asked.on('response', () => asked.destroy(new Error('this is no tunnel')));
   asked.on('connect', ({ statusCode }, socket, first) => {

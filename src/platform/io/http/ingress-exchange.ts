@@ -133,7 +133,7 @@ export class PlainExchange implements IngressExchange {
         if (!this.#hasResponded) this.#broken(502, 'the backend broke the connection off');
       });
       upstream.setTimeout(responseTimeoutMs, () => {
-        if (!this.#response.headersSent) this.#broken(504, 'the backend does not answer');
+        if (!this.#response.headersSent) this.#broken(504, 'the backend does not respond');
       });
       sendBody(this.#request, upstream);
     } catch {

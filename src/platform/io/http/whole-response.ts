@@ -13,7 +13,7 @@ export function readWhole(
   response.on('data', (chunk: Buffer) => {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > bytesMax) failed(`the answer has more than ${bytesMax} bytes`);
+    if (length > bytesMax) failed(`the response has more than ${bytesMax} bytes`);
   });
   response.on('error', () => failed('unexpected EOF'));
   response.on('end', () => whole(new Uint8Array(Buffer.concat(chunks))));

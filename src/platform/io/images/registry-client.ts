@@ -60,7 +60,7 @@ async function responseOf(response: Response): Promise<RegistryReply> {
   let bytes = 0;
   for await (const part of (response.body ?? []) as AsyncIterable<Uint8Array>) {
     bytes += part.length;
-    if (bytes > manifestBytesMax) throw new Error(`the answer has more than ${manifestBytesMax} bytes`);
+    if (bytes > manifestBytesMax) throw new Error(`the response has more than ${manifestBytesMax} bytes`);
     parts.push(part);
   }
   const body = Buffer.concat(parts);

@@ -76,7 +76,7 @@ function probeGrpc(host: string, port: number, service: string, timeoutMs: numbe
     stream.on('data', (bytes: Buffer) => {
       length += bytes.length;
       if (length <= replyBytesMax) parts.push(bytes);
-      else finish(failed(`service unhealthy: the answer has more than ${replyBytesMax} bytes`));
+      else finish(failed(`service unhealthy: the response has more than ${replyBytesMax} bytes`));
     });
     stream.on('error', (error) => finish(failed(described(error, host, port))));
     stream.on('end', () => {

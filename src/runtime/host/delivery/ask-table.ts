@@ -130,7 +130,7 @@ export class AskTable {
       this.#kernel.addDeadLetter('lateReply', '', cell.self.path, 'reply');
       return;
     }
-    assert(entry.cell === cell, 'an actor answers only what it was asked');
+    assert(entry.cell === cell, 'an actor replies only to what it was asked');
     this.#respond(entry, [operation.reply, entry.askId, body]);
   }
 
@@ -177,7 +177,7 @@ export class AskTable {
       const isUnrelated = cell.hasCrashedLate && this.#requests.get(request)?.isStart === true;
       this.failRequest(request, 'peerFailed', isUnrelated ? undefined : cause);
     }
-    assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor answers');
+    assert(cell.asks.size === 0 && cell.requests.size === 0, 'an actor that is gone neither asks nor replies');
   }
 
   /** Only its supervisor can cancel the restart of a top-level actor whose thread is down. */

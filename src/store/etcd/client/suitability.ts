@@ -61,7 +61,7 @@ export function ownerBytes({ clusterId, starts, machines = 1, addresses, authori
 /** Returns the text about a refused request. `message` is the one of the etcd. */
 export function refusalText(prefix: string, message: string): string {
   const isForbidden = /permission denied|user name is empty|auth/.test(message);
-  if (!isForbidden) return `does not answer as expected: ${message}`;
+  if (!isForbidden) return `does not respond as expected: ${message}`;
   return (
     `does not let this client read and write keys that begin with ${prefix} (${message}); ` +
     'give the user of its certificate a role for this prefix'

@@ -125,7 +125,7 @@ export function orderFor(
   const order = orderOf(environment, extension, forwardedRequest(request, user), extensionTimeoutMs);
   if (typeof order === 'string') return refused(unreachable(order));
   const isSilent = environment.extensions.silences.isSilent(order.origin, environment.stamp.monotonicMs);
-  return isSilent && user.name === controllersUser ? refused(unreachable('it does not answer')) : order;
+  return isSilent && user.name === controllersUser ? refused(unreachable('it does not respond')) : order;
 }
 
 function* forward(environment: RequestEnvironment, order: ProxyRequest): Flow<Forwarded> {

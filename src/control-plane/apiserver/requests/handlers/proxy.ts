@@ -67,7 +67,7 @@ export function* handleNodeProxy(environment: RequestEnvironment, call: Call): F
   const request = { verb, path: `/${subpath}`, parameters };
   const to = kubeletOf(name);
   const outcome = yield* ask(to, 'page', request, nodeProxyTimeoutMs);
-  if (outcome.type === 'failed') throw unreachable('the kubelet of the node does not answer');
+  if (outcome.type === 'failed') throw unreachable('the kubelet of the node does not respond');
   const { status, contentType, bytes } = outcome.reply;
   return { type: 'complete', response: { status, contentType, bytes, warnings: [], headers: {} } };
 }

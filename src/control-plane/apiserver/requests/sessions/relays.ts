@@ -85,7 +85,7 @@ export class Relays {
 
   #ended(relay: Relay, reason: StreamEndReason): readonly Effect[] {
     if (reason !== 'completed' && !relay.isHeadSent) {
-      return this.#refuse(relay, serviceUnavailable('the kubelet of the pod does not answer', 1));
+      return this.#refuse(relay, serviceUnavailable('the kubelet of the pod does not respond', 1));
     }
     const effects = this.#head(relay);
     this.#forget(relay, 200);

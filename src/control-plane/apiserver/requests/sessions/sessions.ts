@@ -129,7 +129,7 @@ export class Sessions {
       ended: (reason) =>
         isAccepted
           ? [{ type: 'end', stream, reason }]
-          : refuse(stream, statusResponse(serviceUnavailable('the kubelet of the pod does not answer', 1).status)),
+          : refuse(stream, statusResponse(serviceUnavailable('the kubelet of the pod does not respond', 1).status)),
     };
   }
 }
