@@ -20,13 +20,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: ${{ fromJSON(github.event_name == 'schedule' && '["nightly", "imitations"]' || '[""]') }}
+        stages: ${{ fromJSON(github.event_name == 'schedule' && '["layouts", "variants", "durability", "seeds", "detection", "imitations"]' || '[""]') }}
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /tmp
-    timeout-minutes: ${{ matrix.stages == 'nightly' && 360 || 70 }}
+    timeout-minutes: 100
     steps:
       - uses: actions/checkout@v5
         with:
