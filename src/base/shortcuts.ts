@@ -54,7 +54,7 @@ export const shortcutTable = {
   },
   lastingCache: {
     taken: 'An API server without a majority keeps the watches of its clients open, and serves from its cache.',
-    real: 'After 34 s without a leader, it ends all watches, and answers new ones and lists from its cache with 429.',
+    real: 'After 34 s without a leader, it ends all watches, and refuses new ones and lists from its cache with 429.',
   },
   earlyTakeover: {
     taken: 'Controllers and scheduler are elected in the store. The lease of a dead or stopping leader ends at once.',

@@ -159,7 +159,7 @@ test('an image that is not there backs off, and runs once it is pushed', async (
   await cluster.apply(pod('late', { image: `${registry}/late:v1` }));
   await expect.poll(() => waitingOf('late'), { timeout: 20_000 }).toMatch(/^ImagePullBackOff: Back-off pulling image/);
   const events = await eventsOf('late');
-  expect(events).toContain(`${registry}/late:v1: not found: ${registry} answered 404 MANIFEST_UNKNOWN`);
+  expect(events).toContain(`${registry}/late:v1: not found: ${registry} responded with 404 MANIFEST_UNKNOWN`);
   expect(events).toContain('Failed: Error: ErrImagePull');
   await cluster.pushImage('late:v1', { files: { 'main.mjs': server }, entrypoint: ['/main.mjs'] });
   await cluster.waitFor('pod/late', 'Ready', { timeoutMs: 60_000 });
@@ -190,7 +190,7 @@ test('an authenticated registry accepts pull secrets of the pod or its service a
   await cluster.apply(pod('stranger', { image }));
   await expect
     .poll(() => eventsOf('stranger'), { timeout: 20_000 })
-    .toContain(`authorization failed: ${registry} answered 401 UNAUTHORIZED: authentication required`);
+    .toContain(`authorization failed: ${registry} responded with 401 UNAUTHORIZED: authentication required`);
   const auth = Buffer.from('alice:open sesame').toString('base64');
   const config = Buffer.from(JSON.stringify({ auths: { [registry]: { auth } } })).toString('base64');
   await cluster.apply(`

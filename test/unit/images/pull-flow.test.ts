@@ -83,7 +83,7 @@ describe('with a registry', () => {
     expect(pull(reply, [], named(`127.0.0.1:5000/app@${digest}`))).toEqual(expected);
     expect(pull(reply, [], named('127.0.0.1:5000/app:v2'))).toMatchObject({
       message:
-        '127.0.0.1:5000/app:v2: not found: 127.0.0.1:5000 answered 404 MANIFEST_UNKNOWN: manifest unknown to registry',
+        '127.0.0.1:5000/app:v2: not found: 127.0.0.1:5000 responded with 404 MANIFEST_UNKNOWN: manifest unknown to registry',
     });
   });
 
