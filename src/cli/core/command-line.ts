@@ -6,7 +6,7 @@ import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report
 import { addStandby } from '../standby/core/standby-command.ts';
 import { addCompletionCommands } from './completion-commands.ts';
 import { addDemo } from './demo-command.ts';
-import { commandGroups, groupHelp, startFlagGroups } from './help-groups.ts';
+import { groupStartFlags, mainHelp } from './help-groups.ts';
 import { addImageCommands } from './image-commands.ts';
 import type { Invocation } from './invocation.ts';
 import { addLabCommands } from './lab-commands.ts';
@@ -24,7 +24,6 @@ export function parseCommandLine(argumentsGiven: readonly string[], version: str
     invocation = found;
   };
   const program = new Command('threemaster')
-    .description('Run a Kubernetes-compatible cluster with several masters in one Node.js process.')
     .version(version, '-v, --version', 'print the version')
     .exitOverride()
     .configureOutput({
@@ -35,11 +34,11 @@ export function parseCommandLine(argumentsGiven: readonly string[], version: str
         text += part;
       },
     })
-    .showSuggestionAfterError()
-    .addHelpText('after', examples);
+    .showSuggestionAfterError();
   addCommands(program, version, take);
   addCompletionCommands(program, take);
-  groupHelp(program, commandGroups);
+  // Commands that are added later would inherit this.
+  program.configureHelp({ formatHelp: () => mainHelp });
   try {
     program.parse(withCommand(argumentsGiven), { from: 'user' });
   } catch (error) {
@@ -48,13 +47,6 @@ export function parseCommandLine(argumentsGiven: readonly string[], version: str
   }
   return invocation ?? { type: 'print', text: program.helpInformation(), exitCode: 2 };
 }
-
-const examples = `
-Examples:
-  threemaster start --masters 3 --nodes 5 --detach
-  threemaster kill master-0
-  threemaster lab stress --workloads locks --faults leader-killed
-  threemaster lab compare masters=3 masters=5 --seeds 10`;
 
 type Take = (invocation: Invocation) => void;
 
@@ -186,7 +178,7 @@ function addFaults(program: Command, take: Take): void {
 function addStart(program: Command, take: Take): void {
   const start = common(program.command('start'));
   const request = addOptionFlags(start, startOptions);
-  groupHelp(start, startFlagGroups);
+  groupStartFlags(start);
   start
     .summary('start a cluster in the foreground, or in the background with --detach')
     .description(

@@ -1,7 +1,9 @@
 /** The command line: its parsing and the resulting commands. */
+
+import { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { parseCommandLine } from '../../../src/cli/core/command-line.ts';
-import { commandGroups, startFlagGroups } from '../../../src/cli/core/help-groups.ts';
+import { addCommands, parseCommandLine } from '../../../src/cli/core/command-line.ts';
+import { startFlagGroups } from '../../../src/cli/core/help-groups.ts';
 import type { Invocation } from '../../../src/cli/core/invocation.ts';
 import { type OperatorRequest, repeatingWords } from '../../../src/cli/core/lab-operator.ts';
 
@@ -294,28 +296,41 @@ test('an entry point is split into words', () => {
 test('help lists every command except the one for detached processes, exits with 0, and is the default', () => {
   const found = parse('--help') as Extract<Invocation, { type: 'print' }>;
   expect(found.exitCode).toBe(0);
-  for (const name of [
-    'start',
-    'status',
-    'kill',
-    'pause',
-    'resume',
-    'restart',
-    'partition',
-    'heal',
-    'add-master',
-    'remove-master',
-    'add-node',
-    'remove-node',
-    'disturb',
-    'faults',
-    'stop',
-    'delete',
-    'list',
-  ]) {
-    expect(found.text).toContain(`\n  ${name}`);
+  expect(parseCommandLine([], '1')).toEqual(found);
+  const root = new Command();
+  addCommands(root, '1', () => {});
+  const commands = root.commands
+    .flatMap((command) =>
+      command.name() === 'lab'
+        ? command.commands.map((each) => `lab ${each.name()}`)
+        : [command.alias() ?? command.name()],
+    )
+    .filter((name) => name !== 'serve');
+  const [main, more] = found.text.split(/^(?:More commands|Options):$/m).map(helpRows);
+  const listed = [...main.map(([name]) => name), ...more.flatMap(([, names]) => names.split(', '))];
+  expect(listed.toSorted()).toEqual([...commands, 'completion', 'help'].toSorted());
+});
+
+function helpRows(text: string): string[][] {
+  return (text.match(/^ {2}.+/gm) ?? []).map((line) => line.trim().split(/ {2,}/));
+}
+
+test('the first screen of the help has the commands of the three uses, and each has a help of its own', () => {
+  const lines = parse('--help').text.split('\n');
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  const uses = lines
+    .slice(0, 24)
+    .join('\n')
+    .match(/^.+:(\n {2}.+)+/gm)
+    .map((use) => [use.split(':')[0], helpRows(use).map(([name]) => name)]);
+  expect(uses).toEqual([
+    ['Start a cluster', ['demo', 'start', 'status', 'delete']],
+    ['Stress concurrency and failover', ['lab fuzz', 'lab replay', 'lab stress', 'kill']],
+    ['Experiment with several masters', ['lab compare', 'lab failover', 'playground']],
+  ]);
+  for (const name of uses.flatMap(([, names]) => names)) {
+    expect(parse(`${name} --help`).text).toContain(`Usage: threemaster ${name}`);
   }
-  expect(found.text).not.toMatch(/^ {2}serve\b/m);
 });
 
 test('experiments are selected by master counts, set-ups or workloads', () => {
@@ -438,11 +453,8 @@ test('images are loaded, saved and listed', () => {
   expect(requestOf('load')).toMatchObject({ type: 'print', exitCode: 2 });
 });
 
-test('the help lists every command and every flag of start under a heading of its use', () => {
-  const headings = (...words) => parseCommandLine([...words, '--help'], '1').text.match(/^\S.*:$/gm);
-  expect(headings()).toEqual(['Options:', ...Object.keys(commandGroups), 'Examples:']);
-  expect(headings('start')).toEqual(Object.keys(startFlagGroups));
-  expect(parseCommandLine(['--help'], '1').text).toMatch(/\n {2}demo [^]*\n {2}status [^]*\n {2}kill [^]*\n {2}join /);
+test('the help lists every flag of start under a heading of its use', () => {
+  expect(parse('start --help').text.match(/^\S.*:$/gm)).toEqual(Object.keys(startFlagGroups));
 });
 
 test.each([
