@@ -112,15 +112,15 @@ data:
     import { createServer } from 'node:http';
     import { connect } from 'node:net';
 
-    // Sends a command to Redis. Resolves with its answer, which is a number for all commands that are used here.
+    // Sends a command to Redis. Resolves with its reply, which is a number for all commands that are used here.
     function redis(...words) {
       return new Promise((resolve, reject) => {
         const parts = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`);
         const socket = connect(6379, 'orders-0.orders', () => socket.write(`*${words.length}\r\n${parts.join('')}`));
-        socket.once('data', (answer) => {
+        socket.once('data', (reply) => {
           socket.destroy();
-          const [, number] = /^:(\d+)/.exec(answer) ?? [];
-          if (number === undefined) reject(new Error(`Redis answers ${answer}`));
+          const [, number] = /^:(\d+)/.exec(reply) ?? [];
+          if (number === undefined) reject(new Error(`Redis replied ${reply}`));
           else resolve(Number(number));
         });
         socket.once('error', reject);
@@ -129,15 +129,15 @@ data:
     }
 
     async function order(product) {
-      const answer = await fetch('http://catalog/prices', { headers: { connection: 'close' } });
-      const price = (await answer.json())[product];
+      const reply = await fetch('http://catalog/prices', { headers: { connection: 'close' } });
+      const price = (await reply.json())[product];
       if (price === undefined) return null;
       const taken = { id: randomUUID(), product, price };
       await redis('HSET', 'orders', taken.id, JSON.stringify(taken));
       return taken;
     }
 
-    async function answerTo({ method, url }) {
+    async function replyTo({ method, url }) {
       const { pathname, searchParams } = new URL(url, 'http://checkout');
       if (pathname === '/ready') return 'well';
       if (pathname === '/sold') return redis('HLEN', 'orders');
@@ -146,15 +146,15 @@ data:
 
     const server = createServer(async (request, response) => {
       try {
-        const answer = await answerTo(request);
-        response.writeHead(answer === null ? 404 : 200, { 'content-type': 'application/json' });
-        response.end(JSON.stringify(answer));
+        const reply = await replyTo(request);
+        response.writeHead(reply === null ? 404 : 200, { 'content-type': 'application/json' });
+        response.end(JSON.stringify(reply));
       } catch (error) {
         response.writeHead(502).end(`${error.message}\n`);
       }
     });
     server.listen(8080);
-    // Requests that have begun are answered first.
+    // Requests that have begun are completed first.
     process.on('SIGTERM', () => server.close(() => process.exit(0)));
 ---
 apiVersion: apps/v1

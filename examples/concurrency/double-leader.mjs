@@ -5,23 +5,23 @@
 import { CoordinationV1Api, CoreV1Api, KubeConfig, V1MicroTime } from '@kubernetes/client-node';
 import { clientNodeConfig, never, objects$ } from 'threemaster/lab';
 
-const place = { namespace: 'default', name: 'leader' };
+const leaseKey = { namespace: 'default', name: 'leader' };
 const leaseDurationSeconds = 15;
 
 /** Resolves with the term in which this candidate leads, or with null. */
 async function renew(leases, identity) {
   const spec = { holderIdentity: identity, leaseDurationSeconds, renewTime: new V1MicroTime(), leaseTransitions: 1 };
   const lease = await leases
-    .readNamespacedLease(place)
+    .readNamespacedLease(leaseKey)
     .catch((error) => (error.code === 404 ? null : Promise.reject(error)));
   if (lease === null) {
-    await leases.createNamespacedLease({ ...place, body: { metadata: place, spec } });
+    await leases.createNamespacedLease({ ...leaseKey, body: { metadata: leaseKey, spec } });
     return 1;
   }
   const isOwn = lease.spec.holderIdentity === identity;
   if (!isOwn && Date.now() < new Date(lease.spec.renewTime).getTime() + leaseDurationSeconds * 1_000) return null;
   const leaseTransitions = lease.spec.leaseTransitions + (isOwn ? 0 : 1);
-  await leases.replaceNamespacedLease({ ...place, body: { ...lease, spec: { ...spec, leaseTransitions } } });
+  await leases.replaceNamespacedLease({ ...leaseKey, body: { ...lease, spec: { ...spec, leaseTransitions } } });
   return leaseTransitions;
 }
 

@@ -1,4 +1,4 @@
-// Masters go from 1.33 to 1.34, which brings DeviceClasses. Until all have it, the answer depends on the master.
+// Masters go from 1.33 to 1.34, which brings DeviceClasses. Until all have it, the response depends on the master.
 import { writeFileSync } from 'node:fs';
 import { Cluster } from 'threemaster';
 import { Timeline } from 'threemaster/lab';

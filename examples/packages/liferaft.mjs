@@ -14,7 +14,7 @@ const node = defineActor(import.meta.url, ({ actor, name, store }) => {
   class Node extends Raft {
     async write(packet, done) {
       const reply = actor(this.address).ask('data', await packet, { timeoutMs: 300 });
-      reply.then((answer) => done(undefined, answer), done);
+      reply.then((result) => done(undefined, result), done);
     }
   }
   const raft = new Node(name, { Log, adapter: memdown, path: name });

@@ -128,7 +128,7 @@ test.for([
   ['replace-all', /^OK after.*\nrun +\d+ done, [\d.]+\/s[^]*removeMasters master-2/],
   ['pre-vote', /true: the leader stays\n.*false: the leader is deposed/],
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
-  ['lease-reads', /readIndex: no old answer\nlease: .* was committed before/],
+  ['lease-reads', /readIndex: no stale read\nlease: .* was committed before/],
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
   ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d (\[\S+\] )?s/],
   ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
