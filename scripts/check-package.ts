@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { blocksOf } from './manual/page.ts';
 
 const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly devDependencies: Readonly<Record<string, string>>;
@@ -77,11 +78,10 @@ function runDemo(project: string): void {
   say('the demo runs');
 }
 
-/** Returns the program or the manifest in the section "In a test". */
+/** Returns the README's first block in a language: the script of "In a test", or the manifest that it applies. */
 function fileOfReadme(language: 'ts' | 'yaml'): string {
-  const [, section = ''] = readFileSync('README.md', 'utf8').split('\n### In a test\n');
-  const [, file] = new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(section) ?? [];
-  if (file === undefined) throw new Error(`README.md has no ${language} under "In a test"`);
+  const file = blocksOf(readFileSync('README.md', 'utf8')).find((block) => block.language === language)?.code;
+  if (file === undefined) throw new Error(`README.md has no ${language} block`);
   return file;
 }
 
