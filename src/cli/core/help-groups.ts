@@ -4,7 +4,7 @@ import type { Command, Option } from 'commander';
 /** Everything above "More commands" fits on a screen of 24 lines and 80 columns. */
 export const mainHelp = `Usage: threemaster <command> [options]
 
-Run a Kubernetes-compatible cluster with several masters in one Node.js process.
+Run Kubernetes-compatible clusters with several masters, and find failover bugs.
 
 Start a cluster:
   demo          start a shop, kill the leader under load, and check the result
