@@ -251,6 +251,6 @@ describe.runIf(canRun).each(withSecondRuns(['simulated', 'worker']))('with %s po
     });
     expect(await run('npx threemaster list')).toContain('no clusters');
     const skipped = [...sections].filter(([title, blocks]) => blocks.length > 0 && !walked.has(title));
-    expect(skipped.map(([title]) => title)).toEqual(['Install Threemaster']);
+    expect(skipped.map(([title]) => title)).toEqual([]);
   });
 });
