@@ -1,13 +1,13 @@
 /** The picture of a run, with controls to move through time. */
 import './run-player.css';
-import { type ComponentChild, h, type VNode } from 'preact';
+import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { drawLanes } from '../../lab/reports/core/picture/lanes.ts';
+import { drawMoment } from '../../lab/reports/core/picture/moment.ts';
 import { pictureSvg } from '../../lab/reports/core/picture/picture.ts';
 import type { Recording } from '../../lab/reports/core/picture/recording.ts';
-import { drawRing } from '../../lab/reports/core/picture/ring.ts';
-import { type Drawing, type Shape, textStyle } from '../../lab/reports/core/picture/shapes.ts';
 import { saveFile } from './save-file.ts';
+import { Svg } from './svg.tsx';
 import { useWidth } from './use-width.ts';
 
 interface RunPlayerProps {
@@ -25,33 +25,21 @@ const speeds = [0.02, 0.1, 1, 10];
 export function RunPlayer(props: RunPlayerProps): VNode {
   const { recording, atMs } = props;
   const [measured, width] = useWidth();
-  const ring = drawRing(recording, atMs);
+  const lanes = useMemo(() => width > 0 && drawLanes(recording, width), [recording, width]);
   return (
     <div class="run-player">
       <div ref={measured}>
-        {width > 0 && <Lanes recording={recording} atMs={atMs} width={width} />}
+        {lanes && (
+          <Svg
+            label="The roles of masters and the operations of clients over time"
+            drawing={lanes}
+            overlay={lanes.cursorAt(atMs)}
+          />
+        )}
         <Controls {...props} />
       </div>
-      <svg role="img" aria-label="The cluster at the chosen moment" {...frameOf(ring)}>
-        {ring.shapes.map(elementOf)}
-      </svg>
+      <Svg label="The cluster at the chosen moment" drawing={drawMoment(recording, atMs)} />
     </div>
-  );
-}
-
-/** The lanes can have thousands of marks, so only the cursor is drawn again when the moment changes. */
-function Lanes({
-  recording,
-  atMs,
-  width,
-}: Pick<RunPlayerProps, 'recording' | 'atMs'> & { readonly width: number }): VNode {
-  const lanes = useMemo(() => drawLanes(recording, width), [recording, width]);
-  const marks = useMemo(() => <g>{lanes.shapes.map(elementOf)}</g>, [lanes]);
-  return (
-    <svg role="img" aria-label="The roles of masters and the operations of clients over time" {...frameOf(lanes)}>
-      {marks}
-      {elementOf(lanes.cursorAt(atMs))}
-    </svg>
   );
 }
 
@@ -102,12 +90,4 @@ function Controls({ recording, atMs, onMove, canPlay = true }: RunPlayerProps): 
       </button>
     </div>
   );
-}
-
-function frameOf({ width, height }: Drawing): Shape['attributes'] {
-  return { width, height, viewBox: `0 0 ${width} ${height}`, ...textStyle };
-}
-
-function elementOf(part: Shape | string): ComponentChild {
-  return typeof part === 'string' ? part : h(part.tag, part.attributes, ...part.children.map(elementOf));
 }

@@ -1,23 +1,25 @@
 /** Shows Raft at work: the replicas with their roles, election timers and logs, and the messages between them. */
 import './raft.css';
 import type { VNode } from 'preact';
-import { type EntryView, isCutOff, type RaftView, type ReplicaView } from '../../playground/core/raft-view.ts';
+import { attributesOf, inkOn } from '../../lab/reports/core/picture/looks.ts';
+import { drawIndexes, drawLog } from '../../lab/reports/core/picture/raft.ts';
+import { isCutOff, logLegend, type RaftView, type ReplicaView, ringOf } from '../../playground/core/raft-view.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
+import { Svg } from '../components/svg.tsx';
+import { useWidth } from '../components/use-width.ts';
 import { Messages } from './messages.tsx';
-import { RaftRing } from './raft-ring.tsx';
 
 /** While time passes, a message is drawn for this real time. */
 const arrowMs = 100;
-const termColors = 4;
-/** Longer indexes are wider than their column, so only every second one is written. */
-const narrowIndexMax = 9_999;
+const entryHeight = 23;
+const logWidthMin = 240;
 
 export function RaftPanel({ state }: { readonly state: PlaygroundState }): VNode {
   const { raft, messages, nowMs, speed, isPlaying } = state;
   const drawn = isPlaying ? messages.earlier.filter(({ atMs }) => nowMs - atMs < arrowMs * speed) : messages.stepped;
   return (
     <section class="raft" aria-label="Raft">
-      <RaftRing replicas={raft.replicas} messages={drawn} />
+      <Svg label="The ring of replicas" drawing={ringOf(raft, drawn)} />
       <Logs raft={raft} />
       <Messages messages={messages} isPlaying={isPlaying} />
     </section>
@@ -26,36 +28,18 @@ export function RaftPanel({ state }: { readonly state: PlaygroundState }): VNode
 
 function Logs({ raft }: { readonly raft: RaftView }): VNode {
   const { indexes, replicas } = raft;
-  const gapAt = (column: number): string =>
-    column > 0 && indexes[column - 1] !== (indexes[column] ?? 0) - 1 ? 'gap' : '';
+  const [measured, room] = useWidth();
+  const width = Math.max(logWidthMin, room);
   return (
-    <div class="logs">
-      <div class="log soft" aria-hidden="true">
-        {indexes.map((index, column) => (
-          <small class={gapAt(column)}>{(index <= narrowIndexMax || column % 2 === 0) && index}</small>
-        ))}
-      </div>
+    <div class="logs" ref={measured}>
+      <Svg label={`Log indexes ${indexes.join(', ')}`} drawing={drawIndexes(indexes, width)} />
       {replicas.map((replica) => (
-        <div
-          key={replica.name}
-          class={`replica ${replica.role}`}
-          role="group"
-          aria-label={`Replica of ${replica.name}`}
-        >
+        <div key={replica.name} class="replica" role="group" aria-label={`Replica of ${replica.name}`}>
           <ReplicaState replica={replica} isAlone={isCutOff(replica, raft)} />
-          <div class="log">
-            {replica.entries.map((entry, column) => (
-              <span class={gapAt(column)}>
-                <Entry entry={entry} index={indexes[column] ?? 0} />
-              </span>
-            ))}
-          </div>
+          <Svg label={`Log of ${replica.name}`} drawing={drawLog(indexes, replica.entries, width, entryHeight)} />
         </div>
       ))}
-      <p class="key soft">
-        Each box is a log entry with its term, below its index. <span class="entry committed">committed</span>{' '}
-        <span class="entry uncommitted">uncommitted</span>
-      </p>
+      <Svg label="Legend of the logs" drawing={logLegend(raft, width)} />
     </div>
   );
 }
@@ -64,25 +48,23 @@ function ReplicaState({ replica, isAlone }: { readonly replica: ReplicaView; rea
   const { name, role, term, vote, timer } = replica;
   return (
     <p>
-      <b>{name}</b> <span class="role">{role}</span> <span>term {term}</span>{' '}
-      {isAlone && <span class="trouble">cut off </span>}
+      <b>{name}</b>{' '}
+      <span class="role" style={{ color: inkOn(role), background: attributesOf(role)['fill'] }}>
+        {role}
+      </span>{' '}
+      <span>term {term}</span> {isAlone && <span class="trouble">cut off </span>}
       <span class="soft vote">{vote}</span>{' '}
       {timer !== null && (
         <span class="timer soft">
           election in {Math.ceil(timer.leftMs)} ms
-          <progress aria-label={`Election timer of ${name}`} max={timer.timeoutMs} value={timer.leftMs} />
+          <progress
+            style={{ accentColor: attributesOf('timer')['stroke'] }}
+            aria-label={`Election timer of ${name}`}
+            max={timer.timeoutMs}
+            value={timer.leftMs}
+          />
         </span>
       )}
     </p>
-  );
-}
-
-function Entry({ entry, index }: { readonly entry: EntryView; readonly index: number }): VNode {
-  const term = 'term' in entry ? entry.term : null;
-  const title = `Entry ${index}: ${term === null ? '' : `term ${term}, `}${entry.type}`;
-  return (
-    <span class={`entry ${entry.type}${term === null ? '' : ` term-${term % termColors}`}`} role="img" title={title}>
-      {entry.type === 'compacted' ? '·' : term}
-    </span>
   );
 }

@@ -1,5 +1,10 @@
 /** The state of the Raft group as the playground draws it: roles, votes, election timers and aligned logs. */
 import type { ReplicaRole } from '../../dashboard/core/messages.ts';
+import { legendOf } from '../../lab/reports/core/picture/looks.ts';
+import { drawRing } from '../../lab/reports/core/picture/raft.ts';
+import type { Drawing } from '../../lab/reports/core/picture/shapes.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { MessageView } from './message-view.ts';
 
 export interface RaftView {
   /** The log indexes that are shown, in ascending order. They can have gaps. */
@@ -34,6 +39,7 @@ export interface LogReader {
 }
 
 const indexesShown = 12;
+const ringWidth = 288;
 
 /**
  * Chooses the log indexes to show. Logs can diverge long before their ends, so it takes the start of the newest term,
@@ -62,6 +68,21 @@ export function entryView(log: LogReader, index: number): EntryView {
 /** Returns whether cut links keep a replica from a majority. */
 export function isCutOff({ cutFrom }: ReplicaView, { replicas }: RaftView): boolean {
   return cutFrom.length >= replicas.length / 2;
+}
+
+/** Draws the replicas with the messages between them. A message on a cut link stays near its sender. */
+export function ringOf({ replicas }: RaftView, sent: readonly MessageView[]): Drawing {
+  const messages = sent
+    .filter(({ from, to }) => from.endsWith('/store') && to.endsWith('/store'))
+    .map((each) => ({ ...each, from: memberOf(each.from), to: memberOf(each.to), progress: each.isCut ? 0.15 : 0.5 }));
+  const linkOf = ({ cutFrom }: ReplicaView, { name }: ReplicaView) => (cutFrom.includes(name) ? 'cut' : 'link');
+  return drawRing({ members: replicas, linkOf, messages }, ringWidth);
+}
+
+/** Explains the logs. The states that come and go with each write are always listed, so that it does not flicker. */
+export function logLegend({ replicas }: RaftView, width: number): Drawing {
+  const drawn = replicas.flatMap(({ entries }) => entries.map(({ type }) => type));
+  return legendOf(new Set(['committed', 'uncommitted', 'missing', ...drawn]), ['top: index; in a box: term'], width);
 }
 
 function lastTermOf(log: LogReader): number {

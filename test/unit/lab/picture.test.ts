@@ -1,8 +1,8 @@
 /** The labels and the legend of the picture of a run. */
 import { expect, test } from 'vitest';
 import { drawLanes } from '../../../src/lab/reports/core/picture/lanes.ts';
+import { drawMoment } from '../../../src/lab/reports/core/picture/moment.ts';
 import { RecordingBuilder } from '../../../src/lab/reports/core/picture/recording-builder.ts';
-import { drawRing } from '../../../src/lab/reports/core/picture/ring.ts';
 import { type Drawing, svgText } from '../../../src/lab/reports/core/picture/shapes.ts';
 import { fitted, textWidth, wrapped } from '../../../src/lab/reports/core/picture/text-width.ts';
 
@@ -25,7 +25,7 @@ test('term 2 and master-2 have different labels in narrow bars, and the legend h
 test('the ring keeps its size while masters join', () => {
   const builder = new RecordingBuilder();
   for (let index = 0; index < 7; index += 1) builder.noteOutage(`master-${index}`, index * 10, null);
-  const [first, last] = [0, 100].map((atMs) => drawRing(builder.recording(100), atMs)) as [Drawing, Drawing];
+  const [first, last] = [0, 100].map((atMs) => drawMoment(builder.recording(100), atMs)) as [Drawing, Drawing];
   expect([first, last].map((ring) => labelsOf(ring).filter((label) => label === 'follower').length)).toEqual([1, 7]);
   expect([first.width, first.height]).toEqual([last.width, last.height]);
 });

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import { attributesOf } from '../../../src/lab/reports/core/picture/looks.ts';
+import { drawLog } from '../../../src/lab/reports/core/picture/raft.ts';
 import { withoutCommands } from '../../../src/playground/core/advice.ts';
 import { MessageHistory } from '../../../src/playground/core/message-history.ts';
 import { messageView } from '../../../src/playground/core/message-view.ts';
-import { entryView, shownIndexes } from '../../../src/playground/core/raft-view.ts';
+import { entryView, logLegend, ringOf, shownIndexes } from '../../../src/playground/core/raft-view.ts';
 import { operation } from '../../../src/runtime/host/delivery/envelope.ts';
 
 function sentOf(message: object) {
@@ -59,6 +61,36 @@ test('distinguishes compacted, committed, uncommitted and missing entries', () =
   expect([9, 70, 71, 96].map((index) => entryView(deposed, index).type).join()).toBe(
     'compacted,committed,uncommitted,missing',
   );
+});
+
+const allOf = (shapes) => shapes.flatMap((each) => (each.tag ? [each, ...allOf(each.children)] : []));
+
+test('entries of any term have the colours of the legend, which no running replica has', () => {
+  const indexes = [9, 67, 68, 69, 70, 71, 96];
+  const entries = indexes.map((index) => entryView({ ...deposed, termAt: (at) => (at < 10 ? null : at) }, index));
+  const fillsOf = ({ shapes }) =>
+    new Set(allOf(shapes).flatMap(({ tag, attributes }) => (tag === 'rect' ? attributes.fill : [])));
+  const fills = fillsOf(drawLog(indexes, entries, 400, 20));
+  expect(fills.size).toBe(4);
+  expect(fills).toEqual(fillsOf(logLegend({ replicas: [{ entries }] }, 400)));
+  for (const role of ['leader', 'follower', 'candidate', 'paused'])
+    expect(fills).not.toContain(attributesOf(role).fill);
+});
+
+test('the ring has roles, timers, cut links, and only the messages between replicas', () => {
+  const replicas = [
+    { name: 'master-0', role: 'candidate', term: 3, cutFrom: ['master-1'], timer: { leftMs: 1, timeoutMs: 4 } },
+    { name: 'master-1', role: 'leader', term: 2, cutFrom: ['master-0'], timer: null },
+  ];
+  const { shapes } = ringOf({ replicas }, [
+    viewOf({ type: 'vote' }),
+    { ...viewOf(append(1)), from: 'master-0/apiserver' },
+  ]);
+  expect(
+    allOf(shapes)
+      .flatMap(({ attributes }) => attributes.class ?? [])
+      .join(),
+  ).toBe('cut,candidate,timer,leader,vote');
 });
 
 test.each([

@@ -23,16 +23,18 @@ const looks = {
   done: ['box', 'succeeded', { fill: green }],
   failed: ['box', 'failed', { fill: red }],
   unclear: ['box', 'indeterminate', { fill: amber }],
-  committed: ['box', 'committed', { fill: green }],
-  uncommitted: ['box', 'uncommitted', { fill: amber }],
+  committed: ['box', 'committed', { fill: green, 'fill-opacity': 0.4, stroke: green }],
+  uncommitted: ['box', 'uncommitted', { fill: amber, 'fill-opacity': 0.3, stroke: amber, 'stroke-dasharray': '3 2' }],
+  compacted: ['box', 'compacted', { fill: grey, 'fill-opacity': 0.3 }],
   missing: ['box', 'missing entry', { fill: 'none', ...line, 'stroke-width': 1 }],
   site: ['box', 'site', { fill: blue, stroke: blue, opacity: 0.16, 'stroke-linejoin': 'round' }],
   link: ['line', 'link', line],
   cut: ['line', 'cut link', { stroke: red, 'stroke-width': 2, 'stroke-dasharray': '2 5' }],
   disturbed: ['line', 'slow or lossy link', { stroke: amber, 'stroke-width': 1.5, 'stroke-dasharray': '7 3' }],
-  entries: ['dot', 'entries', { fill: blue, r: 4.5 }],
-  vote: ['dot', 'vote', { fill: purple, r: 4.5 }],
-  message: ['dot', 'other message', { fill: grey, r: 2.5 }],
+  timer: ['line', 'election timer', { fill: 'none', stroke: '#a0785a', 'stroke-width': 3.5 }],
+  entries: ['arrow', 'entries', { fill: blue }],
+  vote: ['arrow', 'vote', { fill: purple }],
+  message: ['arrow', 'other message', { fill: grey }],
 } as const;
 
 export type Look = keyof typeof looks;
@@ -76,7 +78,7 @@ export function legendOf(used: ReadonlySet<string>, notes: readonly string[], wi
 
 function sampleOf(look: Look): Shape {
   const [form, , attributes] = looks[look];
-  if (form === 'dot') return shape('circle', { cx: 6, cy: 9, ...attributes });
+  if (form === 'arrow') return shape('path', { d: 'M0 8v2h5v3l7-4l-7-4v3z', ...attributes });
   if (form === 'line') return shape('line', { x1: 0, x2: 17, y1: 9, y2: 9, ...attributes });
   return shape('rect', { x: 0.5, y: 4, width: 10, height: 10, rx: 2, ...attributes });
 }

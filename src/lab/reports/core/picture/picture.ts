@@ -1,8 +1,8 @@
 /** The picture of a run as one SVG file, for slides and documents. */
 
 import { drawLanes } from './lanes.ts';
+import { drawMoment } from './moment.ts';
 import { initialMoment, type Recording } from './recording.ts';
-import { drawRing } from './ring.ts';
 import { moved, shape, svgText, textStyle } from './shapes.ts';
 
 const lanesWidth = 720;
@@ -11,7 +11,7 @@ const margin = 16;
 /** Returns the lanes, and beside them the cluster at a moment. */
 export function pictureSvg(recording: Recording, atMs = initialMoment(recording)): string {
   const lanes = drawLanes(recording, lanesWidth);
-  const ring = drawRing(recording, atMs);
+  const ring = drawMoment(recording, atMs);
   const width = lanes.width + ring.width + 4 * margin;
   const height = Math.max(lanes.height, ring.height) + 2 * margin;
   const frame = { xmlns: 'http://www.w3.org/2000/svg', viewBox: `0 0 ${width} ${height}`, width, height };
