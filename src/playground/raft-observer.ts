@@ -2,6 +2,7 @@
 import { Subject } from 'rxjs';
 import type { Leadership } from '../cluster/events.ts';
 import type { ClusterView } from '../cluster/inspection.ts';
+import type { LogPositions } from '../cluster/reports/core/cluster-status.ts';
 import { replicaIdOf, storePath } from '../cluster/topology/names.ts';
 import type { MasterView } from '../dashboard/core/messages.ts';
 import { isStore } from '../lab/replay/core/places.ts';
@@ -66,6 +67,12 @@ export class RaftObserver {
       };
     });
     return { indexes, replicas };
+  }
+
+  /** Returns the positions in the log that `view` shows, also for a replica that is down or paused. */
+  logOf(master: string): LogPositions | null {
+    const status = this.#replicaOf(master)?.status();
+    return status === undefined ? null : { committed: status.commit, applied: status.applied, last: status.lastIndex };
   }
 
   #replicaOf(master: string): Replica | undefined {

@@ -124,7 +124,11 @@ export class SimulationViews {
     this.#board.takeStatus({ ...status, notes, rollouts }, inspection.clock.wallMs(), outages, this.#recorder.roles);
     for (const event of this.#changesOf('nodes')) this.#board.takeNode(event);
     for (const event of this.#changesOf('pods')) this.#board.takePod(event);
-    return must(this.#board.view(), 'the board has a status');
+    const board = must(this.#board.view(), 'the board has a status');
+    // A log can grow between the last status and an outage of its replica.
+    const masters = board.masters.map((master) => ({ ...master, log: this.#raft.logOf(master.name) }));
+    for (const { name, log } of masters) if (log !== null) this.#recorder.noteLog(name, log.last, log.committed);
+    return { ...board, masters };
   }
 
   /** Returns the events of a watch since the last call. */

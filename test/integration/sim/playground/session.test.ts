@@ -147,3 +147,17 @@ test('a follower campaigns when its displayed timer runs out, and all views agre
   }
   expect(Math.abs(campaigns[0].atMs - dueMs)).toBeLessThan(10);
 });
+
+test.each(['kill', 'pause'] as const)('after a %s, all views agree on the end of the log', async (fault) => {
+  const { cluster } = await open(usualSetup);
+  const views = new SimulationViews(cluster);
+  const lastOnCard = async () => (await views.read({ type: 'board' })).masters[0].log.last;
+  const before = await lastOnCard();
+  await cluster.store.put('a', '', { replica: 'master-0/store' });
+  await cluster[fault]('master-0');
+  const { indexes, replicas } = (await views.observe([])).raft;
+  const last = indexes[replicas[0].entries.findLastIndex(({ type }) => type !== 'missing')];
+  expect(last).toBeGreaterThan(before);
+  expect(await lastOnCard()).toBe(last);
+  expect((await views.read({ type: 'recording' })).masters[0].states.at(-1).lastIndex).toBe(last);
+});
