@@ -18,6 +18,7 @@ export function Scrubber({ exploration }: { readonly exploration: Exploration })
   const marks = useMemo(() => marksOf(rows, matching, shareOf), [rows, matching]);
   return (
     <div class="scrubber">
+      <strong style={{ '--share': `${100 * Math.min(1, Math.max(0, shareOf(atMs)))}%` }}>{seconds(atMs)}</strong>
       <svg viewBox={`0 0 ${bins} ${height}`} preserveAspectRatio="none" aria-hidden="true">
         {marks}
       </svg>
@@ -31,7 +32,6 @@ export function Scrubber({ exploration }: { readonly exploration: Exploration })
       />
       <p class="soft">
         <span>{seconds(fromMs)}</span>
-        <strong>{seconds(atMs)}</strong>
         <span>{seconds(untilMs)}</span>
       </p>
     </div>

@@ -46,7 +46,7 @@ browserTest('the viewer opens on the causes of a failure, and navigates to messa
   expect(await source.innerText()).toContain('await add();');
   expect(await page.locator('.problem').innerText()).toContain(`has 2 of ${hostile}`);
   expect(await page.locator('.entry:not(.cause)').count()).toBe(0);
-  expect(await entries.last().innerText()).toContain('Violated: ');
+  expect(await entries.last().innerText()).toContain('violated the invariant "it throws no error"');
   const changes = () => details.locator('.removed code, .added code').allInnerTexts();
   expect((await changes()).filter((line) => line.startsWith('count'))).toEqual(['count: "1"', 'count: "2"']);
   await look(page, 'trace');
@@ -109,6 +109,9 @@ browserTest('a list of 100,000 messages renders lazily and scrolls to each one',
   await time.fill('250');
   await eventually(heading).toBe('Message 25000');
   await eventually(numberInTheMiddle).toBe(25_000);
+  const flag = await page.locator('.scrubber strong').boundingBox();
+  const axis = await time.boundingBox();
+  expect(flag.x + flag.width / 4).toBeCloseTo(axis.x + axis.width / 4, 0);
   await selected.press('Home');
   await eventually(heading).toBe('Message 1');
 

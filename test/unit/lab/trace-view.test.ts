@@ -5,6 +5,7 @@ import { differenceOf } from '../../../src/lab/replay/core/view/difference.ts';
 import { listingOf, matchingRows, namesOf, rowAt } from '../../../src/lab/replay/core/view/listing.ts';
 import { objectStatesOf } from '../../../src/lab/replay/core/view/object-states.ts';
 import { indexesOf, relationsOf } from '../../../src/lab/replay/core/view/relations.ts';
+import { violationTitle } from '../../../src/lab/replay/core/view/run-view.ts';
 import { type ObjectReference, type TraceRow, withViolation } from '../../../src/lab/replay/core/view/trace-view.ts';
 
 function message(number: number, more: Partial<TraceRow> = {}): TraceRow {
@@ -96,4 +97,12 @@ test('a message has its request, its chain of causes, its response and its effec
   expect(of(0)).toEqual(['Response 2', 'Led to 1']);
   expect(of(2)).toEqual(['In response to 0', 'Caused by (the nearest first) 1,0']);
   expect(of(4)).toEqual([]);
+});
+
+test.each([
+  ['cluster: nobody has two seats', 'The invariant "nobody has two seats" was violated'],
+  ['book: rule 1: no error', 'The workload "book" violated the invariant "rule 1: no error"'],
+  ['controller: it works', 'The controller violated the invariant "it works"'],
+])('the title for "%s" is a sentence', (claim, title) => {
+  expect(violationTitle(claim)).toBe(title);
 });

@@ -36,6 +36,13 @@ export function runView(record: RunRecord, violation: RunViolation | null, title
   };
 }
 
+/** Makes a sentence of a claim such as `locks: one holder at a time`. */
+export function violationTitle(claim: string): string {
+  const [, about = 'cluster', invariant = claim] = /^(.*?): (.*)$/s.exec(claim) ?? [];
+  if (about === 'cluster') return `The invariant "${invariant}" was violated`;
+  return `The ${about === 'controller' ? about : `workload "${about}"`} violated the invariant "${invariant}"`;
+}
+
 function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
   const { messages, events } = record;
   const causes = new Set([...(trace?.messages ?? []), ...(trace?.unsent ?? []), ...(trace?.events ?? [])]);
