@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import { peerGroups } from '../../../src/lab/fuzz/core/actor-faults.ts';
-import { fuzzReport, planText } from '../../../src/lab/fuzz/core/report.ts';
+import { planText } from '../../../src/lab/fuzz/core/plan-text.ts';
+import { fuzzReport } from '../../../src/lab/fuzz/core/report.ts';
 import { generatorOf } from '../../../src/lab/fuzz/setups.ts';
 
 function tell(from: string, to: string) {
@@ -30,14 +31,19 @@ test('five actors get each standard partition, in sequences and with other fault
   const plans = plansOf(['n0', 'n1', 'n2', 'n3', 'n4']);
   for (const sides of ['x | x, x, x, x', 'x, x | x, x, x', 'x, x | x, x', 'one-way from x, x, x, x to x'])
     expect(plans).toContain(`partition ${sides} for`);
-  for (const fault of ['kill x', 'duplicate that request', 'reorder every actor', 'skewClock x'])
+  for (const fault of [
+    'kill x',
+    'duplicate that request',
+    'reorder [^,]* messages (between|from|to and from) every actor',
+    'skewClock x',
+  ])
     expect(plans).toMatch(new RegExp(`${fault}.*partition.*partition`));
 });
 
 test('a share of the messages is duplicated only among store replicas', () => {
-  const shares = plansOf(['n0', 'n1'], { masters: 3 }).match(/duplicate [^,\n]* chance [^,\n]*/g) ?? [];
+  const shares = plansOf(['n0', 'n1'], { masters: 3 }).match(/duplicate [^,\n]* messages [^,\n]*/g) ?? [];
   expect(shares).not.toEqual([]);
-  for (const step of shares) expect(step).toContain('to every master/store');
+  for (const step of shares) expect(step).toMatch(/(and|to) every master\/store/);
 });
 
 test('a single actor gets a skewed clock', () => {

@@ -112,8 +112,13 @@ test('a search counts the runs in which each check was applied', () => {
   ])
     tally.take(bareVerdict(results, 1, 0));
   expect(checkLines(tally.checks())).toEqual([
-    '3 checks (invariants and final checks): 1 evaluated in every run, 1 sometimes skipped, 1 always skipped',
-    '  evaluated in 0 of 1 run: web: it recovers (skipped in 1 case: it needs a node)',
-    '  evaluated in 2 of 4 runs: web: it answers (skipped in 6 cases: kill of a node ends containers)',
+    '3 checks (invariants and final checks): 1 never skipped, 1 partly skipped, 1 always skipped',
+    '  skipped in 1 of 1 run: web: it recovers (1 case: it needs a node)',
+    '  skipped in 2 of 4 runs: web: it answers (6 cases: kill of a node ends containers)',
   ]);
+});
+
+test('a check that every run has evaluated is not listed as skipped', () => {
+  const [, line] = checkLines([{ claim: 'web: it replies', runs: 300, applied: 300, notApplied: { 'a kill': 45 } }]);
+  expect(line).toBe('  evaluated in every run, but with exemptions: web: it replies (45 cases: a kill)');
 });

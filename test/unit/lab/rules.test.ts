@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import { reduce } from '../../../src/lab/engine/reduce.ts';
-import { planText } from '../../../src/lab/fuzz/core/report.ts';
+import { planText } from '../../../src/lab/fuzz/core/plan-text.ts';
 import { type RequestKind, Rules } from '../../../src/lab/fuzz/core/rules.ts';
 
 const vote: RequestKind = {

@@ -55,11 +55,13 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
     ({ runs, applied, notApplied }) => applied < runs || Object.keys(notApplied).length > 0,
   );
   const never = checks.filter(({ applied }) => applied === 0).length;
-  const skipped = `${checks.length - partial.length} evaluated in every run, ${partial.length - never} sometimes skipped, ${never} always skipped`;
+  const skipped = `${checks.length - partial.length} never skipped, ${partial.length - never} partly skipped, ${never} always skipped`;
   const head = `${countText(checks.length, 'check')} (invariants and final checks): ${partial.length === 0 ? 'none was skipped' : skipped}`;
   const lines = partial.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
     const [[reason, count] = ['', 0]] = Object.entries(notApplied).toSorted((one, other) => other[1] - one[1]);
-    return `  evaluated in ${applied} of ${countText(runs, 'run')}: ${claim} (skipped in ${countText(count, 'case')}: ${reason})`;
+    const cases = countText(count, 'case');
+    if (applied === runs) return `  evaluated in every run, but with exemptions: ${claim} (${cases}: ${reason})`;
+    return `  skipped in ${(runs - applied).toLocaleString('en')} of ${countText(runs, 'run')}: ${claim} (${cases}: ${reason})`;
   });
   const rest = partial.length - checksShown;
   return [head, ...lines, ...(rest > 0 ? [`  and ${rest} more, in the field checks of the report`] : [])];

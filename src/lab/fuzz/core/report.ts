@@ -1,8 +1,6 @@
 /** The result of `fuzz`, for programs and for people. */
 
-import { markNames } from '../../../base/marks.ts';
-import { sidesText } from '../../../cluster/faults/core/actions.ts';
-import type { FaultAction, FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { FaultPlan } from '../../../cluster/faults/core/plan.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
 import type { Layers } from '../../engine/core/trial.ts';
 import { countText, profileNote } from '../../reports/core/format.ts';
@@ -11,6 +9,7 @@ import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
 import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
+import { planText, stepText } from './plan-text.ts';
 import type { RareSituation } from './rare-situations.ts';
 
 const errorLinesMax = 10;
@@ -203,33 +202,4 @@ function foundText(head: string, { claim, runs, story, file, inline, layers }: F
     ...layersNote(layers),
     advice,
   ].join('\n');
-}
-
-export function planText({ steps }: FaultPlan): string {
-  return steps.map(stepText).join(', then ');
-}
-
-/** Returns a step as words, such as `kill master-0 for 100ms after message 4709`. */
-function stepText({ message, at, when, skip = 0, times = 1, overlap, ...fault }: FaultStep): string {
-  const words = actionText(fault);
-  if (message !== undefined) return `${words} after message ${message}`;
-  if (when === undefined) return `${words} at ${at ?? 0}`;
-  const trigger = markNames.some((mark) => mark === when) ? `the mark ${when}` : when;
-  if (!when.includes(' sends ')) return `${words} ${at ?? 0} after ${trigger}, up to ${times} times`;
-  const several =
-    overlap === false
-      ? `from occurrence ${skip + 1}, up to ${times} times without overlap`
-      : `occurrences ${skip + 1} to ${skip + times}`;
-  const occurrences = times === 1 ? `occurrence ${skip + 1}` : several;
-  return `${words} ${at === undefined ? 'when' : `${at} after`} ${when} (${occurrences})`;
-}
-
-function actionText(fault: FaultAction): string {
-  const fieldsText = (fields: object): string =>
-    Object.entries(fields)
-      .map(([name, value]) => `${name} ${[value].flat().join(name === 'by' ? ' to ' : ', ')}`)
-      .join(' ');
-  if (!('partition' in fault)) return fieldsText(fault);
-  const { partition, oneWay = false, ...others } = fault;
-  return fieldsText({ partition: sidesText(partition, oneWay), ...others });
 }
