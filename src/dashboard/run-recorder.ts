@@ -81,7 +81,7 @@ export class RunRecorder {
     if (clients) this.#listenToClients();
   }
 
-  /** Takes an operation of a user's workload that has just ended. */
+  /** Takes an operation of a workload that has just ended. */
   noteOperation(client: string, lastedMs: number, end: Pick<ClientOperation, 'text' | 'result'>): void {
     const untilMs = this.#nowMs();
     this.#builder.noteWorkloadCall(client, { atMs: untilMs - lastedMs, untilMs, ...end });

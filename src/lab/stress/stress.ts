@@ -9,7 +9,6 @@ import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
-import { type Conflict, conflictRows } from '../checks/core/linearizability/conflict.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { replayAdvice } from '../engine/core/failure.ts';
 import type { Trial } from '../engine/core/trial.ts';
@@ -18,7 +17,7 @@ import { checkSavable, testOf, writeFailure } from '../engine/failure-file.ts';
 import { runTrial, type TrialObserver } from '../engine/run-trial.ts';
 import type { SubjectResult } from '../engine/subject.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
-import { type ReportSection, runSection } from '../reports/core/report-page.ts';
+import { stressPage } from '../reports/core/stress-page.ts';
 import { reportHtml } from '../reports/report-html.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type StressVerdict, withAdvice } from './core/verdict.ts';
@@ -81,7 +80,6 @@ export async function stress(
 }
 
 const aftermathMs = 3_000;
-const conflictsShown = 5;
 
 /** Writes a page with the picture and the verdict of a run, if a file is given. */
 async function withReport<Result extends SubjectResult>(
@@ -99,39 +97,16 @@ async function withReport<Result extends SubjectResult>(
     onFaultTime: (isOpen) => isOpen && recorders.push(new RunRecorder(cluster.inspection, { targets: true })),
     onOperation: (...operation) => recorders[0]?.noteOperation(...operation),
   }).finally(() => recorders[0]?.close());
-  const { outcome, text, seconds, findings } = result.verdict;
+  const { seconds } = result.verdict;
   const pictures = recorders.map((recorder) => {
     const recording = withoutChecks(recorder.recording(), seconds);
     // Without built-in workloads, the other lanes have the lab's requests, such as those for the targets of faults.
     const clients = recording.clients.filter(({ name }) => hasBuiltInWorkloads(test) || !name.startsWith('client at '));
     // A failing check is retried for a minute, which would leave little room for the load.
-    return runSection({ ...recording, clients, lastedMs: Math.min(recording.lastedMs, seconds * 1_000 + aftermathMs) });
+    return { ...recording, clients, lastedMs: Math.min(recording.lastedMs, seconds * 1_000 + aftermathMs) };
   });
-  const conflicts = findings.flatMap((finding) => finding.conflicts ?? []).slice(0, conflictsShown);
-  const [head = '', ...details] = text.split('\n');
-  const verdict = {
-    title: 'Workloads, faults and checks',
-    blocks: [{ type: 'output', text: details.join('\n') }],
-  } as const;
-  await writeFile(
-    file,
-    reportHtml({
-      title: `Stress test: ${outcome}`,
-      result: head,
-      sections: [...pictures, ...conflicts.map(conflictSection), verdict],
-    }),
-  );
+  await writeFile(file, reportHtml(stressPage(result.verdict, pictures)));
   return result;
-}
-
-function conflictSection(conflict: Conflict): ReportSection {
-  return {
-    title: `The history of ${conflict.stuck.key} is not linearizable`,
-    blocks: [
-      { type: 'conflict', rows: conflictRows(conflict) },
-      { type: 'note', text: 'The bars show the order of calls and returns, and are not to scale.' },
-    ],
-  };
 }
 
 const shrinkingAdvice =

@@ -16,7 +16,7 @@ import type { OperationListener } from '../reports/core/picture/recording.ts';
 import type { LongestGap } from './core/longest-gap.ts';
 import type { Kind } from './core/manifests.ts';
 import { manifest } from './core/manifests.ts';
-import { Meter, type OutcomeKind } from './core/meter.ts';
+import { Meter, type OutcomeKind, outcomeText, resultOf } from './core/meter.ts';
 import type { CheckResult, Finding, Stuck } from './core/verdict.ts';
 import { unknownFinding } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
@@ -57,7 +57,10 @@ export abstract class Workload {
   /** Waits until the cluster has converged. Resolves with false if it does not, which the verdict then reports. */
   readonly hasConverged: () => Promise<boolean>;
   readonly isSimulated: boolean;
-  readonly meter = new Meter();
+  readonly meter = new Meter((kind, ms) => {
+    if (kind !== 'seen')
+      this.#context.onOperation?.(this.name, ms, { text: outcomeText(kind), result: resultOf(kind) });
+  });
   readonly histories: Histories;
   /** Its watches. They end with the run. */
   readonly subscriptions = new Subscription();

@@ -1,7 +1,7 @@
 /** The page of an experiment, a stress test or a timeline. */
 import type { VNode } from 'preact';
 import type { Table } from '../../lab/reports/core/format.ts';
-import type { Block, Condition, ReportPage } from '../../lab/reports/core/report-page.ts';
+import type { Block, CheckRow, Condition, ReportPage } from '../../lab/reports/core/report-page.ts';
 import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
@@ -10,6 +10,8 @@ import { Intervals } from './intervals.tsx';
 import { Latencies } from './latencies.tsx';
 import { Runs } from './runs.tsx';
 import './report.css';
+
+const checkLooks = { holds: 'good', violated: 'bad', undecided: 'poor', skipped: 'soft' } as const;
 
 mount<ReportPage>((page) => <Report {...page} />);
 
@@ -60,14 +62,29 @@ function tableView(label: string, [columns = [], ...rows]: Table): VNode {
   return <DataTable label={label} columns={columns} rows={rows.map((row) => row.map(cellView))} hasNumbers />;
 }
 
+function checkView({ outcome, about, claim, details }: CheckRow): VNode {
+  return (
+    <li>
+      <b class={`state ${checkLooks[outcome]}`}>{outcome}</b>
+      <span class="soft">{about}</span>
+      <div>
+        {claim}
+        {details.map((detail) => (
+          <p class="note soft">{detail}</p>
+        ))}
+      </div>
+    </li>
+  );
+}
+
 function blockView(block: Block): VNode {
   switch (block.type) {
     case 'sentence':
       return <p class="prose">{block.text}</p>;
     case 'note':
       return <p class="prose note soft">{block.text}</p>;
-    case 'output':
-      return <pre class="card">{block.text}</pre>;
+    case 'checks':
+      return <ul class="checks">{block.checks.map(checkView)}</ul>;
     case 'table':
       return tableView(block.label, block.table);
     case 'intervals':

@@ -57,7 +57,9 @@ browserTest('the page of a stress test shows its verdict and escapes user text',
   const page = await openHtml(await readFile(reportFile, 'utf8'));
   expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Stress test: ok');
   expect(await page.getByLabel('Result').textContent()).toMatch(/^OK after 2\.\d s, seed \d+$/);
-  expect(await page.locator('pre').textContent()).toContain(hostile);
+  const checks = page.getByRole('region', { name: 'Checks' }).getByRole('listitem');
+  expect(await checks.allTextContents()).toContain(`holds${hostile}it throws no error`);
+  expect(await page.getByLabel('Operations by workload').textContent()).toContain(hostile);
   expect(await page.locator('img').count()).toBe(0);
   expect(await page.getByRole('img', { name: /over time/ }).textContent()).toMatch(/succeeded.*indeterminate/);
   await lookAtDrawings(page, 'stress');

@@ -1,9 +1,13 @@
 /** The picture of a run shows what happened, and recording it does not change the run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
 import { Cluster } from '../../../src/index.ts';
-import { Timeline } from '../../../src/lab/index.ts';
+import { stress, Timeline } from '../../../src/lab/index.ts';
 import { stateAt } from '../../../src/lab/reports/core/picture/recording.ts';
+import { temporaryProject } from '../../integration/platform/loading/projects.ts';
+import { blocksOf, pageOf } from '../../report-pages.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 const key = '</script><b>';
@@ -85,3 +89,24 @@ test.each(['request', 'reply'])('a write whose %s is lost is drawn as its client
   const { operations } = recorder.recording().clients.find(({ name }) => name === 'client-0');
   expect(operations.map(({ result }) => result)).toEqual(['unclear', 'done']);
 });
+
+function putWithRetry({ cluster }) {
+  const put = () => cluster.store.put('a', '', { replica: 'master-0/store', timeoutMs: 100 });
+  return put().catch(put);
+}
+
+test.each([{ name: 'own', run: putWithRetry }, { name: 'registers' }])(
+  'a report of $name draws as many failures as it counts',
+  async (workload) => {
+    const reportFile = join(temporaryProject({}), 'run.html');
+    const faults = { steps: [{ at: '300ms', kill: ['master-0', 'master-1'], for: '2s' }] };
+    await stress({ ...options, workloads: [{ rate: 20, ...workload }], faults, seconds: 3, reportFile });
+    const page = pageOf({ toHtml: () => readFileSync(reportFile, 'utf8') });
+    const drawn = blocksOf(page, 'runs')[0].runs[0].recording.clients.flatMap(({ operations }) => operations);
+    const countOf = (wanted: string) => drawn.filter(({ result }) => result === wanted).length;
+    const cells = blocksOf(page, 'table')[0].table[1].slice(2, 4);
+    const counted = cells.map((cell) => cell.match(/\d+/g).reduce((sum, each) => sum + Number(each), 0));
+    expect([countOf('failed'), countOf('unclear')]).toEqual(counted);
+    expect(Math.min(countOf('failed'), countOf('uncounted'))).toBeGreaterThan(0);
+  },
+);

@@ -36,3 +36,15 @@ test('long names keep both ends, and break after commas', () => {
   expect(textWidth(fitted(name, 150))).toBeLessThanOrEqual(150);
   expect(wrapped(name, 200, 3)).toEqual(['heartbeat=10,delay=20-70,', 'election=2000']);
 });
+
+test('eight slow failures in a row are eight ticks, not a solid bar', () => {
+  const builder = new RecordingBuilder();
+  for (let atMs = 0; atMs < 2_000; atMs += 250)
+    builder.noteWorkloadCall('client-0', { atMs, untilMs: atMs + 250, text: '', result: 'failed' });
+  const svg = drawLanes(builder.recording(2_000), 800).shapes.map(svgText).join('');
+  const widths = Array.from(
+    svg.matchAll(/class="failed"[^>]* width="([\d.]+)"[^>]* height="10"/g),
+    ([, width]) => width,
+  );
+  expect(widths).toEqual(Array(8).fill('2'));
+});

@@ -26,12 +26,21 @@ export interface ReportSection {
 }
 
 export type Block =
-  | { readonly type: 'sentence' | 'note' | 'output'; readonly text: string }
+  | { readonly type: 'sentence' | 'note'; readonly text: string }
+  | { readonly type: 'checks'; readonly checks: readonly CheckRow[] }
   | { readonly type: 'table'; readonly label: string; readonly table: Table }
   | { readonly type: 'intervals'; readonly charts: readonly IntervalChart[] }
   | { readonly type: 'latencies'; readonly charts: LatencyCharts }
   | { readonly type: 'conflict'; readonly rows: readonly ConflictRow[] }
   | { readonly type: 'runs'; readonly runs: readonly NamedRecording[] };
+
+export interface CheckRow {
+  readonly outcome: 'violated' | 'undecided' | 'skipped' | 'holds';
+  /** A workload, or `cluster`. */
+  readonly about: string;
+  readonly claim: string;
+  readonly details: readonly string[];
+}
 
 /** One figure for each setup. */
 export interface IntervalChart {

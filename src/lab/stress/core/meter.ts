@@ -25,8 +25,14 @@ export interface MeterReading {
 export class Meter {
   readonly #all = new Map<OutcomeKind, Latencies>();
   #recent = new Map<OutcomeKind, Latencies>();
+  readonly #onAdd: ((kind: OutcomeKind, ms: number) => void) | undefined;
+
+  constructor(onAdd?: (kind: OutcomeKind, ms: number) => void) {
+    this.#onAdd = onAdd;
+  }
 
   add(kind: OutcomeKind, ms: number): void {
+    this.#onAdd?.(kind, ms);
     for (const latencies of [this.#all, this.#recent]) {
       const known = latencies.get(kind) ?? new Latencies();
       latencies.set(kind, known);
@@ -48,6 +54,15 @@ export class Meter {
     this.#recent = new Map();
     return reading;
   }
+}
+
+/** Returns the result as which a report draws and counts an outcome. */
+export function resultOf(kind: OutcomeKind): 'done' | 'unclear' | 'failed' {
+  return kind === 'done' || kind === 'unclear' ? kind : 'failed';
+}
+
+export function outcomeText(kind: OutcomeKind): string {
+  return kind === 'unclear' ? 'indeterminate' : kind;
 }
 
 function readingOf(latencies: ReadonlyMap<OutcomeKind, Latencies>, elapsedMs: number): MeterReading {

@@ -10,7 +10,7 @@ import { groupBy } from '../../common/core/collections.ts';
 import { countText, profileNote, secondsText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
-import type { MeterReading, OutcomeKind } from './meter.ts';
+import { type MeterReading, type OutcomeKind, outcomeText } from './meter.ts';
 import { excerptOf, type SourceLine } from './source-line.ts';
 
 export interface Finding {
@@ -162,7 +162,7 @@ function textOf(run: Run, outcome: StressVerdict['outcome']): string {
     ...withFirstError(head, run.findings),
     ...run.workloads.map(figuresText),
     ...faultLines(run.faults),
-    ...run.slowMasters.map(slowText),
+    ...run.slowMasters.map((master) => `${'slow'.padEnd(10)}${slowText(master)}`),
     ...findings,
     ...notAppliedLines(run),
     ...(run.profile === undefined ? [] : [profileNote([run.profile])]),
@@ -195,23 +195,27 @@ function withFirstError(head: string, findings: readonly Finding[]): readonly st
   return first === undefined ? [head] : [`${head}: ${first.text}`, ...excerptOf(first.source)];
 }
 
-/** Returns lines about the faults of a fault plan. The result of a user's own function is not printed. */
-function faultLines(report: unknown): readonly string[] {
+/** Describes the faults of a fault plan. The result of a user's own function is not described. */
+export function faultTexts(report: unknown): readonly (readonly [fault: string, start: string, effect: string])[] {
   const { faults, fromMs: startMs } = (report ?? {}) as Partial<FaultReport>;
   if (!Array.isArray(faults) || startMs === undefined) return [];
-  const lines = (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, ...rest }) => {
+  return (faults as readonly InjectedFault[]).map(({ fault, targets, fromMs, untilMs, ...rest }) => {
     const { prevented } = rest;
     const remark = faultProblem(rest) ?? rest.missed;
     const end = remark === undefined ? '' : `, ${remark}`;
     const lasted = prevented === null ? `for ${secondsText(untilMs - fromMs)}${end}` : `prevented: ${prevented}`;
-    return `${'fault'.padEnd(10)}${[fault, ...targets].join(' ')}, ${secondsText(fromMs - startMs)} after the start, ${lasted}`;
+    return [[fault, ...targets].join(' '), `${secondsText(fromMs - startMs)} after the start`, lasted];
   });
+}
+
+function faultLines(report: unknown): readonly string[] {
+  const lines = faultTexts(report).map((texts) => `${'fault'.padEnd(10)}${texts.join(', ')}`);
   const rest = lines.length - faultsShown;
   return [...lines.slice(0, faultsShown), ...(rest > 0 ? [`${' '.repeat(10)}and ${rest} more faults`] : [])];
 }
 
-function slowText({ name, waitMs, isLeader }: SlowMaster): string {
-  return `${'slow'.padEnd(10)}${name}${isLeader ? ', while it was the store leader' : ''}: requests waited ${ms(waitMs)} on average`;
+export function slowText({ name, waitMs, isLeader }: SlowMaster): string {
+  return `${name}${isLeader ? ', while it was the store leader' : ''}: requests waited ${ms(waitMs)} on average`;
 }
 
 /** Returns the figures of a workload as one line. */
@@ -219,7 +223,7 @@ function figuresText({ workload, rate, outcomes }: Omit<WorkloadFigures, 'client
   const { done, ...others } = outcomes;
   const times = done === undefined ? '' : ` (p50 ${ms(done.p50Ms)}, p99 ${ms(done.p99Ms)}, max ${ms(done.maxMs)})`;
   const rest = (Object.keys(others) as Exclude<OutcomeKind, 'done'>[]).map(
-    (kind) => `, ${others[kind]?.count ?? 0} ${kind === 'unclear' ? 'indeterminate' : kind}`,
+    (kind) => `, ${others[kind]?.count ?? 0} ${outcomeText(kind)}`,
   );
   return `${workload.padEnd(9)} ${done?.count ?? 0} done, ${rate.toFixed(1)}/s${times}${rest.join('')}`;
 }

@@ -13,6 +13,7 @@ import { attempt, hadNoEffect } from '../../common/attempt.ts';
 import { isAbort, networkOutcome } from '../../common/network-errors.ts';
 import { asClient, type Client } from '../../user-code/test-scope.ts';
 import { causesOf, sourceOf } from '../../user-code/user-lines.ts';
+import { resultOf } from '../core/meter.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import type { WorkloadContext } from '../workload.ts';
@@ -62,7 +63,8 @@ export class Own extends Workload {
   #firstError: { readonly atMs: number; readonly error: Error } | null = null;
 
   constructor(context: WorkloadContext, run: OwnWorkload, classify?: Classifier) {
-    super({ ...context, history: { ...context.history, areKeysUsed: true } });
+    // Its operations are drawn in the lanes of their clients, not in one for the workload.
+    super({ ...context, onOperation: undefined, history: { ...context.history, areKeysUsed: true } });
     this.#run = run;
     this.#classify = classify;
     this.#onOperation = context.onOperation;
@@ -91,7 +93,7 @@ export class Own extends Workload {
     );
     this.#onOperation?.(lane, this.cluster.nowMs() - startMs, {
       text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
-      result: outcome.type === 'done' || outcome.type === 'unclear' ? outcome.type : 'failed',
+      result: resultOf(outcome.type),
     });
     return this.#take(outcome);
   }

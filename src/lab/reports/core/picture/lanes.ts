@@ -126,18 +126,24 @@ function stateBars(states: readonly LabelledState[], lastedMs: number, { x, righ
   });
 }
 
-/** Operations with the same result that begin at the same pixel get one mark. Failures are above the line. */
+/**
+ * Operations with the same result that end at the same pixel get one mark. A failure is a tick above the line, after a
+ * thin line for its wait, so that a few slow failures do not look like many.
+ */
 function operationBars(operations: readonly ClientOperation[], { x, left, right }: Frame): readonly Shape[] {
   const marks = new Map<string, ClientOperation>();
   for (const operation of operations) {
-    const key = `${operation.result} ${Math.round(x(operation.atMs))}`;
-    if (operation.untilMs > (marks.get(key)?.untilMs ?? -Infinity)) marks.set(key, operation);
+    const key = `${operation.result} ${Math.round(x(operation.untilMs))}`;
+    if (operation.atMs <= (marks.get(key)?.atMs ?? Infinity)) marks.set(key, operation);
   }
   const height = barHeight / 2;
-  const bars = [...marks.values()].map(({ atMs, untilMs, text, result }) => {
+  const bars = [...marks.values()].flatMap(({ atMs, untilMs, text, result }) => {
+    const bar = (box: Shape['attributes']): Shape => shape('rect', { ...attributesOf(result), ...box }, tooltip(text));
     const across = { x: Math.min(x(atMs), right - 2), width: rounded(Math.max(2, x(untilMs) - x(atMs) - 1)) };
-    const down = { y: result === 'done' ? height : 0, height };
-    return shape('rect', { ...attributesOf(result), ...across, ...down }, tooltip(text));
+    if (result === 'done') return bar({ ...across, y: height, height });
+    const y = result === 'uncounted' ? height / 2 : 0;
+    const tick = bar({ x: rounded(across.x + across.width - 2), width: 2, y, height: height - y });
+    return across.width > 2 ? [bar({ ...across, y: y + 2, height: 1 }), tick] : tick;
   });
   const middle = { x1: left, x2: right, y1: height, y2: height, stroke: 'currentColor', 'stroke-opacity': 0.2 };
   return [shape('line', middle), ...bars];

@@ -23,6 +23,7 @@ const looks = {
   done: ['box', 'succeeded', { fill: green }],
   failed: ['box', 'failed', { fill: red }],
   unclear: ['box', 'indeterminate', { fill: amber }],
+  uncounted: ['box', 'failed request (not counted)', { fill: grey, 'fill-opacity': 0.55 }],
   committed: ['box', 'committed', { fill: green, 'fill-opacity': 0.4, stroke: green }],
   uncommitted: ['box', 'uncommitted', { fill: amber, 'fill-opacity': 0.3, stroke: amber, 'stroke-dasharray': '3 2' }],
   compacted: ['box', 'compacted', { fill: grey, 'fill-opacity': 0.3 }],

@@ -83,11 +83,11 @@ export class RecordingBuilder {
     if (this.#hasRoom()) addTo(this.#clients, name, { ...operation, ...times });
   }
 
-  /** Takes a call of a workload. If its requests to the cluster show its result, it would only hide them. */
+  /** Takes a call of a workload. A success that its requests already show would only hide them. */
   noteWorkloadCall(client: string, operation: ClientOperation): void {
     const last = this.#clients.get(client)?.at(-1);
-    const hasRequests = last !== undefined && last.atMs >= rounded(operation.atMs);
-    if (!hasRequests || (operation.result !== 'done' && last.result === 'done')) this.noteOperation(client, operation);
+    const isShown = last?.result === 'done' && !last.isCounted && last.atMs >= rounded(operation.atMs);
+    if (operation.result !== 'done' || !isShown) this.noteOperation(client, { isCounted: true, ...operation });
   }
 
   /** Takes the rules that hold for links from now on. */

@@ -20,11 +20,13 @@ export interface ClientOperation {
   readonly atMs: number;
   readonly untilMs: number;
   readonly text: string;
-  /** An indeterminate operation may have had an effect. */
-  readonly result: 'done' | 'failed' | 'unclear';
+  /** An indeterminate operation may have had an effect. `uncounted` is a failed request that no verdict counts. */
+  readonly result: 'done' | 'failed' | 'unclear' | 'uncounted';
+  /** Set for an operation of a workload, which can consist of many requests. */
+  readonly isCounted?: true;
 }
 
-/** Takes an operation of a user's workload that has just ended. */
+/** Takes an operation of a workload that has just ended. */
 export type OperationListener = (
   client: string,
   lastedMs: number,
