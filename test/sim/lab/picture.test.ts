@@ -95,18 +95,18 @@ function putWithRetry({ cluster }) {
   return put().catch(put);
 }
 
-test.each([{ name: 'own', run: putWithRetry }, { name: 'registers' }])(
-  'a report of $name draws as many failures as it counts',
-  async (workload) => {
-    const reportFile = join(temporaryProject({}), 'run.html');
-    const faults = { steps: [{ at: '300ms', kill: ['master-0', 'master-1'], for: '2s' }] };
-    await stress({ ...options, workloads: [{ rate: 20, ...workload }], faults, seconds: 3, reportFile });
-    const page = pageOf({ toHtml: () => readFileSync(reportFile, 'utf8') });
-    const drawn = blocksOf(page, 'runs')[0].runs[0].recording.clients.flatMap(({ operations }) => operations);
-    const countOf = (wanted: string) => drawn.filter(({ result }) => result === wanted).length;
-    const cells = blocksOf(page, 'table')[0].table[1].slice(2, 4);
-    const counted = cells.map((cell) => cell.match(/\d+/g).reduce((sum, each) => sum + Number(each), 0));
-    expect([countOf('failed'), countOf('unclear')]).toEqual(counted);
-    expect(Math.min(countOf('failed'), countOf('uncounted'))).toBeGreaterThan(0);
-  },
-);
+test.each([
+  { name: 'own', run: putWithRetry },
+  { name: 'registers', run: 'registers' },
+])('a report of $name draws as many failures as it counts', async (workload) => {
+  const reportFile = join(temporaryProject({}), 'run.html');
+  const faults = { steps: [{ at: '300ms', kill: ['master-0', 'master-1'], for: '2s' }] };
+  await stress({ ...options, workloads: [{ rate: 20, ...workload }], faults, seconds: 3, reportFile });
+  const page = pageOf({ toHtml: () => readFileSync(reportFile, 'utf8') });
+  const drawn = blocksOf(page, 'runs')[0].runs[0].recording.clients.flatMap(({ operations }) => operations);
+  const countOf = (wanted: string) => drawn.filter(({ result }) => result === wanted).length;
+  const cells = blocksOf(page, 'table')[0].table[1].slice(2, 4);
+  const counted = cells.map((cell) => cell.match(/\d+/g).reduce((sum, each) => sum + Number(each), 0));
+  expect([countOf('failed'), countOf('unclear')]).toEqual(counted);
+  expect(Math.min(countOf('failed'), countOf('uncounted'))).toBeGreaterThan(0);
+});

@@ -149,12 +149,14 @@ test('a follower campaigns when its displayed timer runs out, and all views agre
 });
 
 test.each(['kill', 'pause'] as const)('after a %s, all views agree on the end of the log', async (fault) => {
-  const { cluster } = await open(usualSetup);
+  const { cluster, session } = await open({ ...usualSetup, nodes: 0 });
   const views = new SimulationViews(cluster);
   const lastOnCard = async () => (await views.read({ type: 'board' })).masters[0].log.last;
   const before = await lastOnCard();
-  await cluster.store.put('a', '', { replica: 'master-0/store' });
-  await cluster[fault]('master-0');
+  await session.perform({ type: 'put', key: 'a', value: '' });
+  await session.advanceTo(cluster.nowMs() + 100);
+  await session.perform({ type: fault, member: 'master-0' });
+  await session.advanceTo(cluster.nowMs() + 10);
   const { indexes, replicas } = (await views.observe([])).raft;
   const last = indexes[replicas[0].entries.findLastIndex(({ type }) => type !== 'missing')];
   expect(last).toBeGreaterThan(before);
