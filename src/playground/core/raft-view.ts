@@ -82,7 +82,7 @@ export function ringOf({ replicas }: RaftView, sent: readonly MessageView[]): Dr
 /** Explains the logs. The states that come and go with each write are always listed, so that it does not flicker. */
 export function logLegend({ replicas }: RaftView, width: number): Drawing {
   const drawn = replicas.flatMap(({ entries }) => entries.map(({ type }) => type));
-  return legendOf(new Set(['committed', 'uncommitted', 'missing', ...drawn]), ['top: index; in a box: term'], width);
+  return legendOf(new Set(['committed', 'uncommitted', 'missing', ...drawn]), ['Each entry shows its term.'], width);
 }
 
 function lastTermOf(log: LogReader): number {

@@ -46,7 +46,7 @@ browserTest('the viewer opens on the causes of a failure, and navigates to messa
   expect(await source.innerText()).toContain('await add();');
   expect(await page.locator('.problem').innerText()).toContain(`has 2 of ${hostile}`);
   expect(await page.locator('.entry:not(.cause)').count()).toBe(0);
-  expect(await entries.last().innerText()).toContain('violated the invariant "it throws no error"');
+  expect(await entries.last().innerText()).toContain('"it throws no error" of the workload "restock" was violated');
   const changes = () => details.locator('.removed code, .added code').allInnerTexts();
   expect((await changes()).filter((line) => line.startsWith('count'))).toEqual(['count: "1"', 'count: "2"']);
   await look(page, 'trace');

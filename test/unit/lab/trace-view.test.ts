@@ -101,8 +101,8 @@ test('a message has its request, its chain of causes, its response and its effec
 
 test.each([
   ['cluster: nobody has two seats', 'The invariant "nobody has two seats" was violated'],
-  ['book: rule 1: no error', 'The workload "book" violated the invariant "rule 1: no error"'],
-  ['controller: it works', 'The controller violated the invariant "it works"'],
+  ['book: rule 1: no error', 'The invariant "rule 1: no error" of the workload "book" was violated'],
+  ['controller: it works', 'The invariant "it works" of the controller was violated'],
 ])('the title for "%s" is a sentence', (claim, title) => {
   expect(violationTitle(claim)).toBe(title);
 });

@@ -90,7 +90,7 @@ test('the ring has roles, timers, cut links, and only the messages between repli
     allOf(shapes)
       .flatMap(({ attributes }) => attributes.class ?? [])
       .join(),
-  ).toBe('cut,candidate,timer,leader,vote');
+  ).toBe('cut,vote,candidate,timer,leader');
 });
 
 test.each([

@@ -28,7 +28,7 @@ test.for([
   expect(run.isSame).toBe(true);
   expect(run.before(run.violation).text).toMatch(cause);
   const { title, rows } = tracePageIn(run.toHtml());
-  expect(title).toMatch(/^The (invariant ".+" was violated|workload ".+" violated the invariant ".+")$/);
+  expect(title).toMatch(/^The invariant ".+" was violated$/);
   expect(rows.map(({ from }) => from)).toEqual(expect.arrayContaining(['client-0', 'client-1']));
 });
 

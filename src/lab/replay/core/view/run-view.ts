@@ -39,8 +39,8 @@ export function runView(record: RunRecord, violation: RunViolation | null, title
 /** Makes a sentence of a claim such as `locks: one holder at a time`. */
 export function violationTitle(claim: string): string {
   const [, about = 'cluster', invariant = claim] = /^(.*?): (.*)$/s.exec(claim) ?? [];
-  if (about === 'cluster') return `The invariant "${invariant}" was violated`;
-  return `The ${about === 'controller' ? about : `workload "${about}"`} violated the invariant "${invariant}"`;
+  const owner = about === 'controller' ? about : `workload "${about}"`;
+  return `The invariant "${invariant}"${about === 'cluster' ? '' : ` of the ${owner}`} was violated`;
 }
 
 function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {

@@ -19,7 +19,7 @@ export interface RingMessage {
   readonly from: string;
   readonly to: string;
   readonly look: Look;
-  /** How much of its way it has behind it, from 0 to 1. */
+  /** The share of the distance that it has covered, from 0 to 1. */
   readonly progress: number;
   readonly title?: string;
 }
@@ -65,7 +65,7 @@ export function drawRing<Member extends RingMember>(ring: Ring<Member>, widthMin
   return {
     width,
     height,
-    shapes: [...sites, ...links, ...members.map((each) => masterBox(each, boxHeight)), ...arrows],
+    shapes: [...sites, ...links, ...arrows, ...members.map((each) => masterBox(each, boxHeight))],
   };
 }
 
