@@ -31,9 +31,9 @@ export function stepText({ message, at, when, skip = 0, times = 1, overlap, ...f
 
 function actionText(fault: Fields): string {
   const name: string = faultNames.find((each) => each in fault) ?? '';
-  const { [name]: _target, to: _to, oneWay: _oneWay, chance: _chance, run: _run, of: _of, ...others } = fault;
-  const details = Object.entries(others).flatMap(([field, value]) => {
-    if (value === undefined || value === false) return [];
+  const described = new Set([name, 'to', 'oneWay', 'chance', 'run', 'of']);
+  const details = Object.entries(fault).flatMap(([field, value]) => {
+    if (described.has(field) || value === undefined || value === false) return [];
     if (field === 'graceful') return 'gracefully';
     if (field === 'rate') return `at ${value} times the normal speed`;
     if (field === 'version') return `to version ${value}`;
