@@ -51,7 +51,7 @@ export interface LinkState {
 /** A message between the stores of two masters. `carries` is 1 for entries or a snapshot, 2 for votes, else 0. */
 export type StoreMessage = readonly [atMs: number, from: number, to: number, carries: 0 | 1 | 2];
 
-export interface RecordedMaster {
+interface RecordedMaster {
   readonly name: string;
   /** Absent if the cluster has no sites. */
   readonly site?: string;
