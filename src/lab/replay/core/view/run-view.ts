@@ -36,6 +36,13 @@ export function runView(record: RunRecord, violation: RunViolation | null, title
   };
 }
 
+/** Makes a sentence of a claim such as `locks: one holder at a time`. */
+export function violationTitle(claim: string): string {
+  const [, about = 'cluster', invariant = claim] = /^(.*?): (.*)$/s.exec(claim) ?? [];
+  const owner = about === 'controller' ? about : `workload "${about}"`;
+  return `The invariant "${invariant}"${about === 'cluster' ? '' : ` of the ${owner}`} was violated`;
+}
+
 function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
   const { messages, events } = record;
   const causes = new Set([...(trace?.messages ?? []), ...(trace?.unsent ?? []), ...(trace?.events ?? [])]);

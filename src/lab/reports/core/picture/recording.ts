@@ -20,11 +20,13 @@ export interface ClientOperation {
   readonly atMs: number;
   readonly untilMs: number;
   readonly text: string;
-  /** An indeterminate operation may have had an effect. */
-  readonly result: 'done' | 'failed' | 'unclear';
+  /** An indeterminate operation may have had an effect. `uncounted` is a failed request that no verdict counts. */
+  readonly result: 'done' | 'failed' | 'unclear' | 'uncounted';
+  /** Set for an operation of a workload, which can consist of many requests. */
+  readonly isCounted?: true;
 }
 
-/** Takes an operation of a user's workload that has just ended. */
+/** Takes an operation of a workload that has just ended. */
 export type OperationListener = (
   client: string,
   lastedMs: number,
@@ -49,7 +51,7 @@ export interface LinkState {
 /** A message between the stores of two masters. `carries` is 1 for entries or a snapshot, 2 for votes, else 0. */
 export type StoreMessage = readonly [atMs: number, from: number, to: number, carries: 0 | 1 | 2];
 
-export interface RecordedMaster {
+interface RecordedMaster {
   readonly name: string;
   /** Absent if the cluster has no sites. */
   readonly site?: string;
