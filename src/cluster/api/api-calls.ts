@@ -1,23 +1,10 @@
 /** The arguments of the methods of `cluster.api`. */
-import {
-  anything,
-  type Check,
-  callback,
-  either,
-  fields,
-  listOf,
-  number,
-  object,
-  oneOf,
-  optional,
-  text,
-} from '../../base/argument-checks.ts';
+import { type Check, callback, either, number, object, oneOf, text } from '../../base/argument-checks.ts';
+import { argumentChecks } from '../../kubernetes/client/operations.ts';
 import { requestForResource } from '../../kubernetes/protocol/request-check.ts';
 import { callOptions, emits, rejects, textOptions } from '../../runtime/spawned/checked-calls.ts';
 
-const reference = text('a reference such as "deployment/web"');
-const resource = text('a resource such as "pods"');
-const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
+const { reference, resource, typedObject, patch } = argumentChecks;
 const watchOptions = textOptions('namespace', 'selector', 'name', 'fieldSelector');
 const manifest = either('a path, a URL, YAML, bytes or objects', text(), (value) =>
   typeof value === 'object' && value !== null ? null : { at: '', expected: '', value },
@@ -33,11 +20,7 @@ export const apiCalls = {
   list: rejects({ resource, options: requestOptions('namespace', 'selector', 'resourceVersion') }),
   create: rejects({ object: typedObject, options: requestOptions('namespace') }),
   update: rejects({ object: typedObject, options: requestOptions('namespace', 'subresource') }),
-  patch: rejects({
-    reference,
-    patch: either('an object or a list', object(), listOf(anything)),
-    options: requestOptions('namespace', 'subresource', 'type'),
-  }),
+  patch: rejects({ reference, patch, options: requestOptions('namespace', 'subresource', 'type') }),
   retryOnConflict: rejects({ attempt: callback }),
   scale: rejects({ reference, replicas: number, options: requestOptions('namespace') }),
   delete: rejects({ reference, options: callOptions({ namespace: text(), body: object(), timeoutMs: number }) }),

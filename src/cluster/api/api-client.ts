@@ -28,6 +28,7 @@ import type { KubernetesObject, NewObject, TypedObject } from '../../kubernetes/
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
+import { resourceRequest } from '../../kubernetes/client/api-client.ts';
 import { Attempts, awaitedBy, isOutage, replyOf, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
@@ -38,6 +39,13 @@ import {
   type NamedResource,
   selectorForNames,
 } from '../../kubernetes/client/find-kind.ts';
+import {
+  findTarget,
+  namespaceIn,
+  type Operation,
+  type OperationOptions,
+  subjectOf,
+} from '../../kubernetes/client/operations.ts';
 import type { Change } from '../../kubernetes/informers/informer.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type {
@@ -73,7 +81,7 @@ import {
 } from './api-options.ts';
 import { type Applied, type ApplyOptions, applyError, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
 import { attempt } from './attempt.ts';
-import { buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
+import { administrator, buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
 
@@ -153,10 +161,8 @@ export class ApiClient {
   get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
   get<T>(reference: string, options?: Reference & ReadOptions): Promise<T>;
   get(reference: string, options?: Reference & ReadOptions): Promise<KubernetesObject>;
-  async get(reference: string, options: Reference & ReadOptions = {}): Promise<KubernetesObject> {
-    const deadline = this.#deadlineOf(options);
-    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
-    return this.#request(deadline, buildRequest('get', info, options, { name, parameters: versionOf(options) }));
+  get(reference: string, options: Reference & ReadOptions = {}): Promise<KubernetesObject> {
+    return this.#perform({ type: 'get', target: reference }, options);
   }
 
   /**
@@ -168,10 +174,9 @@ export class ApiClient {
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
   async list(resource: string, options: ListOptions & ReadOptions = {}): Promise<KubernetesObject[]> {
     const deadline = this.#deadlineOf(options);
-    const { info, name } = await this.#kinds.find(findSelection, resource, deadline);
-    const selected: Record<string, string> = options.selector === undefined ? {} : { labelSelector: options.selector };
-    const parameters = { ...selected, ...selectorForNames([name]), ...versionOf(options) };
-    const list = await this.#request(deadline, buildRequest('list', info, options, { parameters }));
+    const operation = { type: 'list', target: resource } as const;
+    const found = await this.#kinds.find(findTarget, operation, deadline);
+    const list = await this.#request(deadline, this.#requestFor(operation, options, found));
     return list['items'] as KubernetesObject[];
   }
 
@@ -182,12 +187,8 @@ export class ApiClient {
   create(object: NewObject, options?: Reference & CallOptions): Promise<KubernetesObject>;
   create<T extends TypedObject>(object: T, options?: Reference & CallOptions): Promise<T>;
   create(object: NewObject, options?: Reference & CallOptions): Promise<KubernetesObject>;
-  async create(object: TypedObject, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
-    const deadline = this.#deadlineOf(options);
-    const info = await this.#kinds.find(findKindOf, object, deadline);
-    // A retried creation finds the object of the first attempt by its uid.
-    const uid = newUid(this.#parts.random);
-    return this.#request(deadline, buildRequest('create', info, placeOf(object, options), { body: object, uid }));
+  create(object: TypedObject, options: Reference & CallOptions = {}): Promise<KubernetesObject> {
+    return this.#perform({ type: 'create', target: object }, options);
   }
 
   /**
@@ -199,16 +200,8 @@ export class ApiClient {
   update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
   update<T extends TypedObject>(object: T, options?: UpdateOptions): Promise<T>;
   update(object: NewObject, options?: UpdateOptions): Promise<KubernetesObject>;
-  async update(object: TypedObject, options: UpdateOptions = {}): Promise<KubernetesObject> {
-    const deadline = this.#deadlineOf(options);
-    const info = await this.#kinds.find(findKindOf, object, deadline);
-    const name = object.metadata?.name ?? '';
-    if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
-    const { subresource = '' } = options;
-    return this.#request(
-      deadline,
-      buildRequest('update', info, placeOf(object, options), { name, subresource, body: object }),
-    );
+  update(object: TypedObject, options: UpdateOptions = {}): Promise<KubernetesObject> {
+    return this.#perform({ type: 'update', target: object }, options);
   }
 
   /**
@@ -218,14 +211,8 @@ export class ApiClient {
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
   patch<T>(reference: string, patch: Json | object, options?: PatchOptions): Promise<T>;
   patch(reference: string, patch: Json | object, options?: PatchOptions): Promise<KubernetesObject>;
-  async patch(reference: string, patch: unknown, options: PatchOptions = {}): Promise<KubernetesObject> {
-    const deadline = this.#deadlineOf(options);
-    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
-    const { type = 'merge', subresource = '' } = options;
-    return this.#request(
-      deadline,
-      buildRequest('patch', info, options, { name, body: patch, patch: type, subresource }),
-    );
+  patch(reference: string, patch: unknown, options: PatchOptions = {}): Promise<KubernetesObject> {
+    return this.#perform({ type: 'patch', target: reference, patch }, options);
   }
 
   /**
@@ -251,13 +238,8 @@ export class ApiClient {
    * performed the deletion but failed before it responded.
    * @example await cluster.api.delete('deployment/web');
    */
-  async delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
-    const deadline = this.#deadlineOf(options);
-    const { info, name } = await this.#kinds.find(findReference, reference, deadline);
-    return this.#request(
-      deadline,
-      buildRequest('delete', info, options, { name, ...(options.body === undefined ? {} : { body: options.body }) }),
-    );
+  delete(reference: string, options: DeleteOptions = {}): Promise<KubernetesObject> {
+    return this.#perform({ type: 'delete', target: reference }, options);
   }
 
   /**
@@ -401,6 +383,16 @@ export class ApiClient {
     return objectIn(replyOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
   }
 
+  async #perform(operation: Operation, options: OperationOptions & CallOptions): Promise<KubernetesObject> {
+    const deadline = this.#deadlineOf(options);
+    const found = await this.#kinds.find(findTarget, operation, deadline);
+    return this.#request(deadline, this.#requestFor(operation, options, found));
+  }
+
+  #requestFor(operation: Operation, options: OperationOptions, found: NamedResource): ResourceRequest {
+    return resourceRequest(subjectOf(operation, options, found, this.#parts.random), administrator);
+  }
+
   #deadlineOf({ timeoutMs }: CallOptions): Deadline | null {
     return timeoutMs === undefined ? null : new Deadline(this.#fabric, timeoutMs);
   }
@@ -443,7 +435,7 @@ export class ApiClient {
   }
 
   #watch({ info, name }: NamedResource, options: WatchOptions): Observable<WatchedEvent> {
-    const { namespace = 'default', selector, fieldSelector } = options;
+    const { namespace, selector, fieldSelector } = options;
     const events$ = watchOver({
       bridge: this.#bridge,
       fabric: this.#fabric,
@@ -451,7 +443,7 @@ export class ApiClient {
       first: () => this.#server(),
       info,
       selection: {
-        namespace: info.isNamespaced ? namespace : '',
+        namespace: namespaceIn(info, namespace),
         ...(selector === undefined ? {} : { labelSelector: selector }),
         ...selectorForNames([name, options.name ?? ''], fieldSelector),
         output: 'whole',
@@ -481,16 +473,6 @@ function completed(sent: ApiRequest): ApiRequest {
   const problem = requestProblem(request);
   if (problem !== null) throw badRequest(problem);
   return request;
-}
-
-function versionOf({ resourceVersion }: ReadOptions): Readonly<Record<string, string>> {
-  return resourceVersion === undefined ? {} : { resourceVersion };
-}
-
-/** Returns where the object is. Its own namespace takes precedence over the one in `options`. */
-function placeOf({ metadata }: TypedObject, options: Reference): Reference {
-  const namespace = metadata?.namespace ?? options.namespace;
-  return namespace === undefined ? {} : { namespace };
 }
 
 checkCalls(ApiClient, badRequest, apiCalls);

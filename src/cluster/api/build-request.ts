@@ -1,11 +1,12 @@
 /** Builds typed requests to API servers, in the name of the cluster's administrator. */
 
-import { utf8, utf8Text } from '../../base/bytes.ts';
+import { utf8Text } from '../../base/bytes.ts';
 import { readForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
-import { textOfData } from '../../kubernetes/api/json/plain-data.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
-import type { OutputForm, PatchType, Verb } from '../../kubernetes/api/request.ts';
+import type { Verb } from '../../kubernetes/api/request.ts';
 import { type Status, statusErrorOf } from '../../kubernetes/api/status.ts';
+import { type RequestSubject, resourceRequest } from '../../kubernetes/client/api-client.ts';
+import { namespaceIn } from '../../kubernetes/client/operations.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
 
@@ -33,41 +34,16 @@ export const pathDefaults = {
   credentials: administrator.credentials,
 } as const;
 
-export interface RequestDetails {
-  readonly name?: string;
-  readonly body?: unknown;
-  readonly patch?: PatchType;
-  readonly subresource?: string;
-  readonly parameters?: Readonly<Record<string, string>>;
-  /** Default: the whole object. */
-  readonly output?: OutputForm;
-  /** The uid for an object that is created. */
-  readonly uid?: string;
-}
+export type RequestDetails = Omit<RequestSubject, 'verb' | 'resource' | 'namespace'>;
 
 /** Builds a request. If there is no namespace and the kind is namespaced, the namespace is `default`. */
 export function buildRequest(
   verb: Verb,
   info: Pick<ResourceInfo, 'group' | 'version' | 'resource' | 'isNamespaced'>,
   { namespace }: { readonly namespace?: string },
-  { name = '', body, patch, subresource = '', parameters = {}, output = 'object', uid }: RequestDetails,
+  details: RequestDetails,
 ): ResourceRequest {
-  return {
-    type: 'resource',
-    verb,
-    group: info.group,
-    version: info.version,
-    resource: info.resource,
-    subresource,
-    namespace: info.isNamespaced ? (namespace ?? 'default') : '',
-    name,
-    parameters,
-    output,
-    body: body === undefined ? null : { encoding: 'json', patch: patch ?? null, bytes: utf8(textOfData(body)) },
-    ...administrator,
-    fence: null,
-    ...(uid === undefined ? {} : { uid }),
-  };
+  return resourceRequest({ verb, resource: info, namespace: namespaceIn(info, namespace), ...details }, administrator);
 }
 
 /** Returns the object in a response. Throws StatusError if the response is an error. */

@@ -4,7 +4,6 @@
  */
 
 import { defer, map, mergeMap, type Observable, of, retry, switchMap, tap, timer } from 'rxjs';
-import { anything, either, fields, listOf, object, optional, text } from '../../base/argument-checks.ts';
 import { pollIntervalMs } from '../../base/poll-interval.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
@@ -13,7 +12,6 @@ import type { KubeObject } from '../api/object-meta.ts';
 import type { PatchType } from '../api/request.ts';
 import { StatusError, statusErrorOf } from '../api/status.ts';
 import { badRequest } from '../api/status-errors.ts';
-import { newUid } from '../api/uid.ts';
 import type { RequestSubject } from '../client/api-client.ts';
 import {
   type DiscoveryDocument,
@@ -22,12 +20,13 @@ import {
   isDefined,
   servedTimeoutMs,
 } from '../client/discovered-kinds.ts';
-import { findKindOf, findReference, findSelection, mustFindResource, selectorForNames } from '../client/find-kind.ts';
+import { findSelection, selectorForNames } from '../client/find-kind.ts';
+import { argumentChecks, findTarget, type Operation, type OperationOptions, subjectOf } from '../client/operations.ts';
 import type { ApiConnection } from '../informers/api-connection.ts';
 import type { Change } from '../informers/informer.ts';
 import { eachOf } from '../informers/operators.ts';
 import type { CustomResourceDefinition } from '../kinds/customresourcedefinition/types.ts';
-import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../kinds/registry.ts';
+import { builtInRegistry, type KindRegistry } from '../kinds/registry.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { isFenceRefusal } from '../protocol/fence-refusal.ts';
 
@@ -114,19 +113,13 @@ export class ActorApi {
 
   /** Reads an object such as `deployment/web`. Fails with a StatusError NotFound if it does not exist. */
   get$<T = KubernetesObject>(reference: string, options: ActorReference = {}): Observable<T> {
-    return this.#find$(findReference, reference).pipe(
-      mergeMap(({ info, name }) => this.#send$<T>(info, options, { verb: 'get', name })),
-    );
+    return this.#perform$({ type: 'get', target: reference }, options);
   }
 
   /** Lists a resource such as `pods`, in one namespace, or in all of them if `namespace` is empty. */
   list$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<T[]> {
-    const { selector = '', fieldSelector = '' } = options;
-    return this.#find$(findSelection, resource).pipe(
-      mergeMap(({ info, name }) => {
-        const parameters = { labelSelector: selector, ...selectorForNames([name], fieldSelector) };
-        return this.#send$<{ items: T[] }>(info, options, { verb: 'list', parameters });
-      }),
+    const selection = { ...options, selector: options.selector ?? '' };
+    return this.#perform$<{ items: T[] }>({ type: 'list', target: resource }, selection).pipe(
       map(({ items }) => items),
     );
   }
@@ -136,70 +129,40 @@ export class ActorApi {
     object: NewObject | (T & TypedObject),
     options: ActorUpdateOptions = {},
   ): Observable<T> {
-    const { subresource = '' } = options;
-    const { name = '' } = object.metadata ?? {};
-    return this.#find$(findKindOf, object as TypedObject).pipe(
-      mergeMap((info) => {
-        if (name === '') throw badRequest(`the ${info.kind} to be updated has no metadata.name`);
-        return this.#send$<T>(info, placeOf(object, options), { verb: 'update', name, subresource, body: object });
-      }),
-    );
+    return this.#perform$({ type: 'update', target: object }, options);
   }
 
   /** Creates an object. Fails with a StatusError AlreadyExists if the name is taken. */
   create$<T = KubernetesObject>(object: NewObject | (T & TypedObject), options: ActorReference = {}): Observable<T> {
-    return this.#find$(findKindOf, object as TypedObject).pipe(
-      mergeMap((info) => {
-        const uid = newUid(this.#random);
-        return this.#send$<T>(info, placeOf(object, options), { verb: 'create', body: object, uid });
-      }),
-    );
+    return this.#perform$({ type: 'create', target: object }, options);
   }
 
   /** Patches an object, and emits the whole updated object. */
   patch$<T = KubernetesObject>(reference: string, patch: object, options: ActorPatchOptions = {}): Observable<T> {
-    const { type = 'merge', subresource = '' } = options;
-    return this.#find$(findReference, reference).pipe(
-      mergeMap(({ info, name }) =>
-        this.#send$<T>(info, options, { verb: 'patch', name, subresource, patch: type, body: patch }),
-      ),
-    );
+    return this.#perform$({ type: 'patch', target: reference, patch }, options);
   }
 
   /** Creates or updates an object with server-side apply, forcing conflicts with other field managers. */
   apply$<T = KubernetesObject>(object: NewObject | TypedObject, options: ActorApplyOptions = {}): Observable<T> {
     const { fieldManager = this.#context.self.path } = options;
-    const { name = '' } = object.metadata ?? {};
-    const parameters = { fieldManager, force: 'true' };
-    return this.#find$(findKindOf, object as TypedObject).pipe(
-      mergeMap((info) =>
-        this.#send$<T>(info, placeOf(object, options), {
-          verb: 'patch',
-          name,
-          patch: 'apply',
-          parameters,
-          body: object,
-        }),
-      ),
-    );
+    return this.#perform$({ type: 'apply', target: object, fieldManager }, options);
   }
 
   /** Deletes an object. Fails with a StatusError NotFound if it does not exist. */
   delete$(reference: string, options: ActorReference = {}): Observable<KubernetesObject> {
-    return this.#find$(findReference, reference).pipe(
-      mergeMap(({ info, name }) => this.#send$<KubernetesObject>(info, options, { verb: 'delete', name })),
+    return this.#perform$({ type: 'delete', target: reference }, options);
+  }
+
+  #perform$<T>(operation: Operation, options: OperationOptions): Observable<T> {
+    return this.#find$(findTarget, operation).pipe(
+      mergeMap((found) => this.#send$<T>(subjectOf(operation, options, found, this.#random))),
     );
   }
 
-  #send$<T>(
-    info: ResourceInfo,
-    { namespace = 'default' }: ActorReference,
-    rest: Omit<RequestSubject, 'resource' | 'namespace'>,
-  ): Observable<T> {
+  #send$<T>(subject: RequestSubject): Observable<T> {
     const fence = this.#guard.fence();
-    const subject = { ...rest, fence, resource: info, namespace: info.isNamespaced ? namespace : '' };
     const { run$, now } = this.#context;
-    return run$(() => this.#connection().client.send(subject, () => now().monotonicMs)).pipe(
+    return run$(() => this.#connection().client.send({ fence, ...subject }, () => now().monotonicMs)).pipe(
       map((reply) => {
         if (reply.type === 'done') return reply.object as T;
         if (fence !== null && isFenceRefusal(reply.status)) this.#guard.refused(fence);
@@ -239,8 +202,8 @@ export class ActorApi {
   }
 
   #definitions$(): Observable<readonly CustomResourceDefinition[]> {
-    const info = mustFindResource(builtInRegistry(), 'customresourcedefinitions');
-    return this.#send$<KubernetesObject>(info, {}, { verb: 'list' }).pipe(map(({ items }) => items));
+    const list = { type: 'list', target: 'customresourcedefinitions' } as const;
+    return this.#perform$<KubernetesObject>(list, {}).pipe(map(({ items }) => items));
   }
 
   #discovered$(): Observable<KindRegistry> {
@@ -257,31 +220,16 @@ export class ActorApi {
   }
 }
 
-/** The namespace of the object takes precedence over the one in the options. */
-function placeOf({ metadata }: TypedObject, options: ActorReference): ActorReference {
-  return metadata?.namespace === undefined ? options : { namespace: metadata.namespace };
-}
-
-const reference = text('a reference such as "deployment/web"');
-const typedObject = fields({ metadata: optional(object()) }, 'an object with apiVersion, kind and metadata');
+const { reference, resource, typedObject, patch } = argumentChecks;
+const selectionOptions = textOptions('namespace', 'selector', 'fieldSelector');
 
 checkCalls(ActorApi, badRequest, {
-  watch$: emits({
-    resource: text('a resource such as "pods"'),
-    options: textOptions('namespace', 'selector', 'fieldSelector'),
-  }),
-  list$: emits({
-    resource: text('a resource such as "pods"'),
-    options: textOptions('namespace', 'selector', 'fieldSelector'),
-  }),
+  watch$: emits({ resource, options: selectionOptions }),
+  list$: emits({ resource, options: selectionOptions }),
   update$: emits({ object: typedObject, options: textOptions('namespace', 'subresource') }),
   get$: emits({ reference, options: textOptions('namespace') }),
   create$: emits({ object: typedObject, options: textOptions('namespace') }),
-  patch$: emits({
-    reference,
-    patch: either('an object or a list', object(), listOf(anything)),
-    options: textOptions('namespace', 'type', 'subresource'),
-  }),
+  patch$: emits({ reference, patch, options: textOptions('namespace', 'type', 'subresource') }),
   apply$: emits({ object: typedObject, options: textOptions('namespace', 'fieldManager') }),
   delete$: emits({ reference, options: textOptions('namespace') }),
 });

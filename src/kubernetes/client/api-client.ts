@@ -160,27 +160,36 @@ export class ApiServerClient {
   }
 
   #request(subject: RequestSubject, { timeoutMs = callTimeoutMs }: CallLimits): ResourceRequest {
-    const { resource, body, patch = null } = subject;
-    return {
-      type: 'resource',
-      verb: subject.verb,
-      group: resource.group,
-      version: resource.version,
-      resource: resource.resource,
-      subresource: subject.subresource ?? '',
-      namespace: subject.namespace ?? '',
-      name: subject.name ?? '',
-      parameters: subject.parameters ?? {},
-      output: subject.output ?? 'object',
-      body: body === undefined ? null : { encoding: 'json', patch, bytes: transientUtf8(textOfData(body)) },
-      credentials: this.#identity.credentials,
-      userAgent: this.#identity.userAgent,
-      fence: subject.fence ?? null,
-      patienceMs: timeoutMs,
-      ...(subject.uid === undefined ? {} : { uid: subject.uid }),
-      ...(subject.because === undefined ? {} : { because: subject.because }),
-    };
+    return resourceRequest(subject, this.#identity, timeoutMs);
   }
+}
+
+/** Builds the request of any client: a component, a user's actor or the library. */
+export function resourceRequest(
+  subject: RequestSubject,
+  sender: Pick<ApiIdentity, 'credentials' | 'userAgent'>,
+  patienceMs?: number,
+): ResourceRequest {
+  const { resource, body, patch = null } = subject;
+  return {
+    type: 'resource',
+    verb: subject.verb,
+    group: resource.group,
+    version: resource.version,
+    resource: resource.resource,
+    subresource: subject.subresource ?? '',
+    namespace: subject.namespace ?? '',
+    name: subject.name ?? '',
+    parameters: subject.parameters ?? {},
+    output: subject.output ?? 'object',
+    body: body === undefined ? null : { encoding: 'json', patch, bytes: transientUtf8(textOfData(body)) },
+    credentials: sender.credentials,
+    userAgent: sender.userAgent,
+    fence: subject.fence ?? null,
+    ...(patienceMs === undefined ? {} : { patienceMs }),
+    ...(subject.uid === undefined ? {} : { uid: subject.uid }),
+    ...(subject.because === undefined ? {} : { because: subject.because }),
+  };
 }
 
 function responseOf({ status, bytes }: ApiResponse): ServerReply {

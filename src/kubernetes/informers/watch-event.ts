@@ -11,6 +11,7 @@ import { freezeSharing } from '../api/json/structural-sharing.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import type { OutputForm } from '../api/request.ts';
 import type { Status } from '../api/status.ts';
+import { resourceRequest } from '../client/api-client.ts';
 import type { Credentials, ResourceRequest } from '../protocol/apiserver.ts';
 
 export type WatchEvent<T extends KubeObject> =
@@ -125,21 +126,6 @@ export function watchRequest(
   if (selection.labelSelector !== undefined) parameters['labelSelector'] = selection.labelSelector;
   if (selection.fieldSelector !== undefined) parameters['fieldSelector'] = selection.fieldSelector;
   if (selection.isOwnedOrDeleting === true) parameters['ownedOrDeleting'] = 'true';
-  const { group, version, resource } = selection.resource;
-  return {
-    type: 'resource',
-    verb: 'watch',
-    group,
-    version,
-    resource,
-    subresource: '',
-    namespace: selection.namespace ?? '',
-    name: '',
-    parameters,
-    output: outputs[selection.output ?? 'object'],
-    body: null,
-    credentials: sender.credentials,
-    userAgent: sender.userAgent,
-    fence: null,
-  };
+  const { resource, namespace = '', output = 'object' } = selection;
+  return resourceRequest({ verb: 'watch', resource, namespace, parameters, output: outputs[output] }, sender);
 }
