@@ -41,11 +41,12 @@ async function transfer(call: AsyncCall, options: Options, address: string): Pro
     method:
       options.value('X') ?? (options.has('I') ? 'HEAD' : upload !== undefined ? 'PUT' : body === null ? 'GET' : 'POST'),
     headers: headersFor(options, body !== null),
-    body,
+    body: body ?? undefined,
     timeoutMs: Number(options.value('m') ?? options.value('connect-timeout') ?? 0) * 1_000,
     followsRedirects: options.has('L'),
-    checksCertificate: !options.has('k'),
-    ...(Object.fromEntries(Object.entries(files).filter(([, text]) => text !== undefined)) as Partial<Fetch>),
+    rejectUnauthorized: !options.has('k'),
+    ca: files.ca,
+    ...(files.cert === undefined ? {} : { cert: files.cert, key: files.key ?? files.cert }),
     addresses: new Map(options.values('resolve').map(addressIn)),
   };
   const retries = Number(options.value('retry') ?? 0);

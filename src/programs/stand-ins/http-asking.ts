@@ -1,22 +1,30 @@
-/** Functions for HTTP requests of built-in programs. */
+/** The HTTP client of all built-in programs. */
 
-import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import {
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+} from 'node:http';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { isIPv4 } from 'node:net';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { defaultServiceNetwork } from '../../base/service-network.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
 import { isMapped } from '../../platform/nodejs/sockets/port-mapping.ts';
 import type { Container } from '../container/container.ts';
 
-export interface Query {
-  readonly method?: string;
-  readonly headers?: Readonly<Record<string, string | readonly string[]>>;
-  readonly body?: string | Uint8Array;
-  readonly timeoutMs?: number;
-  /** Trusted certificate authorities for this request, as PEM. */
-  readonly ca?: string;
+/** The options of Node.js, which take precedence over those that follow from the target. */
+export interface HttpOptions extends RequestOptions {
+  readonly headers?: OutgoingHttpHeaders;
+  readonly body?: string | Uint8Array | Readable | undefined;
+  /** The error message if the connection is idle for `timeout` ms. */
+  readonly timeoutMessage?: string;
 }
+
+/** A URL, or its parts if they must not be normalized. */
+type Target = Pick<URL, 'protocol' | 'hostname' | 'port' | 'pathname' | 'search'>;
 
 export interface Reply {
   readonly status: number;
@@ -39,48 +47,42 @@ export function ownEnd({ address }: Pick<Container, 'address'>, host: string): {
   return areLoopback ? { localAddress: address } : {};
 }
 
-/** Returns the target of a request from the pod. `localhost` means the pod. */
-export function targetOf(container: Container, url: URL): RequestOptions {
-  const host = container.resolve(url.hostname.replace(/^\[|\]$/g, ''));
-  return {
-    host,
-    ...ownEnd(container, host),
-    ...(url.port === '' ? {} : { port: Number(url.port) }),
-    path: `${url.pathname}${url.search}`,
-    agent: false,
-  };
-}
-
-/** Sends a request and resolves when the headers of the response have arrived. */
-function open(container: Container, url: URL, query: Query = {}): Promise<IncomingMessage> {
-  const { method = 'GET', headers = {}, body, timeoutMs, ca } = query;
-  const isSecure = url.protocol === 'https:';
+/** Sends a request from the pod, and resolves when the response headers have arrived. `localhost` means the pod. */
+export function send(container: Container, target: Target, options: HttpOptions): Promise<IncomingMessage> {
+  const { body, timeoutMessage = 'timed out', ...overrides } = options;
   return new Promise((resolve, reject) => {
-    const request = (isSecure ? httpsRequest : httpRequest)(
-      {
-        ...targetOf(container, url),
-        method,
-        headers: { Host: url.host, ...lengthOf(body), ...headers } as Record<string, string>,
-        ...(ca === undefined ? {} : { ca }),
-        ...(timeoutMs === undefined ? {} : { signal: AbortSignal.timeout(Math.ceil(timerDelayMs(timeoutMs))) }),
-      },
-      resolve,
-    );
+    const host = container.resolve(target.hostname.replace(/^\[|\]$/g, ''));
+    const path = `${target.pathname}${target.search}`;
+    const port = target.port === '' ? undefined : Number(target.port);
+    const open = target.protocol === 'https:' ? httpsRequest : httpRequest;
+    const request = open({ host, port, path, agent: false, ...ownEnd(container, host), ...overrides }, resolve);
+    request.on('timeout', () => request.destroy(new Error(timeoutMessage)));
     request.on('error', reject);
-    request.end(body);
+    if (body instanceof Readable) {
+      body.pipe(request);
+      // If a server refuses an upload early, it stops reading. The sender may read the response only after it has sent
+      // everything, so the rest is read here.
+      request.on('close', () => body.unpipe(request).resume());
+    } else request.end(body);
   });
 }
 
 /**
  * Returns the header Content-Length. Node.js adds it only for some methods, and without it, servers ignore the body.
  */
-export function lengthOf(body: string | Uint8Array | null | undefined): Readonly<Record<string, string>> {
-  return body === undefined || body === null ? {} : { 'Content-Length': String(Buffer.byteLength(body)) };
+export function lengthOf(body: HttpOptions['body']): OutgoingHttpHeaders {
+  return body === undefined || body instanceof Readable ? {} : { 'Content-Length': Buffer.byteLength(body) };
 }
 
-/** Sends a request and resolves with the complete response. */
-export async function ask(container: Container, url: URL, query?: Query): Promise<Reply> {
-  const response = await open(container, url, query);
+/** Sends a request and resolves with the complete response. `timeoutMs` limits the whole exchange, as in Go. */
+export async function ask(
+  container: Container,
+  url: URL,
+  { timeoutMs, ...options }: HttpOptions & { readonly timeoutMs?: number },
+): Promise<Reply> {
+  const headers = { Host: url.host, ...lengthOf(options.body), ...options.headers };
+  const signal = timeoutMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(timerDelayMs(timeoutMs)));
+  const response = await send(container, url, { ...options, headers, signal });
   return { status: response.statusCode ?? 0, headers: response.headers, body: await buffer(response) };
 }
 

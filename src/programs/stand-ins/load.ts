@@ -3,10 +3,11 @@
  * second (default: 10), `--duration` in seconds (default: until it is stopped), `--timeout` in ms (default: 1000). The
  * exit code is 1 if any request has failed.
  */
-import { request as httpRequest } from 'node:http';
 import { performance } from 'node:perf_hooks';
+import { finished } from 'node:stream/promises';
 import type { Container } from '../container/container.ts';
 import { delay } from './delay.ts';
+import { send } from './http-asking.ts';
 import { option } from './http-serving.ts';
 
 interface Tally {
@@ -47,7 +48,7 @@ export async function load(container: Container): Promise<number> {
     if (state.underWay >= underWayMax) own.bad += 1;
     else {
       state.underWay += 1;
-      void ask(container, url, timeoutMs).then((isGood) => {
+      void succeeds(container, url, timeoutMs).then((isGood) => {
         state.underWay -= 1;
         own.latenciesMs.push(performance.now() - beganMs);
         if (isGood) own.good += 1;
@@ -63,26 +64,16 @@ export async function load(container: Container): Promise<number> {
   return failures > 0 ? 1 : 0;
 }
 
-function ask(container: Container, url: URL, timeoutMs: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const request = httpRequest(
-      {
-        host: container.resolve(url.hostname),
-        port: url.port || 80,
-        path: `${url.pathname}${url.search}`,
-        headers: { Host: url.host },
-        timeout: timeoutMs,
-      },
-      (response) => {
-        response.resume();
-        response.on('end', () => resolve((response.statusCode ?? 0) < 400));
-        response.on('error', () => resolve(false));
-      },
-    );
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(false));
-    request.end();
-  });
+async function succeeds(container: Container, url: URL, timeout: number): Promise<boolean> {
+  // Unlike the tools, this program keeps its connections, and lets the system choose their source address.
+  const options = { headers: { Host: url.host }, timeout, agent: undefined, localAddress: undefined };
+  try {
+    const response = await send(container, url, options);
+    await finished(response.resume());
+    return (response.statusCode ?? 0) < 400;
+  } catch {
+    return false;
+  }
 }
 
 function describe({ good, bad, latenciesMs }: Tally): string {

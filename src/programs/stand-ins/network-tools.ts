@@ -1,28 +1,18 @@
 /** Functions for tools that send HTTP requests. */
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import type { Container } from '../container/container.ts';
 import { optionTable, readOptions } from '../shell/options.ts';
 import { UsageError } from '../shell/tool.ts';
 import type { AsyncCall, AsyncTool } from './async-tool.ts';
 import { dig } from './dig.ts';
-import { lengthOf, targetOf } from './http-asking.ts';
+import { type HttpOptions, lengthOf, send } from './http-asking.ts';
 import { nameTools } from './name-tools.ts';
 
-export interface Fetch {
+export interface Fetch extends HttpOptions {
   readonly url: string;
-  readonly method: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array | null;
   readonly timeoutMs: number;
   readonly followsRedirects: boolean;
-  readonly checksCertificate: boolean;
-  /** Trusted certificate authorities for this request, as PEM. */
-  readonly ca?: string;
-  /** The client certificate, as PEM. */
-  readonly cert?: string;
-  readonly key?: string;
   /** Addresses by `host:port`. They replace the resolved addresses. */
   readonly addresses?: ReadonlyMap<string, string>;
 }
@@ -53,38 +43,25 @@ export async function fetchUrl(
 async function responseOf(container: Container, url: URL, asked: Fetch): Promise<IncomingMessage> {
   const address = asked.addresses?.get(`${url.hostname}:${url.port || (url.protocol === 'https:' ? 443 : 80)}`);
   if (address !== undefined || container.hasOwnNetwork || !loopbackNames.has(url.hostname)) {
-    return send(container, url, asked, address);
+    return sendTo(container, url, asked, address);
   }
   try {
-    return await send(container, url, asked, loopback);
+    return await sendTo(container, url, asked, loopback);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error;
-    return send(container, url, asked);
+    return sendTo(container, url, asked);
   }
 }
 
 /** `address` replaces the resolved address. */
-function send(container: Container, url: URL, asked: Fetch, address?: string): Promise<IncomingMessage> {
-  const open = url.protocol === 'https:' ? httpsRequest : httpRequest;
-  return new Promise<IncomingMessage>((resolve, reject) => {
-    const request = open(
-      {
-        ...targetOf(container, url),
-        ...(address === undefined ? {} : { host: address, servername: url.hostname }),
-        method: asked.method,
-        headers: { Host: url.host, Accept: '*/*', ...lengthOf(asked.body), ...asked.headers },
-        // Scripts with `echo` and `nc` send lines without a carriage return.
-        insecureHTTPParser: true,
-        rejectUnauthorized: asked.checksCertificate,
-        ...(asked.ca === undefined ? {} : { ca: asked.ca }),
-        ...(asked.cert === undefined ? {} : { cert: asked.cert, key: asked.key ?? asked.cert }),
-        ...(asked.timeoutMs > 0 ? { timeout: asked.timeoutMs } : {}),
-      },
-      resolve,
-    );
-    request.on('timeout', () => request.destroy(new Error('download timed out')));
-    request.on('error', reject);
-    request.end(asked.body ?? undefined);
+function sendTo(container: Container, url: URL, asked: Fetch, address?: string): Promise<IncomingMessage> {
+  return send(container, url, {
+    ...asked,
+    ...(address === undefined ? {} : { host: address, servername: url.hostname }),
+    headers: { Host: url.host, Accept: '*/*', ...lengthOf(asked.body), ...asked.headers },
+    // Scripts with `echo` and `nc` send lines without a carriage return.
+    insecureHTTPParser: true,
+    ...(asked.timeoutMs > 0 ? { timeout: asked.timeoutMs, timeoutMessage: 'download timed out' } : {}),
   });
 }
 
@@ -107,21 +84,21 @@ const wget: AsyncTool = async (call) => {
   if (url === undefined) throw new UsageError('missing URL');
   const timeoutMs = Number(options.value('T') ?? 0) * 1_000;
   const file = options.value('post-file');
-  const given = options.value('post-data') ?? options.value('body-data') ?? null;
+  const given = options.value('post-data') ?? options.value('body-data');
   const body = file === undefined ? given : await call.fs.readText(file);
   const agent = options.value('U');
   const asked = {
     url,
-    method: options.value('method') ?? (body === null ? 'GET' : 'POST'),
+    method: options.value('method') ?? (body === undefined ? 'GET' : 'POST'),
     headers: {
-      ...(body === null ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' }),
+      ...(body === undefined ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' }),
       ...(agent === undefined ? {} : { 'User-Agent': agent }),
       ...headersOf(options.values('header')),
     },
     body,
     timeoutMs,
     followsRedirects: true,
-    checksCertificate: !options.has('no-check-certificate'),
+    rejectUnauthorized: !options.has('no-check-certificate'),
   };
   try {
     const response = await fetchUrl(call, asked);

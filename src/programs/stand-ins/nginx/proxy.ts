@@ -1,8 +1,7 @@
 /** `proxy_pass`: forwards requests to another server. */
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { ownEnd } from '../http-asking.ts';
+import { send } from '../http-asking.ts';
 import { addHeaders, type Exchange, withVariables } from './request.ts';
 import type { Location, Scope } from './settings.ts';
 
@@ -64,32 +63,17 @@ function ask(exchange: Exchange, scope: Scope, { protocol, host, path }: Target)
   const turn = turns.get(host) ?? 0;
   if (group !== undefined) turns.set(host, turn + 1);
   const address = group?.[turn % group.length] ?? host;
-  const [, name = address, port] = /^(.*?)(?::(\d+))?$/.exec(address) ?? [];
-  const resolved = call.container.resolve(name.replace(/^\[|\]$/g, ''));
+  const [, hostname = address, port = ''] = /^(.*?)(?::(\d+))?$/.exec(address) ?? [];
   const own = scope.proxyHeaders.map(
     ([header, value]) => [header.toLowerCase(), withVariables(value, exchange, path)] as const,
   );
   const headers = { ...request.headers, host, connection: 'close', ...Object.fromEntries(own) };
-  return new Promise((resolve, reject) => {
-    const asked = (protocol === 'https' ? httpsRequest : httpRequest)(
-      {
-        host: resolved,
-        ...ownEnd(call.container, resolved),
-        port: port ?? (protocol === 'https' ? 443 : 80),
-        method: request.method,
-        path,
-        headers: Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== '' && value !== undefined)),
-        agent: false,
-        timeout: connectMs,
-        rejectUnauthorized: false,
-      },
-      resolve,
-    );
-    asked.on('timeout', () => asked.destroy(new Error('timed out')));
-    asked.on('error', reject);
-    request.pipe(asked);
-    // If a server refuses an upload early, it stops reading. The client may read the response only after it has sent
-    // everything, so the rest is read here.
-    asked.on('close', () => request.unpipe(asked).resume());
+  const target = { protocol: `${protocol}:`, hostname, port, pathname: path, search: '' };
+  return send(call.container, target, {
+    method: request.method,
+    headers: Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== '' && value !== undefined)),
+    body: request,
+    timeout: connectMs,
+    rejectUnauthorized: false,
   });
 }
