@@ -1,6 +1,7 @@
-/** The short path for the heartbeat of a kubelet gives the same objects and refusals as the long one. */
+/** The short path for the heartbeat of a kubelet gives the same bytes and refusals as the long one. */
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { utf8Text } from '../../../src/base/bytes.ts';
 import { KindStrategy } from '../../../src/kubernetes/kinds/strategy.ts';
 import { Harness } from '../../unit/apiserver/harness.ts';
 
@@ -32,30 +33,25 @@ const leaseOf = (name: string, { second = 0, metadata = {}, spec = {} }) => ({
   spec: { holderIdentity: 'a', leaseDurationSeconds: 40, renewTime: `2026-01-01T00:00:0${second}.000100Z`, ...spec },
 });
 
-test('both paths store and reply with the same objects', () => {
+test('both paths store and reply with the same bytes', () => {
   const [short, long] = [new Harness(), new Harness()];
   const defaults = vi.spyOn(KindStrategy.prototype, 'setDefaults');
   onTestFinished(() => defaults.mockRestore());
   const shortPaths = new Map([short, long].map((harness) => [harness, 0]));
-  const send = (harness: Harness, name: string, step, parameters = {}) => {
+  const send = (harness: Harness, name: string, step, parameters = {}): string => {
     harness.settle(400);
     defaults.mockClear();
     const ask = { credentials, ...step.ask, parameters: { ...step.ask.parameters, ...parameters } };
-    const { status, body } = harness.patch(`${leases}/${name}`, 'merge', leaseOf(name, step), ask);
+    const { status, response } = harness.patch(`${leases}/${name}`, 'merge', leaseOf(name, step), ask);
     if (status === 200 && defaults.mock.calls.length === 0) shortPaths.set(harness, shortPaths.get(harness) + 1);
-    // The message of a 422 quotes the object, whose keys have no fixed order.
-    return [
-      status,
-      status === 422 ? body.details.causes.map(({ field }) => field) : body,
-      harness.get(`${leases}/${name}`).body,
-    ];
+    return `${status} ${utf8Text(response.bytes)} ${utf8Text(harness.get(`${leases}/${name}`).response.bytes)}`;
   };
   let count = 0;
   const property = fc.property(fc.array(renewal, { minLength: 1, maxLength: 5 }), (steps) => {
     const name = `node-${++count}`;
     for (const harness of [short, long]) harness.create(leases, leaseOf(name, {}), { credentials });
     // Any parameter is enough to leave the short path.
-    for (const step of steps) expect(send(short, name, step)).toEqual(send(long, name, step, { pretty: 'false' }));
+    for (const step of steps) expect(send(short, name, step)).toBe(send(long, name, step, { pretty: 'false' }));
   });
   fc.assert(property, { numRuns: 150 });
   expect(shortPaths.get(short)).toBeGreaterThan(80);

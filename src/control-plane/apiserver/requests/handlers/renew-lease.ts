@@ -1,10 +1,12 @@
 /**
  * The heartbeat of a kubelet: a merge patch that repeats its Lease with a new renewTime. A large cluster has a hundred
  * of these in each second. Nothing of such a patch needs defaults, validation or new owners of fields. Any other patch
- * takes the path of all kinds in update.ts. Both store the same object.
+ * takes the path of all kinds in update.ts. Both store the same bytes.
  */
+import { must } from '../../../../base/assert.ts';
 import { isPlainTimestamp, timestampSeconds } from '../../../../base/time.ts';
 import { equalJson, fieldOf, isJsonObject, type Json } from '../../../../kubernetes/api/json/json.ts';
+import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
 import { isSystemComponent } from '../../access/internal.ts';
 import { nodeOf } from '../../access/node-authorizer.ts';
 import { isAnybodyAsked } from '../../admission/dynamic-admission.ts';
@@ -40,8 +42,17 @@ export function renewalOf(
   const repeated = { apiVersion: old.apiVersion, kind: old.kind, metadata: { name, namespace, ownerReferences }, spec };
   if (!isPlainTimestamp(renewTime.replace(micros, 'Z')) || !equalJson(patch, repeated)) return undefined;
   const time = timestampSeconds(environment.stamp.wallMs);
-  const metadata = { ...old.metadata, managedFields: [{ ...entry, time }] };
+  const metadata = inSchemaOrder(environment, { ...old.metadata, managedFields: [{ ...entry, time }] });
   return { type: 'write', object: { ...old, metadata, spec } };
+}
+
+/** Orders the fields as decoding does. A creation appends `uid` and `creationTimestamp` to the decoded ones. */
+function inSchemaOrder({ schemas }: RequestEnvironment, metadata: ObjectMeta): ObjectMeta {
+  const ordered: Record<string, unknown> = {};
+  for (const { name } of must(schemas.struct('meta.v1.ObjectMeta'), 'the struct of metadata').fields) {
+    if (name in metadata) ordered[name] = metadata[name as keyof ObjectMeta];
+  }
+  return ordered;
 }
 
 function inner(tree: Json | undefined, outer: string, name: string): Json | undefined {
