@@ -229,3 +229,17 @@ test("threemaster/web declares UTF-8 and serves a folder's index page", async ()
   expect(await ask('/docs')).toEqual([200, 'text/html; charset=utf-8', 'docs\n']);
   expect(await ask('/data/a.json')).toEqual([200, 'application/json', '{}\n']);
 });
+
+test('threemaster/load counts responses, and fails for an error status or a refused connection', async () => {
+  const script = 'sed -i s/80/8080/ /etc/nginx/conf.d/default.conf && exec nginx -g "daemon off;"';
+  const { address } = await serve({ image: 'nginx:1.29', command: ['sh', '-c', script] }, 'start worker');
+  const load = async (rest: string): Promise<string> => {
+    const args = [`http://${address}:${rest}`, '--duration', '0.1', '--timeout', '15000'];
+    const { containerId } = await node.run({ image: 'threemaster/load', command: [], args });
+    const { exitCode } = await node.exited(containerId);
+    return `${exitCode} ${await node.logs(containerId)}`;
+  };
+  expect(await load('8080/')).toMatch(/^0 ok=[1-9]\d* failed=0 /);
+  expect(await load('8080/none')).toMatch(/^1 ok=0 failed=[1-9]/);
+  expect(await load('8081/')).toMatch(/^1 ok=0 failed=[1-9]/);
+});
