@@ -58,7 +58,7 @@ test('the merge is a minimal subset of the inputs that covers the dropped tolera
       for (const each of merged) expect(all).toContain(each);
       for (const each of all) expect(merged.some((other) => covers(other, each))).toBe(true);
       for (const [index, each] of merged.entries()) {
-        expect(merged.slice(0, index).some((other) => covers(other, each))).toBe(false);
+        expect(merged.toSpliced(index, 1).some((other) => covers(other, each))).toBe(false);
       }
     }),
   );

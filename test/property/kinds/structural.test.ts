@@ -60,14 +60,18 @@ test('pruning is idempotent', () => {
 });
 
 test('pruning only removes fields', () => {
+  let removed = 0;
   fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const pruned = cloneJson(value);
       pruneDefault(pruned, structuralSchema(tree));
       const before = new Set(pathsOf(value));
       for (const path of pathsOf(pruned)) expect(before).toContain(path);
+      removed += before.size - pathsOf(pruned).length;
     }),
+    { examples: [[{ type: 'object', properties: {} }, { a: 5 }]] },
   );
+  expect(removed).toBeGreaterThan(0);
 });
 
 test('defaulting is idempotent', () => {

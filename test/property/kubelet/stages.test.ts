@@ -55,7 +55,8 @@ test('any manifest parses or is rejected with a location', () => {
     fc.property(part, (spec) => {
       const manifest = { apiVersion: 'kwok.x-k8s.io/v1alpha1', kind: 'Stage', metadata: { name: 'a' }, spec };
       const read = readStage(manifest);
-      expect(read.type === 'read' ? read.stage.name : read.message).not.toBe('');
+      if (read.type === 'read') expect(read.stage.name).toBe('a');
+      else expect(read.message).toMatch(/^spec\b/);
     }),
     { numRuns: 2_000 },
   );

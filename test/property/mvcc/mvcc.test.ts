@@ -224,6 +224,9 @@ test('a snapshot that was cut or changed anywhere is refused as a whole', () => 
   const history = new History(7);
   for (let step = 0; step < 30; step += 1) history.step();
   const bytes = exportAll(new SnapshotExport(history.mvcc.keyspace, history.mvcc.leases))[0] as Uint8Array;
+  const intact = new SnapshotImport();
+  intact.push(bytes);
+  expect(intact.verify()).toBeNull();
   for (let index = 0; index < bytes.length; index += 1) {
     const cut = new SnapshotImport();
     cut.push(bytes.subarray(0, index));

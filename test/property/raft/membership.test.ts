@@ -45,14 +45,18 @@ test('membership invariants hold for any proposals', () => {
 });
 
 test('a change moves at most one voter', () => {
+  let moves = 0;
   fc.assert(
     fc.property(start, step, (before, each) => {
       const after = apply(before, { ...each, context: new Uint8Array(0) });
       if (after === null) return;
       const kept = before.voters.filter((voter) => after.voters.includes(voter)).length;
-      expect(before.voters.length + after.voters.length - 2 * kept).toBeLessThanOrEqual(1);
+      const moved = before.voters.length + after.voters.length - 2 * kept;
+      expect(moved).toBeLessThanOrEqual(1);
+      moves += moved;
     }),
   );
+  expect(moves).toBeGreaterThan(0);
 });
 
 test('a change round-trips through its encoding', () => {

@@ -86,17 +86,22 @@ test('every batch round-trips', () => {
 });
 
 test('the encoding is canonical: corrupted bytes that decode encode to the same bytes', () => {
+  let accepted = 0;
   fc.assert(
     fc.property(batch, fc.nat(), fc.nat(255), fc.boolean(), (original, position, byte, isCut) => {
       const damaged = encodeBatch(original);
       const at = position % damaged.length;
+      const isChanged = damaged[at] !== byte;
       damaged[at] = byte;
       const input = isCut ? damaged.subarray(0, at) : damaged;
       const decoded = decodeBatch(input);
-      if (decoded !== null) expect(encodeBatch(decoded)).toEqual(input);
+      if (decoded === null) return;
+      expect(encodeBatch(decoded)).toEqual(input);
+      if (isChanged) accepted += 1;
     }),
     { numRuns: 500 },
   );
+  expect(accepted).toBeGreaterThan(0);
 });
 
 test('a stored value does not hold on to the entry', () => {

@@ -176,6 +176,8 @@ test('an empty list gets no owner at the first apply', () => {
   const path = 'storage.k8s.io/v1/-/csinodes/a';
   const node = { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', ...named };
   const { metadata } = harness.patch(path, 'apply', { ...node, spec: { drivers: [] } }, applied).body;
+  expect(metadata.name).toBe('a');
+  expect(JSON.stringify(metadata)).not.toContain('f:drivers');
   expect(harness.patch(path, 'apply', node, { parameters: { fieldManager: 'second' } }).body.metadata).toEqual(
     metadata,
   );

@@ -113,6 +113,7 @@ test('reads in the same turn share one store request', () => {
   const before = harness.store.requests;
   const calls = Array.from({ length: 20 }, () => harness.begin(request));
   for (const id of calls) expect(harness.finish(id).status).toBe(200);
+  expect(harness.store.requests).toBeGreaterThan(before);
   // A probe of the replica may fall into the same moment.
   expect(harness.store.requests - before).toBeLessThanOrEqual(2);
 });

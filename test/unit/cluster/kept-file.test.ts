@@ -2,7 +2,7 @@
  * Goal: every damaged byte in a file with the identity of a cluster is detected and gives a clear error. Method: each
  * byte is changed, in files of the current format and of earlier ones.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -66,6 +66,9 @@ test('a cluster file with a changed byte is refused, and no log is removed', asy
   const founded = await persistentFolder(folder);
   await founded.saveRoster(firstMemberList(3));
   await founded.cleanUp();
+  mkdirSync(join(folder, 'master-0'));
+  const log = join(folder, 'master-0', 'log');
+  writeFileSync(log, 'entries');
   const path = join(folder, 'cluster.json');
   const read = async (): Promise<unknown> => {
     const { clusterId, roster, isExisting, cleanUp } = await persistentFolder(folder);
@@ -75,6 +78,7 @@ test('a cluster file with a changed byte is refused, and no log is removed', asy
   const whole = readFileSync(path);
   // Each look at the directory takes and frees its lock.
   expect(await believed(path, whole, 11, read)).toBeLessThan(whole.length / 22);
+  expect(readFileSync(log, 'utf8')).toBe('entries');
 });
 
 test('a truncated cluster record is reported with a remedy', async () => {

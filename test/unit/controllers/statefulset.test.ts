@@ -332,6 +332,11 @@ test('an orphan with a matching name is adopted and gets its identity labels, an
   const orphan = pod('web-0', { isReady: true });
   const plan = reconcile(statefulSet({ replicas: 1 }), { pods: [orphan, pod('other-0')] });
   expect(changes(plan)).toEqual(['patch pods web-0', 'patch pods web-0', 'delete pods web-0']);
+  const patches = plan.groups.flat().filter(({ verb, name }) => verb === 'patch' && name === 'web-0');
+  expect(patches.map(({ body }) => body)).toMatchObject([
+    { metadata: { ownerReferences: [{ uid: 'sts', controller: true }] } },
+    { metadata: { labels: { 'statefulset.kubernetes.io/pod-name': 'web-0' } } },
+  ]);
 });
 
 test('a rejected creation is reported', () => {

@@ -1,5 +1,5 @@
 /** Containers whose restart rules ask that all containers of the pod start over. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Container } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { NodeBench } from './node-bench.ts';
 
@@ -45,7 +45,12 @@ test('all containers restart in the same sandbox, init containers first, with gr
     phase: 'Running',
     containerStatuses: [{ state: { terminated: {} } }, {}],
   });
+  const handle = vi.spyOn(bench.runtime, 'handle');
   bench.runFor(2_000);
+  const created = handle.mock.calls.flatMap(([, { type, request }]) =>
+    type === 'createContainer' ? [request.config.name] : [],
+  );
+  expect(created).toEqual(['setup', 'sidecar', 'worker', 'other']);
   expect(restartsOf(bench)).toEqual({ setup: 1, sidecar: 1, worker: 1, other: 1 });
   expect(startingOver(bench)).toBe('False');
   expect(bench.status('job')).toMatchObject({ phase: 'Running', podIP });

@@ -36,6 +36,12 @@ test('a search ends at its limits, and at the first error', async () => {
   await expect(
     search(listed([1, 2]), (trial) => Promise.reject(new Error(`${trial}`)), { threads: 2 }),
   ).rejects.toThrow('1');
+  const begun: number[] = [];
+  const failsSecond = async (trial: number) => {
+    if (begun.push(trial) === 2) throw new Error('second');
+  };
+  await expect(search(listed([1, 2, 3]), failsSecond, { threads: 1 })).rejects.toThrow('second');
+  expect(begun).toEqual([1, 2]);
 });
 
 test('each kind of fault has a text form', () => {

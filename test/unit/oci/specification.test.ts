@@ -92,6 +92,9 @@ test('a container in a user namespace has no limits', () => {
   const { linux, mounts } = specificationOf(plan({}, { cgroup: null, limits }));
   expect(linux).not.toHaveProperty('resources');
   expect(mounts.map(({ type }) => type)).not.toContain('cgroup');
+  const limited = specificationOf(plan({}, { limits }));
+  expect(limited.linux).toHaveProperty('resources.memory.limit', 1_000);
+  expect(limited.mounts.map(({ type }) => type)).toContain('cgroup');
 });
 
 test('the files of an image that is a volume cannot be executed', () => {

@@ -79,6 +79,7 @@ test('an idle leader detects a partition without pending requests', () => {
   const group = idleGroup();
   group.isolate(1);
   const ticks = ticksUntil(group, () => group.status(1).role !== 'leader');
+  expect(ticks).toBeGreaterThan(0);
   expect(ticks).toBeLessThanOrEqual(2 * 16 + timing.electionTicks);
 });
 

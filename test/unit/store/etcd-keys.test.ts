@@ -121,6 +121,8 @@ test('a deletion counts what it deleted, and returns it if asked', () => {
     previous: true,
   });
   expect(response).toMatchObject({ deleted: 2, previous: [{ key: 'b' }, { key: 'c' }] });
+  const unasked = written().call('DeleteRange', deleteRangeRequest, deleteRangeResponse, { key: 'b', rangeEnd: 'z' });
+  expect(unasked).toMatchObject({ deleted: 2, previous: [] });
 });
 
 const holds = (compare: Partial<CompareRequest>): unknown => {

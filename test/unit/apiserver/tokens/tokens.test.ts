@@ -84,6 +84,7 @@ test('a token that was tampered with, is meant for others, or was never signed i
     'a.b.c',
     '..',
   ];
+  expect(whoami(token).status).toBe(201);
   for (const each of bad) expect(whoami(each).status).toBe(401);
 });
 
