@@ -106,11 +106,6 @@ export class Scheduler {
     this.#queue = new SchedulingQueue(queueSort, (pod) => this.#laneOf(pod.pod).plugins, limits);
   }
 
-  /** The number of bindings in progress. */
-  get bindingCount(): number {
-    return this.#binding.size;
-  }
-
   /** True if `next` has no decision now. The end of a back-off can change that. */
   get isIdle(): boolean {
     return this.#queue.activeCount === 0 || this.#isBusy;

@@ -194,11 +194,6 @@ export class Kubelet {
     return this.#shutdown.hasBegun;
   }
 
-  /** The node was shut down, and no pod runs any more. */
-  get hasShutDown(): boolean {
-    return this.#shutdown.hasBegun && ![...this.#workers()].some(({ isActive }) => isActive);
-  }
-
   /** Memory is short, or was until a moment ago. */
   get hasMemoryPressure(): boolean {
     return this.#eviction.hasPressure;

@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { leastHarmful } from '../../../src/control-plane/scheduler/plugins/default-preemption/ranking.ts';
 import type { Candidate } from '../../../src/control-plane/scheduler/plugins/default-preemption/victims.ts';
 import { Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
 import { info, node, pod } from '../../unit/scheduler/builders.ts';
+import { defaultProfile } from '../../unit/scheduler/default-profile.ts';
 
 const nowMs = 0 as MonotonicMs;
 

@@ -7,12 +7,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { schedulerLimits } from '../../../src/control-plane/scheduler/limits.ts';
 import { type Decision, type RejectDecision, Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
 import { labelSelectorOfMap, matchesLabels } from '../../../src/kubernetes/api/selectors/label-selector.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import { node, pod } from '../../unit/scheduler/builders.ts';
+import { defaultProfile } from '../../unit/scheduler/default-profile.ts';
 
 type Step =
   | { readonly type: 'node'; readonly node: number; readonly cpu: number }

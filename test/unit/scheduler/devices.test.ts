@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { bindingOf } from '../../../src/control-plane/scheduler/binding.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { emptyListers, type Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import { dynamicResources } from '../../../src/control-plane/scheduler/plugins/dynamic-resources/dynamic-resources.ts';
 import { Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
@@ -21,6 +20,7 @@ import type {
 } from '../../../src/kubernetes/kinds/resourceclaim/types.ts';
 import type { ResourceSlice, ResourceSliceSpec } from '../../../src/kubernetes/kinds/resourceslice/types.ts';
 import { info, node, type PodShape, pod, snapshotOf } from './builders.ts';
+import { defaultProfile } from './default-profile.ts';
 import { judgements } from './judge.ts';
 
 interface Stored {

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { emptyListers } from '../../../src/control-plane/scheduler/listers.ts';
 import { type RejectDecision, Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
 import type { Node } from '../../../src/kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../src/kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import { node, type PodShape, pod } from './builders.ts';
+import { defaultProfile } from './default-profile.ts';
 
 const at = (ms: number): MonotonicMs => ms as MonotonicMs;
 

@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { feasibleWanted } from '../../../src/control-plane/scheduler/cycle.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { type SchedulerLimits, schedulerLimits } from '../../../src/control-plane/scheduler/limits.ts';
 import type { Profile } from '../../../src/control-plane/scheduler/plugin.ts';
 import { unschedulable } from '../../../src/control-plane/scheduler/plugin-status.ts';
 import { type Decision, Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
 import { node, pod } from './builders.ts';
+import { defaultProfile } from './default-profile.ts';
 
 const at = (ms: number): MonotonicMs => ms as MonotonicMs;
 const scheduler = (limits: Partial<SchedulerLimits> = {}, profile: Profile = defaultProfile, seed = 1): Scheduler =>

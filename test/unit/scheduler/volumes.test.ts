@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
 import { bindingOf } from '../../../src/control-plane/scheduler/binding.ts';
-import { defaultProfile } from '../../../src/control-plane/scheduler/default-profile.ts';
 import { emptyListers, type Listers } from '../../../src/control-plane/scheduler/listers.ts';
 import type { FilterPlugin } from '../../../src/control-plane/scheduler/plugin.ts';
 import { nodeVolumeLimits } from '../../../src/control-plane/scheduler/plugins/node-volume-limits/node-volume-limits.ts';
@@ -18,6 +17,7 @@ import type { PersistentVolume } from '../../../src/kubernetes/kinds/persistentv
 import type { PersistentVolumeClaim } from '../../../src/kubernetes/kinds/persistentvolumeclaim/types.ts';
 import type { StorageClass } from '../../../src/kubernetes/kinds/storageclass/strategy.ts';
 import { info, node, type PodShape, pod, snapshotOf } from './builders.ts';
+import { defaultProfile } from './default-profile.ts';
 import { judgements } from './judge.ts';
 
 const volumeBinding = volumeBindingWith({});
