@@ -10,6 +10,7 @@ import { Bench, differingRows } from '../../../differential/failovers/measure.ts
 import { startOwnCluster } from '../../../differential/failovers/own-cluster.ts';
 import type { Findings } from '../../../differential/failovers/probe.ts';
 import { recorded } from '../../../differential/failovers/records.ts';
+import { fits, samplesOf } from '../../../differential/failovers/rows.ts';
 import { type Scenario, scenarios } from '../../../differential/failovers/scenarios.ts';
 
 const windowsMax = 3;
@@ -37,4 +38,15 @@ test.each(scenarios)('$name', async (scenario) => {
 
 test.each(reliableSeeds())('the scenario of seed %i', async (seed) => {
   expect(await lastingDifferences(drawnScenario(seed))).toEqual([]);
+});
+
+// Above, one fitting round in fifteen is enough, which controllers that give up a request after 5 s also achieve.
+test('in most rounds, controllers wait for a hanging request as long as the real ones', async () => {
+  const scenario = drawnScenario(20);
+  const row = 'longest pause of the controllers, ms';
+  const real = samplesOf(recorded('real', scenario.name), row);
+  expect(real[0]).toBeTypeOf('number');
+  await using bench = new Bench(startOwnCluster);
+  const pauses = samplesOf(await bench.measure(scenario, { count: 5 }), row);
+  expect(pauses.filter((pause) => fits(row, real, [pause])).length, `of ${pauses}`).toBeGreaterThanOrEqual(3);
 });
