@@ -24,13 +24,13 @@ export interface ListenersOptions {
   readonly checks$: Observable<readonly HealthCheck[]>;
   /** Emits addresses that cannot be served. */
   readonly silent$: Observable<string>;
-  readonly place: ProxyLocation;
+  readonly location: ProxyLocation;
   /** Returns the Service that has the address. */
   readonly serviceAt: (address: string) => Service | null;
 }
 
 export function listen$(options: ListenersOptions, api: Connect, context: StreamContext): Observable<Effect> {
-  const { inputs$, routes$, checks$, silent$, place } = options;
+  const { inputs$, routes$, checks$, silent$, location } = options;
   const happened$ = eventsOf(inputs$, 'forward').pipe(share());
   const failures$ = happened$.pipe(filter((event) => event.type === 'failed'));
   // Another program may release the port later, without a notification, so try again. A missing permission will not
@@ -42,7 +42,7 @@ export function listen$(options: ListenersOptions, api: Connect, context: Stream
   );
   const impossible$ = silent$.pipe(map((address): ForwardEvent => ({ type: 'failed', address, code: 'SCTP' })));
   const commands$ = merge(
-    routes$.pipe(map((changes): ForwardCommand => ({ type: 'setRoutes', changes: plainChanges(changes, place) }))),
+    routes$.pipe(map((changes): ForwardCommand => ({ type: 'setRoutes', changes: plainChanges(changes, location) }))),
     checks$.pipe(map((checks): ForwardCommand => ({ type: 'setChecks', checks }))),
     retries$,
   );
@@ -55,11 +55,11 @@ export function listen$(options: ListenersOptions, api: Connect, context: Stream
 /** Reports each failure once, until the address can be used again. */
 function failureLogs$(
   happened$: Observable<ForwardEvent>,
-  { serviceAt, place }: ListenersOptions,
+  { serviceAt, location }: ListenersOptions,
   api: Connect,
   { random, now, run$ }: StreamContext,
 ): Observable<never> {
-  const recorder = new EventRecorder({ component: 'kube-proxy', host: place.nodeName }, random.fork('events'));
+  const recorder = new EventRecorder({ component: 'kube-proxy', host: location.nodeName }, random.fork('events'));
   /** The uid of the Service with the reported failure, by address. */
   const failing = new Map<string, string>();
   const problemsOf = (event: ForwardEvent): EventWrite[] => {

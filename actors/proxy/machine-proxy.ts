@@ -47,21 +47,21 @@ export function machineProxy(
   api: Connect,
   context: StreamContext<ProxyArgs>,
 ): Observable<Effect | readonly Effect[]> {
-  const { args: place, args$ } = context;
-  let { published = [] } = place;
+  const { args: location, args$ } = context;
+  let { published = [] } = location;
   let tunnels = noTunnels;
   let isUnprivileged = false;
   const ofService = (state: ServiceState): readonly ServiceRoute[] => {
-    const routes = machineRoutes(state, place, published);
+    const routes = machineRoutes(state, location, published);
     return withTunnels(isUnprivileged ? withSubstitutes(routes) : routes, tunnels);
   };
   const ofMachine = (state: ServiceState | PodState): readonly ServiceRoute[] =>
     'pod' in state ? declaredRoutes(state, tunnels) : [...ofService(state), ...endpointRoutes(state, tunnels)];
-  const { machine } = place;
+  const { machine } = location;
   const published$ = args$.pipe(map((args) => args.published ?? []));
   const pods$ = machine === undefined ? of([]) : podStates$(api());
   const known = machine === undefined ? null : watchNodes(api());
-  const nodes = known ?? (place.hasAddresses ? watchNodeNames(api()) : null);
+  const nodes = known ?? (location.hasAddresses ? watchNodeNames(api()) : null);
   const tunnelsNow$ = machine === undefined || known === null ? of(noTunnels) : tunnels$(known, machine);
   const routes$ = combineLatest([published$, tunnelsNow$, isUnprivileged$(inputs$)]).pipe(
     distinctUntilChanged((left, right) => equalJson(left, right)),
@@ -74,13 +74,15 @@ export function machineProxy(
       return watch.routes$(ofMachine, hasOthers ? pods$ : of([]));
     }),
   );
-  const serviceAt = finderOf(watch, ofMachine, place);
+  const serviceAt = finderOf(watch, ofMachine, location);
   const silent$ = watch.states$.pipe(mergeMap((states) => states.flatMap(silentAddresses)));
   const listeners$ = merge(
     dialer$(inputs$, watch, context),
-    listen$({ inputs$, routes$, checks$: EMPTY, silent$, place, serviceAt }, api, context),
+    listen$({ inputs$, routes$, checks$: EMPTY, silent$, location, serviceAt }, api, context),
   );
-  return nodes === null || !place.hasAddresses ? listeners$ : merge(listeners$, reportedNodes$(inputs$, watch, nodes));
+  return nodes === null || !location.hasAddresses
+    ? listeners$
+    : merge(listeners$, reportedNodes$(inputs$, watch, nodes));
 }
 
 /** Emits false, and true when the system has refused a port for lack of privileges. */

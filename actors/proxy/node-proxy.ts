@@ -68,17 +68,17 @@ export function nodeProxy(
   api: Connect,
   context: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
-  const { args: place } = context;
-  const limits$ = connectionLimits$(place.nodeName, api, context);
-  const { machine } = place;
+  const { args: location } = context;
+  const limits$ = connectionLimits$(location.nodeName, api, context);
+  const { machine } = location;
   const tunnelsNow$ =
     machine === undefined
       ? of(noTunnels)
       : defer(() => tunnels$(watchNodes(api()), machine)).pipe(shareReplay({ bufferSize: 1, refCount: true }));
   const around$ = combineLatest([limits$, tunnelsNow$]).pipe(map(([limits, tunnels]) => ({ limits, tunnels })));
   const served$ = merge(programs$(inputs$, watch, around$, context), asked$(inputs$, watch, limits$, context));
-  if (!place.hasAddresses) return served$;
-  const ofNode: RoutesOf = (state) => nodeRoutes(state, place);
+  if (!location.hasAddresses) return served$;
+  const ofNode: RoutesOf = (state) => nodeRoutes(state, location);
   const portRoutes$ = tunnelsNow$.pipe(
     switchMap((tunnels) => watch.routes$((state) => withTunnels(ofNode(state), tunnels))),
   );
@@ -92,11 +92,11 @@ export function nodeProxy(
     {
       inputs$,
       routes$: areThere$.pipe(switchMap((exist) => (exist ? portRoutes$ : of(noRoutes)))),
-      checks$: areThere$.pipe(switchMap((exist) => (exist ? watch.healthChecks$(place) : of([])))),
+      checks$: areThere$.pipe(switchMap((exist) => (exist ? watch.healthChecks$(location) : of([])))),
       // The machine's proxy reports these addresses once for all nodes.
       silent$: EMPTY,
-      place,
-      serviceAt: finderOf(watch, ofNode, place),
+      location,
+      serviceAt: finderOf(watch, ofNode, location),
     },
     api,
     context,

@@ -18,7 +18,7 @@ import { untilProcessorIsFree, untilRoomForProcess } from './processors.ts';
 import { batches, sendBatch } from './warm-up.ts';
 
 interface Registered {
-  readonly place: Slot;
+  readonly slot: Slot;
   readonly registration: Registration;
 }
 
@@ -177,10 +177,10 @@ export class HostedCluster {
     const { name, ...shape } = this.#shape;
     const kept: KeptOptions = { profile: 'fast', dataDirectory: null, kubeconfigFile: null, ...shape };
     try {
-      const place = await findSlot(this.#home, name);
-      const registration = await register(this.#home, place.name, kept, cluster);
+      const slot = await findSlot(this.#home, name);
+      const registration = await register(this.#home, slot.name, kept, cluster);
       void registration.askedToStop.then(() => this.#end());
-      return { place, registration };
+      return { slot, registration };
     } catch (error) {
       process.stderr.write(`other commands cannot find this cluster: ${(error as Error).message}\n`);
       return null;
@@ -192,7 +192,7 @@ export class HostedCluster {
     this.#registered = this.#registered.then(async (registered) => {
       if (registered === null) return null;
       await registered.registration.close();
-      await releaseSlot(this.#home, registered.place);
+      await releaseSlot(this.#home, registered.slot);
       return null;
     });
     return this.#registered;

@@ -15,8 +15,8 @@ const shape = readEnvtestOptions(process.env);
 if (typeof shape === 'string') leave(`${name}: ${shape}\n`, 1);
 try {
   const folder = enterSocketFolder();
-  const place = { program, key: keyOf(shape), folder };
-  void (name === 'etcd' ? runEtcd(given, place) : runServer(given, place, typedIn));
+  const launchSite = { program, key: keyOf(shape), folder };
+  void (name === 'etcd' ? runEtcd(given, launchSite) : runServer(given, launchSite, typedIn));
 } catch (error) {
   leave(`${name}: ${(error as Error).message}\n`, 1);
 }

@@ -57,7 +57,7 @@ export class MetricPublisher {
     const value = canonicalQuantity(metric.value);
     if (value === undefined)
       throw new ArgumentError(`a metric's value must be a quantity such as 15 or 1500m, not ${metric.value}`);
-    const { key, kind, apiVersion } = await this.#place(metric);
+    const { key, kind, apiVersion } = await this.#locate(metric);
     const timestamp = timestampSeconds(this.#fabric.wallMs());
     const published: PublishedMetric = { value, timestamp, labels: metric.labels ?? {}, kind, apiVersion };
     await this.#store.put(key, JSON.stringify(published));
@@ -65,10 +65,10 @@ export class MetricPublisher {
 
   /** Removes a value. Resolves with false if there was none. */
   async withdraw(metric: MetricReference): Promise<boolean> {
-    return this.#store.delete((await this.#place(metric)).key);
+    return this.#store.delete((await this.#locate(metric)).key);
   }
 
-  async #place(
+  async #locate(
     metric: MetricReference,
   ): Promise<{ readonly key: string; readonly kind: string; readonly apiVersion: string }> {
     const { name, of, namespace = 'default', labels = {} } = metric;

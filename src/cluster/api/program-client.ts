@@ -49,7 +49,7 @@ export class ProgramClient {
     this.#fabric = fabric;
     this.#hasKubernetes = settings.kubernetes;
     this.parts = { bridge: this.#bridge, fabric, environment, random };
-    const probeMs = options.place?.timeoutMs ?? 0;
+    const probeMs = options.location?.timeoutMs ?? 0;
     const probeReplica = (to: StoreRef): Promise<unknown> =>
       this.#bridge.ask(to, { type: 'request', request: { type: 'readRevision' } }, probeMs);
     const probeServer = (to: ApiServerRef): Promise<unknown> =>

@@ -24,7 +24,7 @@ export interface ClientOptions {
   /** Is called with each reply. */
   readonly onReply?: (reply: unknown) => void;
   /** Default: the same place as all members, of which the client uses any. */
-  readonly place?: {
+  readonly location?: {
     /** Returns how long a message travels between the client and an actor, in milliseconds. */
     readonly delayMs: (path: string) => number;
     /** Chooses among servers that are equally near. */
@@ -124,8 +124,8 @@ export class ClientBridge implements ActorCalls {
    * election healthy servers fail too, so `probe` sends a read through `ask` to each avoided one, one at a time.
    */
   usable<Path extends string>(servers: readonly Path[], probe: (server: Path) => Promise<unknown>): readonly Path[] {
-    const { place } = this.#options;
-    if (place === undefined || servers.length === 0) return servers;
+    const { location } = this.#options;
+    if (location === undefined || servers.length === 0) return servers;
     const nowMs = this.#fabric.monotonicMs();
     const usableAtMs = (path: string): number => Math.max(nowMs, this.#avoidedUntilMs.get(path) ?? 0);
     for (const path of servers.filter((each) => usableAtMs(each) > nowMs && !this.#probed.has(each))) {
@@ -134,9 +134,9 @@ export class ClientBridge implements ActorCalls {
     }
     const soonestMs = Math.min(...servers.map(usableAtMs));
     const all = servers.filter((path) => usableAtMs(path) === soonestMs);
-    const leastMs = Math.min(...all.map(place.delayMs));
-    const nearest = all.filter((path) => place.delayMs(path) === leastMs);
-    return [nearest[place.number % nearest.length] as Path];
+    const leastMs = Math.min(...all.map(location.delayMs));
+    const nearest = all.filter((path) => location.delayMs(path) === leastMs);
+    return [nearest[location.number % nearest.length] as Path];
   }
 
   /** Puts the faults of this client between its sockets and the network of simulated pods. */
@@ -188,8 +188,8 @@ export class ClientBridge implements ActorCalls {
     if (this.#process.isClosed) await this.whenRunning(null);
     const endMs = this.#fabric.monotonicMs() + timeoutMs;
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
-    const { place } = this.#options;
-    const delayMs = place?.delayMs(to) ?? 0;
+    const { location } = this.#options;
+    const delayMs = location?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
     const requestMs = this.links.delayMs(to, true);
     const send = (withinMs: number) => {
@@ -200,10 +200,10 @@ export class ClientBridge implements ActorCalls {
     const unsent = requestMs > 0 && (await this.links.carry(requestMs, endMs, () => send(timeoutMs)));
     if (unsent) return this.whenRunning({ type: 'failed', failure: unsent });
     const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
-    const outcome = await send(Math.min(remainingMs, place?.timeoutMs ?? Infinity));
-    if (place !== undefined && cannotServe(outcome))
-      this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * place.timeoutMs);
-    else if (place !== undefined && outcome.type === 'reply') this.#avoidedUntilMs.delete(to);
+    const outcome = await send(Math.min(remainingMs, location?.timeoutMs ?? Infinity));
+    if (location !== undefined && cannotServe(outcome))
+      this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * location.timeoutMs);
+    else if (location !== undefined && outcome.type === 'reply') this.#avoidedUntilMs.delete(to);
     if (delayMs > 0) await this.#travel(delayMs);
     const replyMs = this.links.delayMs(to, false);
     if (replyMs > 0 && outcome.type === 'reply') {
@@ -223,7 +223,7 @@ export class ClientBridge implements ActorCalls {
     pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {
     const items$ = this.#bridge.stream(to, this.#signed(body), pacing);
-    const delayMs = this.#options.place?.delayMs(to) ?? 0;
+    const delayMs = this.#options.location?.delayMs(to) ?? 0;
     const arriving$ =
       delayMs === 0
         ? items$

@@ -86,7 +86,7 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     },
     listeners,
     designNode: (index, group) => designNode(blueprint, index, group),
-    places: {
+    resources: {
       open: (name) => listeners.open(name),
       clear: (name) => Promise.all([listeners.close(name), folder.eraseReplica(name)]).then(() => {}),
     },

@@ -89,7 +89,7 @@ export async function startCluster(
       machine,
     });
     await launch(cluster, backend, { count, sized });
-    for (const { service, ...place } of asked.publish) await cluster.publish(service, place);
+    for (const { service, ...address } of asked.publish) await cluster.publish(service, address);
     await applyStartManifests(manifests, cluster.api, asked.progress);
     cluster.announceReady(fabric.monotonicMs() - startedMs);
     return cluster;

@@ -53,7 +53,7 @@ export interface MastersSources {
   /** False if an etcd has the data. Then masters join and leave without a change of the store. */
   readonly hasReplicas: boolean;
   /** The port and the log of each master. */
-  readonly places: MasterResources;
+  readonly resources: MasterResources;
   /** Stops the actors of these threads in the order in which a cluster stops. */
   readonly end: (threads: readonly ThreadDesign[]) => Promise<void>;
   readonly emit: (event: ClusterEvent) => void;
@@ -275,7 +275,7 @@ export class Masters {
   }
 
   async #join(name: string, timeoutMs: number): Promise<void> {
-    const { roster, launcher, status, design, places } = this.#sources;
+    const { roster, launcher, status, design, resources } = this.#sources;
     const deadline = this.#deadline(timeoutMs);
     const what = `${name} to join`;
     const { store, api, control, others } = design(name);
@@ -298,7 +298,7 @@ export class Masters {
       await launcher.add(api);
       await launcher.add(control);
       for (const other of others) await launcher.add(other);
-      await places.open(name);
+      await resources.open(name);
       if (roster.has(name, 'apiserver'))
         await this.#until('timeout', what, deadline, async () =>
           (await status.isServing(name)) ? null : 'its API server is not ready',
@@ -340,12 +340,12 @@ export class Masters {
 
   /** Ends the threads of a master without a vote, and removes its log. */
   async #removeParts(name: string): Promise<void> {
-    const { roster, launcher, places } = this.#sources;
+    const { roster, launcher, resources } = this.#sources;
     await roster.set(name, 'abandoned');
     const { store, api, control, others } = this.#sources.design(name);
     await launcher.removeDesigns([...others, control, api, store]);
     await launcher.reconfigure('replicas');
-    await places.clear(name);
+    await resources.clear(name);
   }
 
   /** Finishes the removal of a master in the phase `abandoned`. */

@@ -83,18 +83,18 @@ function parse(text: string, path: string): SingleDocument {
 function normalize(
   value: unknown,
   schema: Schema,
-  place: SourceNode | undefined,
+  sourceNode: SourceNode | undefined,
   at: string,
   file: ConfigFile,
 ): unknown {
   if (typeof value === 'number' && schema.type === 'string')
-    return normalize(place?.source ?? String(value), schema, place, at, file);
+    return normalize(sourceNode?.source ?? String(value), schema, sourceNode, at, file);
   if (typeof value === 'string') return withAbsolutePath(value, at, file);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([key, inner]) => {
     const innerSchema = schema.items ?? schema.properties?.[key] ?? (schema.additionalProperties || {});
     const innerAt = at === '' ? key : `${at}.${key}`;
-    return [key, normalize(inner, innerSchema, place?.children.get(key), innerAt, file)] as const;
+    return [key, normalize(inner, innerSchema, sourceNode?.children.get(key), innerAt, file)] as const;
   });
   return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
 }

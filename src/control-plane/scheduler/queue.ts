@@ -30,7 +30,7 @@ interface Entry {
   pod: PodInfo;
   readonly enqueuedAtMs: MonotonicMs;
   order: number;
-  place: Subqueue;
+  subqueue: Subqueue;
   attempts: number;
   /** The end of its last back-off. */
   backoffUntilMs: MonotonicMs;
@@ -84,7 +84,7 @@ export class SchedulingQueue {
   }
 
   placeOf(uid: string): Subqueue | undefined {
-    return this.#entries.get(uid)?.place;
+    return this.#entries.get(uid)?.subqueue;
   }
 
   /** Returns the last version of a pod that is in the queue or in flight. */
@@ -101,16 +101,16 @@ export class SchedulingQueue {
       this.#activate(entry);
       return;
     }
-    const mayFit = known.place === 'unschedulable' && isSchedulingChange(known.pod, pod);
+    const mayFit = known.subqueue === 'unschedulable' && isSchedulingChange(known.pod, pod);
     known.pod = pod;
-    if (known.place === 'gated') this.#activate(known);
+    if (known.subqueue === 'gated') this.#activate(known);
     else if (mayFit) this.#release(known, nowMs);
   }
 
   /** Moves an unschedulable pod out of its wait, although no event could help it. */
   release(uid: string, nowMs: MonotonicMs): void {
     const entry = this.#entries.get(uid);
-    if (entry?.place === 'unschedulable') this.#release(entry, nowMs);
+    if (entry?.subqueue === 'unschedulable') this.#release(entry, nowMs);
   }
 
   /** Removes a pod that is gone or has a node. */
@@ -131,9 +131,9 @@ export class SchedulingQueue {
         return undefined;
       }
       const { entry, order } = turn;
-      if (entry.place !== 'active' || entry.order !== order || this.#entries.get(entry.pod.uid) !== entry) continue;
+      if (entry.subqueue !== 'active' || entry.order !== order || this.#entries.get(entry.pod.uid) !== entry) continue;
       this.#activeCount -= 1;
-      entry.place = 'inFlight';
+      entry.subqueue = 'inFlight';
       entry.attempts += 1;
       const { pod, enqueuedAtMs, attempts, releasedBy } = entry;
       return { pod, enqueuedAtMs, order, attempts, releasedBy };
@@ -143,7 +143,7 @@ export class SchedulingQueue {
   /** Takes back a popped pod that got no node. Does nothing if the pod was deleted. */
   giveBack(uid: string, reason: ReturnReason, nowMs: MonotonicMs): void {
     const entry = this.#entries.get(uid);
-    if (entry?.place !== 'inFlight') return;
+    if (entry?.subqueue !== 'inFlight') return;
     entry.backoffUntilMs = (nowMs + this.#backoffMs(entry.attempts)) as MonotonicMs;
     if (reason.type === 'failed') {
       this.#backOff(entry);
@@ -183,7 +183,7 @@ export class SchedulingQueue {
     for (;;) {
       const entry = this.#backoff.takeDue(nowMs);
       if (entry === undefined) break;
-      const isCurrent = this.#entries.get(entry.pod.uid) === entry && entry.place === 'backoff';
+      const isCurrent = this.#entries.get(entry.pod.uid) === entry && entry.subqueue === 'backoff';
       if (isCurrent && entry.backoffUntilMs <= nowMs) this.#activate(entry);
     }
     // Pods are sorted by the time at which they became unschedulable, so the first that has to stay ends the loop.
@@ -195,18 +195,18 @@ export class SchedulingQueue {
 
   /** Makes the pod active, unless a preEnqueue plugin holds it back. */
   #activate(entry: Entry): void {
-    const { place } = entry;
-    assert(place !== 'active' && place !== 'inFlight', 'only a pod that waits becomes active', { place });
+    const { subqueue } = entry;
+    assert(subqueue !== 'active' && subqueue !== 'inFlight', 'only a pod that waits becomes active', { subqueue });
     this.#leave(entry);
     for (const plugin of this.#pluginsOf(entry.pod).preEnqueue) {
       if (plugin.preEnqueue(entry.pod).type === 'success') continue;
-      entry.place = 'gated';
+      entry.subqueue = 'gated';
       entry.rejectors = new Set([plugin.name]);
       this.#gated.add(entry);
       return;
     }
     this.#lastOrder += 1;
-    entry.place = 'active';
+    entry.subqueue = 'active';
     entry.order = this.#lastOrder;
     this.#activeCount += 1;
     const { pod, enqueuedAtMs, order } = entry;
@@ -215,13 +215,13 @@ export class SchedulingQueue {
 
   #backOff(entry: Entry): void {
     this.#leave(entry);
-    entry.place = 'backoff';
+    entry.subqueue = 'backoff';
     this.#backoff.add(entry.backoffUntilMs, entry);
   }
 
   #park(entry: Entry, nowMs: MonotonicMs): void {
     this.#leave(entry);
-    entry.place = 'unschedulable';
+    entry.subqueue = 'unschedulable';
     entry.parkedAtMs = nowMs;
     this.#unschedulable.add(entry);
   }
@@ -232,7 +232,7 @@ export class SchedulingQueue {
   }
 
   #leave(entry: Entry): void {
-    if (entry.place === 'active') this.#activeCount -= 1;
+    if (entry.subqueue === 'active') this.#activeCount -= 1;
     this.#unschedulable.delete(entry);
     this.#gated.delete(entry);
     assert(this.#activeCount >= 0, 'a pod leaves the active queue once', { key: entry.pod.key });
@@ -260,7 +260,7 @@ function newEntry(pod: PodInfo, nowMs: MonotonicMs): Entry {
     pod,
     enqueuedAtMs: nowMs,
     order: 0,
-    place: 'gated',
+    subqueue: 'gated',
     attempts: 0,
     backoffUntilMs: nowMs,
     parkedAtMs: nowMs,

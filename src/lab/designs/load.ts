@@ -63,7 +63,7 @@ export async function runLoad(
   };
   const work = async (region: string, client: number): Promise<void> => {
     const delayMs = (path: string): number => delayBetween(regions, region, memberOf(path));
-    const { cluster, close } = whole.inspection.openClient({ place: { delayMs, number: client, timeoutMs } });
+    const { cluster, close } = whole.inspection.openClient({ location: { delayMs, number: client, timeoutMs } });
     const random = source.fork(`client ${client}`);
     const writes: Promise<unknown>[] = [];
     const operate = async (): Promise<Pick<Attempt<unknown>, 'type'>> => {

@@ -28,9 +28,9 @@ export function credentialsFor(
   { registry, repository }: ImageReference,
   entries: readonly RegistryEntry[],
 ): readonly Credential[] {
-  const place = { host: registryHostOf(registry), path: `/${repository}/` };
+  const address = { host: registryHostOf(registry), path: `/${repository}/` };
   return entries
-    .filter(({ key }) => matches(key, place))
+    .filter(({ key }) => matches(key, address))
     .toSorted((left, right) => right.key.length - left.key.length)
     .flatMap(({ credential }) => credential ?? []);
 }

@@ -191,8 +191,8 @@ function translation({ endpoints, affinityMs }: Route): string {
   const [first] = endpoints;
   if (endpoints.length === 1) return `ip protocol tcp dnat to ${first?.host}:${first?.port}`;
   const choice = affinityMs > 0 ? 'jhash ip saddr' : 'numgen inc';
-  const places = endpoints.map(({ host, port }, index) => `${index} : ${host} . ${port}`);
-  return `ip protocol tcp dnat to ${choice} mod ${endpoints.length} map { ${places.join(', ')} }`;
+  const mapEntries = endpoints.map(({ host, port }, index) => `${index} : ${host} . ${port}`);
+  return `ip protocol tcp dnat to ${choice} mod ${endpoints.length} map { ${mapEntries.join(', ')} }`;
 }
 
 /**

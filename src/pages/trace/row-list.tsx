@@ -46,12 +46,12 @@ export function RowList({ exploration }: { readonly exploration: Exploration }):
     expand(range);
   };
   const near = Array.from({ length: 2 * reach }, (_, offset) => top - reach + offset);
-  const drawn = [...new Set([...pinned, ...near])].filter((place) => place in listing).sort((a, b) => a - b);
-  const entries = drawn.flatMap((place, order) => {
-    const entry = listing[place] ?? 0;
-    const shared = { place, onKeyDown: step };
+  const drawn = [...new Set([...pinned, ...near])].filter((position) => position in listing).sort((a, b) => a - b);
+  const entries = drawn.flatMap((position, order) => {
+    const entry = listing[position] ?? 0;
+    const shared = { position, onKeyDown: step };
     return [
-      spacer((drawn[order - 1] ?? -1) + 1, place),
+      spacer((drawn[order - 1] ?? -1) + 1, position),
       typeof entry === 'number' ? (
         <Row key={entry} {...shared} row={rows[entry]} isSelected={entry === selected} onClick={() => select(entry)} />
       ) : (
@@ -59,7 +59,7 @@ export function RowList({ exploration }: { readonly exploration: Exploration }):
           key={`gap ${entry.range[0]}`}
           {...shared}
           gap={entry}
-          isLast={place === listing.length - 1}
+          isLast={position === listing.length - 1}
           onClick={() => open(entry)}
         />
       ),
@@ -75,21 +75,21 @@ export function RowList({ exploration }: { readonly exploration: Exploration }):
 
 interface EntryProps {
   /** The index in the listing. */
-  readonly place: number;
+  readonly position: number;
   readonly onClick: () => void;
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
 type RowProps = EntryProps & { readonly row: TraceRow | undefined; readonly isSelected: boolean };
 
-function Row({ row, place, isSelected, ...handlers }: RowProps): VNode | null {
+function Row({ row, position, isSelected, ...handlers }: RowProps): VNode | null {
   if (row === undefined) return null;
   const { type, number, atMs, from, to, text, isCause, fault, line, remarks = [] } = row;
   return (
     <button
       type="button"
       class={['entry', type, isCause && 'cause', fault].filter(Boolean).join(' ')}
-      data-place={place}
+      data-position={position}
       aria-current={isSelected}
       tabIndex={isSelected ? 0 : -1}
       {...handlers}
@@ -116,10 +116,10 @@ function routeText(from: string, to: string | undefined): string {
 
 type GapProps = EntryProps & { readonly gap: Gap; readonly isLast: boolean };
 
-function GapButton({ gap: { count }, place, isLast, ...handlers }: GapProps): VNode {
+function GapButton({ gap: { count }, position, isLast, ...handlers }: GapProps): VNode {
   return (
-    <button type="button" class="gap" data-place={place} {...handlers}>
-      Show {count.toLocaleString('en')} {place === 0 ? 'earlier' : isLast ? 'later' : 'in between'}
+    <button type="button" class="gap" data-position={position} {...handlers}>
+      Show {count.toLocaleString('en')} {position === 0 ? 'earlier' : isLast ? 'later' : 'in between'}
     </button>
   );
 }
@@ -128,16 +128,16 @@ function GapButton({ gap: { count }, place, isLast, ...handlers }: GapProps): VN
 function spacer(from: number, until: number): VNode | null {
   const count = until - from;
   const style = `height: calc(${count} * var(--entry))`;
-  return count === 0 ? null : <div key={`spacer ${from}`} data-place={from} data-count={count} style={style} />;
+  return count === 0 ? null : <div key={`spacer ${from}`} data-position={from} data-count={count} style={style} />;
 }
 
 /** Returns the places of the entries whose height differs from that of spacers, and that of the selected row. */
 function pinnedPlaces({ rows, listing, selected }: Exploration): readonly number[] {
-  const places: number[] = [];
-  listing.forEach((entry, place) => {
-    if (typeof entry !== 'number' || entry === selected || rows[entry]?.isCause) places.push(place);
+  const positions: number[] = [];
+  listing.forEach((entry, position) => {
+    if (typeof entry !== 'number' || entry === selected || rows[entry]?.isCause) positions.push(position);
   });
-  return places;
+  return positions;
 }
 
 /** Returns the place of the entry at the upper edge, which can be inside a spacer. */
@@ -146,8 +146,8 @@ function firstVisible(list: HTMLElement | null): number {
   const children = [...(list?.children ?? [])] as HTMLElement[];
   const child = children.findLast(({ offsetTop }) => offsetTop <= edge);
   if (child === undefined) return 0;
-  const { place = '0', count = '1' } = child.dataset;
-  return Number(place) + Math.floor((Number(count) * (edge - child.offsetTop)) / child.offsetHeight);
+  const { position = '0', count = '1' } = child.dataset;
+  return Number(position) + Math.floor((Number(count) * (edge - child.offsetTop)) / child.offsetHeight);
 }
 
 /** Scrolls the list to the selected row. `scrollIntoView` would scroll the page too, away from the slider in use. */

@@ -20,11 +20,11 @@ export class Log {
   }
 
   /** Writes a line in the format of klog: `I0131 12:00:00.000000       1 file.go:1] message`. */
-  info(place: string, message: string, severity: 'I' | 'E' = 'I'): void {
+  info(sourceLine: string, message: string, severity: 'I' | 'E' = 'I'): void {
     const now = new Date();
     const head = `${severity}${two(now.getUTCMonth() + 1)}${two(now.getUTCDate())} ${timeOf(now)}`;
     const micros = `${String(now.getUTCMilliseconds()).padStart(3, '0')}000`;
-    this.write(`${head}.${micros}       1 ${place}] ${message}\n`);
+    this.write(`${head}.${micros}       1 ${sourceLine}] ${message}\n`);
   }
 
   /** Writes text. Errors are ignored. */

@@ -50,9 +50,9 @@ export function lockContest(name: string, { waits }: { readonly waits: boolean }
     title: `lock ${JSON.stringify(name)}`,
     value: '',
     *enter(lease) {
-      const place = readQueueEntry((yield* transact((waits ? enqueue : enqueueIfFree)(queue, lease))).results);
-      if (place === null) return { type: 'taken' };
-      const { fence, isAlone } = place;
+      const entry = readQueueEntry((yield* transact((waits ? enqueue : enqueueIfFree)(queue, lease))).results);
+      if (entry === null) return { type: 'taken' };
+      const { fence, isAlone } = entry;
       return isAlone || (yield* waitUntilFirst(queue, fence)) ? { type: 'held', fence } : { type: 'expired' };
     },
   };
@@ -68,13 +68,13 @@ export function electionContest(name: string, candidate: string): Contest {
     value: candidate,
     *enter(lease) {
       const entered = yield* transact(campaignOrEnqueue(key, queue, utf8(candidate), lease));
-      const place = readCandidateEntry(entered);
-      if (place === null) {
+      const entry = readCandidateEntry(entered);
+      if (entry === null) {
         const outcome = readCampaign(key, lease, entered);
         assert(outcome.type === 'held', 'a candidate without a place in the queue leads', { key });
         return outcome;
       }
-      const { fence, isAlone } = place;
+      const { fence, isAlone } = entry;
       if (!isAlone && !(yield* waitUntilFirst(queue, fence))) return { type: 'expired' };
       const { keyValues, revision } = yield* read({ type: 'range', query: keyQuery(key), serializable: true });
       if (keyValues[0] !== undefined) yield { type: 'wait', ahead: keyValues[0], revision };

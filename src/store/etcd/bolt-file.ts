@@ -75,7 +75,7 @@ class Pages {
       const at = headerBytes + index * elementBytes;
       const child = children[index];
       const sizes = child === undefined ? [0, dataAt - at, key.length, value.length] : [dataAt - at, key.length];
-      for (const [place, size] of sizes.entries()) view.setUint32(at + place * 4, size, true);
+      for (const [field, size] of sizes.entries()) view.setUint32(at + field * 4, size, true);
       if (child === undefined) mark(view, at);
       else view.setBigUint64(at + 8, BigInt(child.page), true);
       bytes.set(key, dataAt);

@@ -128,10 +128,10 @@ function judge(
 }
 
 function templateOf(resource: string, object: AnyObject): PodLike | undefined {
-  let place: unknown = object;
+  let holder: unknown = object;
   for (const name of templates[resource] ?? [])
-    place = (place as Readonly<Record<string, unknown>> | undefined)?.[name];
-  return place as PodLike | undefined;
+    holder = (holder as Readonly<Record<string, unknown>> | undefined)?.[name];
+  return holder as PodLike | undefined;
 }
 
 /**

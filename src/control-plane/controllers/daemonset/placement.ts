@@ -47,8 +47,8 @@ export function slotsOf(
   }
   return nodes.flatMap((node): NodeSlot[] => {
     const name = nameOf(node);
-    const place = { name, eligibility: judge(node), pods: (byNode.get(name) ?? []).sort(byAge) };
-    return place.eligibility.shouldRun || place.pods.length > 0 ? [place] : [];
+    const nodeSlot = { name, eligibility: judge(node), pods: (byNode.get(name) ?? []).sort(byAge) };
+    return nodeSlot.eligibility.shouldRun || nodeSlot.pods.length > 0 ? [nodeSlot] : [];
   });
 }
 

@@ -34,12 +34,12 @@ export interface Judge {
   readonly ofAccount: (namespace: string, name: string) => Judge;
 }
 
-const place = 'kubernetes.authorization';
-const authorizer = `${place}.Authorizer`;
-const pathCheck = `${place}.PathCheck`;
-const groupCheck = `${place}.GroupCheck`;
-const resourceCheck = `${place}.ResourceCheck`;
-const decision = `${place}.Decision`;
+const packageName = 'kubernetes.authorization';
+const authorizer = `${packageName}.Authorizer`;
+const pathCheck = `${packageName}.PathCheck`;
+const groupCheck = `${packageName}.GroupCheck`;
+const resourceCheck = `${packageName}.ResourceCheck`;
+const decision = `${packageName}.Decision`;
 const anything: AccessRequest = {
   verb: '',
   path: '',

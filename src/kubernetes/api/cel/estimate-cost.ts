@@ -128,13 +128,13 @@ class Estimator {
   /** Returns the size at a path, without its first step. If the schema sets no limit, the size is zero. */
   #sizeAt(path: readonly string[]): SizeRange | undefined {
     if (path.length === 0) return undefined;
-    let place = this.#root;
+    let cursor = this.#root;
     for (const step of path.slice(1)) {
-      const next = stepInto(place, step);
+      const next = stepInto(cursor, step);
       if (next === undefined) return undefined;
-      place = next;
+      cursor = next;
     }
-    return { min: 0, max: place.sizeMax ?? 0 };
+    return { min: 0, max: cursor.sizeMax ?? 0 };
   }
 
   #name(node: Node, locals: Locals): Estimate {

@@ -234,7 +234,7 @@ function optionalValue(value: CelValue): CelValue | undefined {
 }
 
 function lookUp(scope: Scope | null, name: string): CelValue {
-  for (let place = scope; place !== null; place = place.outer) if (place.name === name) return place.value;
+  for (let binding = scope; binding !== null; binding = binding.outer) if (binding.name === name) return binding.value;
   if (typeNames.has(name)) return new TypeValue(name);
   throw new EvaluationError(`no such attribute(s): ${name}`);
 }

@@ -9,7 +9,7 @@ import { type CelValue, EvaluationError, listItems, noOverload } from './values.
 /** White space as Go defines it: without the byte order mark, but with the next line character (U+0085). */
 const outerSpace = /^(?:(?!\ufeff)[\s\u0085])+|(?:(?!\ufeff)[\s\u0085])+$/g;
 
-function place(index: bigint, count: number): number {
+function checkedIndex(index: bigint, count: number): number {
   if (index < 0n || index > BigInt(count)) throw new EvaluationError(`index out of range: ${index}`);
   return Number(index);
 }
@@ -21,7 +21,7 @@ function place(index: bigint, count: number): number {
 function slice(text: string, from: bigint, to: bigint): string {
   const characters = [...text];
   if (from > to) throw new EvaluationError(`invalid substring range. start: ${from}, end: ${to}`);
-  return characters.slice(place(from, characters.length), place(to, characters.length)).join('');
+  return characters.slice(checkedIndex(from, characters.length), checkedIndex(to, characters.length)).join('');
 }
 
 function lengthOf(text: string): bigint {
@@ -32,7 +32,7 @@ function indexOf(text: string, part: string, from = 0n): bigint {
   const characters = [...text];
   if (part === '') return from;
   if (from >= BigInt(characters.length)) return -1n;
-  const start = characters.slice(0, place(from, characters.length)).join('').length;
+  const start = characters.slice(0, checkedIndex(from, characters.length)).join('').length;
   const found = text.indexOf(part, start);
   return found === -1 ? -1n : lengthOf(text.slice(0, found));
 }
@@ -41,7 +41,9 @@ function lastIndexOf(text: string, part: string, from?: bigint): bigint {
   const characters = [...text];
   if (part === '') return from ?? BigInt(characters.length);
   if (from !== undefined && from >= BigInt(characters.length)) return -1n;
-  const start = characters.slice(0, from === undefined ? undefined : place(from, characters.length)).join('').length;
+  const start = characters
+    .slice(0, from === undefined ? undefined : checkedIndex(from, characters.length))
+    .join('').length;
   const found = text.lastIndexOf(part, start);
   return found === -1 ? -1n : lengthOf(text.slice(0, found));
 }

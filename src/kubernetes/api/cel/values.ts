@@ -267,9 +267,9 @@ export function joinLists(left: CelValue, right: CelValue): CelValue {
     for (const other of others) if (!found.some((item) => equalValues(item, other))) found.push(other);
     return new KeyedList([...items, ...found.slice(left.findable.length)], null, found);
   }
-  const places = new Map(items.map((item, index) => [keyOf(item), index]));
+  const positions = new Map(items.map((item, index) => [keyOf(item), index]));
   const merged = [...items];
-  for (const other of others) merged[places.get(keyOf(other)) ?? merged.length] = other;
+  for (const other of others) merged[positions.get(keyOf(other)) ?? merged.length] = other;
   return new KeyedList(merged, keyOf);
 }
 

@@ -72,18 +72,18 @@ function applyOperation(document: Document, operation: JsonObject): string | und
   if (op === 'move' || op === 'copy') return transfer(document, op, textOf(operation, 'from'), path);
   if (path === '' && op === 'test') return equalJson(document.root, value) ? undefined : untrue(path);
   if (path === '' && op === 'replace') return replaceAll(document, value);
-  const place = locate(document, path);
-  if (place === undefined)
+  const location = locate(document, path);
+  if (location === undefined)
     return `${op} operation does not apply: doc is missing path: ${JSON.stringify(path)}: ${missing}`;
-  if (op === 'add') return within(op, path, add(place, value));
-  if (op === 'remove') return within(op, path, remove(place));
-  const found = read(place);
+  if (op === 'add') return within(op, path, add(location, value));
+  if (op === 'remove') return within(op, path, remove(location));
+  const found = read(location);
   if (op === 'test') {
     if ('problem' in found) return within(op, path, found.problem);
     return equalJson(found.value ?? null, value) ? undefined : untrue(path);
   }
   if ('problem' in found) return `replace operation does not apply: doc is missing key: ${path}: ${missing}`;
-  write(place, value);
+  write(location, value);
   return undefined;
 }
 

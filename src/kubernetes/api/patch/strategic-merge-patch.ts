@@ -172,17 +172,17 @@ function mergeItems(
   name: string,
   shape: PatchShape | undefined,
 ): void {
-  const places = new Map<Identity, number>();
+  const positions = new Map<Identity, number>();
   for (const [index, item] of items.entries()) {
     const identity = identityOf(item, mergeKey);
-    if (!places.has(identity)) places.set(identity, index);
+    if (!positions.has(identity)) positions.set(identity, index);
   }
   for (const change of changes) {
     const identity = keyed(change, mergeKey, name);
-    const index = places.get(identity) ?? items.length;
+    const index = positions.get(identity) ?? items.length;
     const existing = items[index];
     items[index] = isJsonObject(existing) ? mergeObjects(existing, change, shape) : cloneJson(change);
-    places.set(identity, index);
+    positions.set(identity, index);
   }
 }
 

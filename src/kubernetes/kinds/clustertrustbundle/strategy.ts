@@ -43,12 +43,12 @@ function validateBundle(bundle: string): FieldError[] {
     type === 'CERTIFICATE' ? [] : [problem(`entry ${index} has bad block type: ${type}`)],
   );
   if (errors.length > 0) return errors;
-  const places = new Map<string, number[]>();
+  const positions = new Map<string, number[]>();
   for (const [index, [, , content = '']] of blocks.entries()) {
     const key = content.replaceAll(/\s/g, '');
-    if (places.get(key)?.push(index) === undefined) places.set(key, [index]);
+    if (positions.get(key)?.push(index) === undefined) positions.set(key, [index]);
   }
-  return [...places.values()]
+  return [...positions.values()]
     .filter((indices) => indices.length > 1)
     .map((indices) => problem(`duplicate trust anchor (indices [${indices.join(' ')}])`));
 }

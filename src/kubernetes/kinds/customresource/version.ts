@@ -164,16 +164,16 @@ export function valueAt(object: KubeObject, path: string): Json | undefined {
 
 /** Sets the value at a path of plain fields and creates missing objects on the path. The caller must own `object`. */
 export function setValueAt(object: JsonObject, names: readonly string[], value: Json): void {
-  let place = object;
+  let holder = object;
   for (const name of names.slice(0, -1)) {
-    const inner = fieldOf(place, name);
-    if (typeof inner === 'object' && inner !== null && !Array.isArray(inner)) place = inner;
+    const inner = fieldOf(holder, name);
+    if (typeof inner === 'object' && inner !== null && !Array.isArray(inner)) holder = inner;
     else {
       const fresh: JsonObject = {};
-      place[name] = fresh;
-      place = fresh;
+      holder[name] = fresh;
+      holder = fresh;
     }
   }
   const last = names.at(-1);
-  if (last !== undefined) place[last] = value;
+  if (last !== undefined) holder[last] = value;
 }

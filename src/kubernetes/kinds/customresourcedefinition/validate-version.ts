@@ -143,12 +143,12 @@ function validateSubresources({ subresources }: DefinitionVersion, path: string)
 }
 
 function validateScale(scale: ScalePaths, path: string): FieldError[] {
-  const places: readonly (readonly [keyof ScalePaths, readonly string[]])[] = [
+  const allowedPaths: readonly (readonly [keyof ScalePaths, readonly string[]])[] = [
     ['specReplicasPath', ['.spec.']],
     ['statusReplicasPath', ['.status.']],
     ['labelSelectorPath', ['.spec.', '.status.']],
   ];
-  return places.flatMap(([field, roots]) => {
+  return allowedPaths.flatMap(([field, roots]) => {
     const text = scale[field] ?? '';
     const fieldPath = child(path, field);
     if (roots.some((root) => text.startsWith(root)) || (text === '' && field === 'labelSelectorPath')) return [];

@@ -121,26 +121,26 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
 type Amounts = Readonly<Partial<Record<AmountField, string>>>;
 
 function contradictions(name: string, amounts: Amounts, path: string): FieldError[] {
-  const place = (field: AmountField): string => at(child(path, field), name);
+  const pathOf = (field: AmountField): string => at(child(path, field), name);
   const errors = orders.flatMap(([lower, upper, field, shown, detail]) => {
     const low = amounts[lower];
     const high = amounts[upper];
     if (low === undefined || high === undefined || nanosIn(low) <= nanosIn(high)) return [];
-    return [invalid(place(field), amounts[shown], detail.replace('%', low).replace('%', high))];
+    return [invalid(pathOf(field), amounts[shown], detail.replace('%', low).replace('%', high))];
   });
   const { min, max, default: limit, defaultRequest: request, maxLimitRequestRatio: ratio } = amounts;
   if (ratio !== undefined) {
     const factor = Number(nanosIn(ratio)) / 1e9;
     const most = Number(nanosIn(max)) / Number(nanosIn(min));
-    if (factor < 1) errors.push(invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is less than 1`));
+    if (factor < 1) errors.push(invalid(pathOf('maxLimitRequestRatio'), ratio, `ratio ${ratio} is less than 1`));
     if (min !== undefined && max !== undefined && factor > most) {
       const shown = `${Object.is(most, -0) ? '-' : ''}${most.toFixed(6)}`;
-      errors.push(invalid(place('maxLimitRequestRatio'), ratio, `ratio ${ratio} is greater than max/min = ${shown}`));
+      errors.push(invalid(pathOf('maxLimitRequestRatio'), ratio, `ratio ${ratio} is greater than max/min = ${shown}`));
     }
   }
   if (limit !== undefined && request !== undefined && !isOvercommittable(name) && nanosIn(limit) !== nanosIn(request)) {
     const detail = `default value ${limit} must equal to defaultRequest value ${request} in ${name}`;
-    errors.push(invalid(place('defaultRequest'), request, detail));
+    errors.push(invalid(pathOf('defaultRequest'), request, detail));
   }
   return errors;
 }

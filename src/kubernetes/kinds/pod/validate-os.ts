@@ -35,8 +35,8 @@ export function validateOperatingSystem(spec: PodSpec, path: string): FieldError
         .map((field) => child(holder.path, `securityContext.${field}`)),
     );
   if (name === 'linux') {
-    const places = contextFields((field) => field === 'windowsOptions');
-    return places.map((fieldPath) => forbiddenField(fieldPath, 'windows options cannot be set for a linux pod'));
+    const fieldPaths = contextFields((field) => field === 'windowsOptions');
+    return fieldPaths.map((fieldPath) => forbiddenField(fieldPath, 'windows options cannot be set for a linux pod'));
   }
   if (name !== 'windows') return [notSupported(child(path, 'os'), name, ['linux', 'windows'])];
   return [

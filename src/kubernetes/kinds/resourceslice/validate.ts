@@ -16,7 +16,7 @@ const devicesMax = 128;
 /** The maximum number of devices if any of them has taints or uses shared counters. */
 const intricateDevicesMax = 64;
 const counterSetsMax = 8;
-const places = '`nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection`';
+const fieldNames = '`nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection`';
 const devicePlaces =
   'exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec';
 const misplaced =
@@ -31,7 +31,7 @@ export function validateSlice(spec: Partial<ResourceSliceSpec>, former?: Resourc
     ...checkedTruth('spec.perDeviceNodeSelection', perDeviceNodeSelection),
   );
   const reach = [...reachOf(spec), ...(perDeviceNodeSelection === true ? ['`perDeviceNodeSelection`'] : [])];
-  const choice = `exactly one of ${places} is required`;
+  const choice = `exactly one of ${fieldNames} is required`;
   if (reach.length === 0) errors.push(required('spec', choice));
   if (reach.length > 1) errors.push(invalid('spec', `{${reach.join(', ')}}`, `${choice}, but multiple fields are set`));
   if (sharedCounters !== undefined && devices !== undefined) {

@@ -83,21 +83,21 @@ function overlaps(volume: string, kind: string, entries: readonly Entry[]): read
   const found: string[] = [];
   const root: PathNode = { inside: new Map(), own: [], all: [] };
   for (const entry of entries) {
-    let place = root;
+    let cursor = root;
     const earlier: Entry[] = [];
     for (const part of trimRight(entry.path, '/').split('/')) {
-      const next = place.inside.get(part) ?? { inside: new Map(), own: [], all: [] };
-      place.inside.set(part, next);
-      earlier.push(...place.own);
-      place = next;
-      place.all.push(entry);
+      const next = cursor.inside.get(part) ?? { inside: new Map(), own: [], all: [] };
+      cursor.inside.set(part, next);
+      earlier.push(...cursor.own);
+      cursor = next;
+      cursor.all.push(entry);
     }
-    for (const other of [...earlier, ...place.all]) {
+    for (const other of [...earlier, ...cursor.all]) {
       if (other === entry) continue;
       found.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${shown(entry)} with ${shown(other)}`);
       if (found.length === overlapsMax) return found;
     }
-    place.own.push(entry);
+    cursor.own.push(entry);
   }
   return found;
 }

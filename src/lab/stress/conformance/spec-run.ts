@@ -115,11 +115,11 @@ export class SpecRun implements Scene {
     if (!isNamespaced(object)) this.#created.add(`${kind.toLowerCase()}/${name}`);
     const exists = (outcome: Attempt<unknown>): boolean =>
       outcome.type === 'done' || reasonOf(outcome) === 'AlreadyExists';
-    await this.#send(`${kind} ${name} is not created`, () => this.#api.create(object, this.#place), exists);
+    await this.#send(`${kind} ${name} is not created`, () => this.#api.create(object, this.#scope), exists);
   }
 
   async refuse(code: number, kind: Kind, name: string, fields: object): Promise<void> {
-    const create = (): Promise<unknown> => this.#api.create(manifest(kind, { name }, fields), this.#place);
+    const create = (): Promise<unknown> => this.#api.create(manifest(kind, { name }, fields), this.#scope);
     const hasResponse = (outcome: Attempt<unknown>): boolean => {
       if (outcome.type === 'done') this.expectations.violation ??= `${kind} ${name} was not refused`;
       return outcome.type === 'done' || (outcome.error instanceof StatusError && outcome.error.status.code === code);
@@ -128,7 +128,7 @@ export class SpecRun implements Scene {
   }
 
   patch(kind: Kind, name: string, patch: object, subresource = ''): Promise<void> {
-    const options = { ...this.#place, type: 'strategic', subresource } as const;
+    const options = { ...this.#scope, type: 'strategic', subresource } as const;
     // A patch that removes the last finalizer finds no object if the client has to repeat it.
     const send = (): Promise<unknown> => unlessAbsent(this.#api.patch(`${kind}/${name}`, patch, options));
     return this.#send(`${kind} ${name} is not patched`, send);
@@ -136,7 +136,7 @@ export class SpecRun implements Scene {
 
   delete(kind: Kind, name: string, options: object = {}): Promise<void> {
     const body = { propagationPolicy: 'Background', ...options };
-    const remove = (): Promise<unknown> => unlessAbsent(this.#api.delete(`${kind}/${name}`, { ...this.#place, body }));
+    const remove = (): Promise<unknown> => unlessAbsent(this.#api.delete(`${kind}/${name}`, { ...this.#scope, body }));
     return this.#send(`${kind} ${name} is not deleted`, remove);
   }
 
@@ -149,7 +149,7 @@ export class SpecRun implements Scene {
 
   async awaitEvent(reason: string): Promise<void> {
     const isSeen = async (): Promise<boolean> => {
-      const events = await attempt(() => this.#api.list<{ readonly reason?: string }>('events', this.#place));
+      const events = await attempt(() => this.#api.list<{ readonly reason?: string }>('events', this.#scope));
       return events.type === 'done' && events.value.some((event) => event.reason === reason);
     };
     if (!(await poll(this.#around.workload.cluster, isSeen, Boolean, eventWaitMs)))
@@ -165,7 +165,7 @@ export class SpecRun implements Scene {
     return this.#around.workload.cluster.api;
   }
 
-  get #place(): { readonly namespace: string } {
+  get #scope(): { readonly namespace: string } {
     return { namespace: this.namespace };
   }
 

@@ -106,13 +106,13 @@ export class PodSandbox {
     const { nodeName, resolver } = this.#facts;
     const names = resolver === undefined ? null : podResolverOf(pod, resolver);
     for (const problem of names?.problems ?? []) pass.event('Warning', 'DNSConfigForming', problem);
-    const place = {
+    const location = {
       nodeName,
       podIp: isHostNetwork ? null : this.#poolIp,
       runtimeHandler,
       ...(names === null ? {} : { resolver: names.settings }),
     };
-    const verdict = sandboxConfigOf(pod, place, this.#attempt);
+    const verdict = sandboxConfigOf(pod, location, this.#attempt);
     if (verdict.type === 'impossible') this.#failed(verdict.message, this.#facts.limits.configRetryMs, pass);
     else this.#run(verdict.config, pass);
   }

@@ -14,10 +14,10 @@ export class PodPorts {
 
   /** Listens for a pod. The pod also starts if its host ports are not available. */
   open(sandbox: string, spec: SandboxSpec): Promise<void> {
-    const places = hostPortBindings(spec.portMappings, this.#boundAddress(spec.address), this.#boundAddress(null))
+    const bindings = hostPortBindings(spec.portMappings, this.#boundAddress(spec.address), this.#boundAddress(null))
       .filter(({ host, port, endpoint }) => host !== endpoint.host || port !== endpoint.port)
       .map((binding) => ({ ...binding, isRequired: false }));
-    return this.#ports.open(sandbox, places);
+    return this.#ports.open(sandbox, bindings);
   }
 
   close(sandbox: string): void {

@@ -90,8 +90,8 @@ export function settingsOf(directives: readonly Directive[]): Settings {
   const unknown: string[] = [];
   const upstreams = new Map<string, readonly string[]>();
   const servers: Server[] = [];
-  const note = ({ name, place }: Directive): void => {
-    if (!withoutEffect.test(name)) unknown.push(`"${name}" in ${place}`);
+  const note = ({ name, sourceLine }: Directive): void => {
+    if (!withoutEffect.test(name)) unknown.push(`"${name}" in ${sourceLine}`);
   };
   for (const directive of directives) {
     if (directive.name !== 'http') {
@@ -108,11 +108,11 @@ export function settingsOf(directives: readonly Directive[]): Settings {
   return { servers, upstreams, unknown };
 }
 
-function addressesOf({ block, place }: Directive): readonly string[] {
+function addressesOf({ block, sourceLine }: Directive): readonly string[] {
   const addresses = (block ?? []).flatMap(({ name, args }) =>
     name === 'server' && args[0] !== undefined ? [args[0]] : [],
   );
-  if (addresses.length === 0) throw new ConfigurationError(`no servers are inside upstream in ${place}`);
+  if (addresses.length === 0) throw new ConfigurationError(`no servers are inside upstream in ${sourceLine}`);
   return addresses;
 }
 
@@ -141,38 +141,38 @@ function serverOf({ block }: Directive, outer: Scope, note: (directive: Directiv
  * Parses `80`, `127.0.0.1:80`, `[::]:80`, `*:80`. The address is always that of the pod, so a second address with the
  * same port adds nothing.
  */
-function listenOf({ args, place }: Directive): readonly Listen[] {
+function listenOf({ args, sourceLine }: Directive): readonly Listen[] {
   const [target = '', ...more] = args;
   if (target.startsWith('unix:'))
-    throw new ConfigurationError(`there are no sockets in files: "listen ${target}" in ${place}`);
+    throw new ConfigurationError(`there are no sockets in files: "listen ${target}" in ${sourceLine}`);
   const digits = /^\d+$/.test(target) ? target : (/:(\d+)$/.exec(target)?.[1] ?? '80');
   const port = Number(digits);
   if (port < 1 || port > 65_535)
-    throw new ConfigurationError(`invalid port in "${target}" of the "listen" directive in ${place}`);
+    throw new ConfigurationError(`invalid port in "${target}" of the "listen" directive in ${sourceLine}`);
   return [{ port, isSecure: more.includes('ssl'), isDefault: more.includes('default_server') }];
 }
 
 function locationsOf(directive: Directive, outer: Scope, note: (directive: Directive) => void): readonly Location[] {
-  const { args, block, place } = directive;
+  const { args, block, sourceLine } = directive;
   const [first = '', second] = args;
   const [modifier, path] = second === undefined ? ['', first] : [first, second];
   if (!['', '=', '^~', '~', '~*'].includes(modifier))
-    throw new ConfigurationError(`invalid location modifier "${modifier}" in ${place}`);
+    throw new ConfigurationError(`invalid location modifier "${modifier}" in ${sourceLine}`);
   const inner: Directive[] = [];
   // Settings that replace the files of a location are not inherited.
   const own = { ...outer, proxyPass: null, fixedResponse: null, alias: null, tryFiles: null, rewrites: [] };
   const scope = scopeOf(own, block ?? [], (each) => (each.name === 'location' ? inner.push(each) : note(each)));
   const isPattern = modifier.startsWith('~');
   const type = isPattern ? '~' : modifier === '' ? 'prefix' : (modifier as '=' | '^~');
-  const pattern = isPattern ? patternOf(path, modifier === '~*' ? 'i' : '', place) : null;
+  const pattern = isPattern ? patternOf(path, modifier === '~*' ? 'i' : '', sourceLine) : null;
   return [{ type, path, pattern, scope }, ...inner.flatMap((each) => locationsOf(each, scope, note))];
 }
 
-function patternOf(text: string, flags: string, place: string): RegExp {
+function patternOf(text: string, flags: string, sourceLine: string): RegExp {
   try {
     return new RegExp(text, flags);
   } catch (error) {
-    throw new ConfigurationError(`${(error as Error).message} in ${place}`, { cause: error });
+    throw new ConfigurationError(`${(error as Error).message} in ${sourceLine}`, { cause: error });
   }
 }
 
@@ -187,7 +187,7 @@ function scopeOf(outer: Scope, directives: readonly Directive[], other: (directi
   const headers: AddedHeader[] = [];
   const proxyHeaders: [string, string][] = [];
   const rewrites: Rewrite[] = [];
-  const readers: Readonly<Record<string, (args: readonly string[], place: string) => void>> = {
+  const readers: Readonly<Record<string, (args: readonly string[], sourceLine: string) => void>> = {
     root: ([path = '']) => (scope.root = path),
     alias: ([path = '']) => (scope.alias = path),
     index: (names) => (scope.index = names),
@@ -203,20 +203,20 @@ function scopeOf(outer: Scope, directives: readonly Directive[], other: (directi
       const codes = args.slice(0, -1).filter((each) => /^\d+$/.test(each));
       scope.errorPages = new Map([...scope.errorPages, ...codes.map((code) => [Number(code), page] as const)]);
     },
-    return: ([first = '', second], place) => {
+    return: ([first = '', second], sourceLine) => {
       if (scope.fixedResponse !== null) return;
       const isStatus = /^\d{3}$/.test(first);
       if (!isStatus && !/^(https?:|\$scheme)/.test(first))
-        throw new ConfigurationError(`invalid return code "${first}" in ${place}`);
+        throw new ConfigurationError(`invalid return code "${first}" in ${sourceLine}`);
       scope.fixedResponse = isStatus ? [Number(first), second ?? ''] : [302, first];
     },
-    rewrite: ([pattern = '', replacement = '', flag = ''], place) =>
-      rewrites.push({ pattern: patternOf(pattern, '', place), replacement, flag }),
+    rewrite: ([pattern = '', replacement = '', flag = ''], sourceLine) =>
+      rewrites.push({ pattern: patternOf(pattern, '', sourceLine), replacement, flag }),
   };
   for (const directive of directives) {
     const read = Object.hasOwn(readers, directive.name) ? readers[directive.name] : undefined;
     if (read === undefined) other(directive);
-    else read(directive.args, directive.place);
+    else read(directive.args, directive.sourceLine);
   }
   if (headers.length > 0) scope.headers = headers;
   if (proxyHeaders.length > 0) scope.proxyHeaders = proxyHeaders;

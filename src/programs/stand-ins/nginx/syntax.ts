@@ -9,7 +9,7 @@ export interface Directive {
   /** The directives in its block, or null if it ends with a semicolon. */
   readonly block: readonly Directive[] | null;
   /** The position for messages: `/etc/nginx/nginx.conf:12`. */
-  readonly place: string;
+  readonly sourceLine: string;
 }
 
 /** The configuration is invalid, or it needs a missing feature that would change what is served. */
@@ -67,15 +67,15 @@ export function parseConfiguration(text: string, file: string): readonly Directi
     }
   };
   const parseDirective = (first: Token): Directive => {
-    const place = `${file}:${first.line}`;
+    const sourceLine = `${file}:${first.line}`;
     const args: string[] = [];
     for (let token = tokens.shift(); token !== undefined; token = tokens.shift()) {
-      if (isMark(token, ';')) return { name: first.text, args, block: null, place };
-      if (isMark(token, '{')) return { name: first.text, args, block: parseBlock(true), place };
+      if (isMark(token, ';')) return { name: first.text, args, block: null, sourceLine };
+      if (isMark(token, '{')) return { name: first.text, args, block: parseBlock(true), sourceLine };
       if (isMark(token, '}')) break;
       args.push(token.text);
     }
-    throw new ConfigurationError(`directive "${first.text}" is not terminated by ";" in ${place}`);
+    throw new ConfigurationError(`directive "${first.text}" is not terminated by ";" in ${sourceLine}`);
   };
   return parseBlock(false);
 }

@@ -103,9 +103,9 @@ export class WriteTurn {
    * response. `draft` is only called if a change waits.
    */
   pass(draft: () => TurnVersion): void {
-    const place = this.#ticket;
-    if (place === null || place.queue.signals.length === 1 || place.queue.open >= openWritesMax) return;
-    const { queue, signal } = place;
+    const joined = this.#ticket;
+    if (joined === null || joined.queue.signals.length === 1 || joined.queue.open >= openWritesMax) return;
+    const { queue, signal } = joined;
     const version = draft();
     queue.latest = version;
     queue.open += 1;

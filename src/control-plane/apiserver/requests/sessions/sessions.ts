@@ -105,9 +105,9 @@ export class Sessions {
     const isPort = session.target.type === 'reach' && api.port !== null;
     const target = isPort ? ({ type: 'connect', port: api.port } as const) : session.target;
     const request: SessionRequest = { ...session, target, sessionId: api.sessionId };
-    const place = { to, request, credit: opening.credit };
+    const route = { to, request, credit: opening.credit };
     const counted = openStream(this.#environment, api.request, opening.sinceMs, 101);
-    return this.#relays.open(stream, place, this.#reader(stream, api.request.subresource), counted);
+    return this.#relays.open(stream, route, this.#reader(stream, api.request.subresource), counted);
   }
 
   /**

@@ -130,10 +130,10 @@ export function knownOf({ stored, namespace, name, object, createRevision, revis
 
 function isAbout(
   { involvedObject }: Event,
-  { kind, name, ...place }: ObjectAddress & { readonly kind: string },
+  { kind, name, ...collection }: ObjectAddress & { readonly kind: string },
 ): boolean {
   if (involvedObject.kind !== kind || involvedObject.name !== name) return false;
-  const { object } = place as Partial<KnownObject>;
+  const { object } = collection as Partial<KnownObject>;
   const { uid = '' } = involvedObject;
   // Events about a node have its name as the uid.
   return uid === '' || uid === name || object === undefined || uid === object.metadata.uid;

@@ -65,7 +65,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
     };
     const runs = { one, other, found, faults, exemption };
     const random = randomFields(one, other);
-    const copies = random.filter((place) => !isIgnored(place));
+    const copies = random.filter((field) => !isIgnored(field));
     // An operator that has missed the deletion of an object can renew its values in place.
     const replaced = replacedValues(random, { found, ...whole }).flatMap((finding) =>
       hasHiddenDeletion(finding.name, runs) ? exemption('unseenState') : [finding],
@@ -104,10 +104,10 @@ function ofObjects(name: string, runs: Runs): readonly Finding[] {
 function ofFields(name: string, { one, other, found, faults, exemption }: Runs): readonly Finding[] {
   const paths = new Set([...one.get(name).fields.keys(), ...found.get(name).fields.keys()]);
   return [...paths].flatMap((path): readonly Finding[] => {
-    const place = { name, path };
-    const expected = valueAt(one, place);
-    const value = valueAt(found, place);
-    if (value === expected || value === valueAt(other, place)) return [];
+    const field = { name, path };
+    const expected = valueAt(one, field);
+    const value = valueAt(found, field);
+    if (value === expected || value === valueAt(other, field)) return [];
     if (path === generationField && value === 'current') return [];
     // Revisions are numbered in the order in which the operator has seen the templates.
     if (/^revision$|^annotations\..*\/revision$/.test(path) && one.get(name).changes.some(isRevision)) {
@@ -116,11 +116,11 @@ function ofFields(name: string, { one, other, found, faults, exemption }: Runs):
     }
     const finding = (usual: string): Finding => ({
       type: typeOf(path),
-      text: fieldText(place, value, usual),
-      ...place,
+      text: fieldText(field, value, usual),
+      ...field,
     });
-    if (expected !== valueAt(other, place))
-      return isEmpty(value) && isRandom(place, one, other) ? [finding('present')] : [];
+    if (expected !== valueAt(other, field))
+      return isEmpty(value) && isRandom(field, one, other) ? [finding('present')] : [];
     // Some programs write a resourceVersion into a label.
     const owner = one.versionOwner(expected);
     if (owner !== undefined && owner === found.versionOwner(value)) return [];

@@ -146,8 +146,8 @@ export function isWrite({ verb }: { readonly verb: string }): boolean {
 /** Returns the key of the object in the store, without its prefix. */
 function pathOf({ group, resource, namespace, name }: ResourceRequest, { metadata = {} }: Document): string {
   const generated = metadata.generateName === undefined ? '' : `${metadata.generateName}*`;
-  const place = [namespace || (metadata.namespace ?? ''), name || (metadata.name ?? generated)];
-  return [group, resource, ...place].filter((part) => part !== '').join('/');
+  const address = [namespace || (metadata.namespace ?? ''), name || (metadata.name ?? generated)];
+  return [group, resource, ...address].filter((part) => part !== '').join('/');
 }
 
 function isSecret(path: string): boolean {

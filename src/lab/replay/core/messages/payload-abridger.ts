@@ -33,28 +33,28 @@ export class PayloadAbridger {
   lineOf(kind: string, tree: PayloadTree): string {
     const previous = this.#last.get(kind);
     this.#count += 1;
-    const values = Array.from(valuesOf(tree, '', '', null), ([place, text]) => {
-      const known = previous?.get(place.path);
+    const values = Array.from(valuesOf(tree, '', '', null), ([node, text]) => {
+      const known = previous?.get(node.path);
       return {
-        place,
+        node,
         field: known?.text === text ? known : { text, former: known?.text ?? '', changedIn: this.#count },
       };
     });
-    this.#last.set(kind, new Map(values.map(({ place, field }) => [place.path, field])));
+    this.#last.set(kind, new Map(values.map(({ node, field }) => [node.path, field])));
     const whole = wholeText(tree);
     if (whole.length <= lineMax) return whole;
-    values.sort((one, other) => rankOf(other.place, other.field) - rankOf(one.place, one.field));
+    values.sort((one, other) => rankOf(other.node, other.field) - rankOf(one.node, one.field));
     const kept = new Map<string, string>();
     let room = lineMax;
-    for (const { place, field } of values) {
+    for (const { node, field } of values) {
       const text = excerptOf(field);
       const added: PayloadNode[] = [];
-      for (let each: PayloadNode | null = place; each !== null && !kept.has(each.path); each = each.parent)
+      for (let each: PayloadNode | null = node; each !== null && !kept.has(each.path); each = each.parent)
         added.push(each);
       const length = added.reduce((sum, each) => sum + each.length, text.length);
       if (length > room) continue;
       room -= length;
-      for (const each of added) kept.set(each.path, each === place ? text : '');
+      for (const each of added) kept.set(each.path, each === node ? text : '');
     }
     return keptText(tree, '', kept);
   }
@@ -72,9 +72,9 @@ function* valuesOf(
   parent: PayloadNode | null,
 ): Iterable<[PayloadNode, string]> {
   if (isValue(tree)) return yield [{ path, length: label.length + 1, parent }, wholeText(tree)];
-  const place = { path, length: `${label}${tree.open}${tree.close},`.length, parent };
+  const node = { path, length: `${label}${tree.open}${tree.close},`.length, parent };
   for (const [index, [name, part]] of tree.entries.entries())
-    yield* valuesOf(part, `${path}/${name || index}`, name, place);
+    yield* valuesOf(part, `${path}/${name || index}`, name, node);
 }
 
 function isValue(tree: PayloadTree): tree is string | (PayloadTree & { readonly entries: readonly [] }) {
