@@ -2,6 +2,7 @@
 
 import type { MonotonicMs } from '../../base/brand.ts';
 import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';
+import type { HostAccess } from '../actor/actor.ts';
 import { parentOf } from '../actor/address.ts';
 import type { Overflow } from '../actor/effect.ts';
 import type { ClockReading, InputBody } from '../actor/input.ts';
@@ -37,6 +38,11 @@ export class Kernel {
   readonly deadSenders = new DeadSenders();
   readonly metrics = new Map<string, number>();
   readonly waits = new Waits();
+  /** See Host.clock. */
+  readonly betweenTurns: Pick<HostAccess, 'now' | 'after'> = {
+    now: () => this.clock.now(),
+    after: (delayMs, run) => this.later(delayMs, run),
+  };
   readonly #timers = new TimerQueue<() => void>();
   #stamp: ClockReading;
   /** The time at which the last pause of the thread ended. */

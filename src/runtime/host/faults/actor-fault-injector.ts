@@ -65,7 +65,7 @@ export class ActorFaultInjector {
   }
 
   #update(path: string): void {
-    const cell = this.#options.lifecycle.cellAt(path);
+    const cell = this.#options.kernel.cellAt(path);
     if (cell === undefined) return;
     this.#setStatus(cell);
     for (const child of cell.children.keys()) this.#update(child);

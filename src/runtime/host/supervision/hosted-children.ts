@@ -112,9 +112,9 @@ export class HostedChildren {
 
   /** Kills the children that are held now, and starts those that are not held any more. */
   apply(all: readonly ActorFaultRule[]): void {
-    const { lifecycle, actorFaults } = this.#options;
+    const { kernel, lifecycle, actorFaults } = this.#options;
     for (const { type, path } of all) {
-      const cell = lifecycle.cellAt(path) ?? lifecycle.restartingAt(path);
+      const cell = kernel.cellAt(path) ?? lifecycle.restartingAt(path);
       const hosted = this.#hosted.get(path);
       if (type !== 'kill' || cell === undefined || hosted === undefined) continue;
       if (!cell.isStopping) this.#keepDown(hosted, { ...cell.spec, incarnation: cell.self.incarnation + 1 });
@@ -155,9 +155,9 @@ export class HostedChildren {
   }
 
   #end(path: string, isKilled: boolean): void {
-    const { lifecycle } = this.#options;
+    const { kernel, lifecycle } = this.#options;
     if (!this.#hosted.has(path) || this.forgetKilled(path)) return;
-    const cell = lifecycle.cellAt(path);
+    const cell = kernel.cellAt(path);
     if (cell === undefined) lifecycle.kill(path);
     else lifecycle.end(cell, 'parentEnded', isKilled);
   }

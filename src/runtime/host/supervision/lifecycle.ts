@@ -98,10 +98,6 @@ export class Lifecycle {
     this.#roles = new Map(options.roles.map((role) => [role.name, role]));
   }
 
-  cellAt(path: string): Cell | undefined {
-    return this.#actors.running.get(path);
-  }
-
   /** Returns the ended actor at `path` if it waits for its restart. */
   restartingAt(path: string): Cell | undefined {
     return this.#actors.restarting.get(path)?.cell;
@@ -263,15 +259,14 @@ export class Lifecycle {
     return withFaultyCalls(open, {
       plane: faults,
       nowMs: () => kernel.stamp.monotonicMs,
-      after: (delayMs, run) => kernel.later(delayMs, run),
+      after: kernel.betweenTurns.after,
     });
   }
 
   #hostAccess(path: string, isPaused: () => boolean): HostAccess {
     const { kernel, actorFaults } = this.#options;
     return {
-      now: () => kernel.clock.now(),
-      after: (delayMs, run) => kernel.later(delayMs, run),
+      ...kernel.betweenTurns,
       isHeld: () => isPaused() || actorFaults.restMs(path, kernel.clock.now().monotonicMs) > 0,
       spend: (durationMs) => this.#world.spend?.(durationMs),
       life: this.#world.life,

@@ -27,8 +27,8 @@ export class Stops {
 
   /** Stops an actor of this host for good. Returns false if there is none. */
   stop(path: string, onEnded: () => void = () => {}): boolean {
-    const { lifecycle, children, world } = this.#options;
-    const cell = lifecycle.cellAt(path) ?? lifecycle.restartingAt(path);
+    const { kernel, lifecycle, children, world } = this.#options;
+    const cell = kernel.cellAt(path) ?? lifecycle.restartingAt(path);
     if (cell === undefined) {
       const wasKilled = children.hosted.forgetKilled(path);
       if (wasKilled) onEnded();
