@@ -29,7 +29,7 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import { badRequest, isConflict, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { newUid } from '../../kubernetes/api/uid.ts';
 import { resourceRequest } from '../../kubernetes/client/api-client.ts';
-import { Attempts, awaitedBy, isOutage, replyOf, retryDelayMs } from '../../kubernetes/client/attempts.ts';
+import { awaitedBy, isOutage, replyOf, retryDelayMs, sendWithRetries } from '../../kubernetes/client/attempts.ts';
 import { type DiscoveryDocument, discoveryRequest } from '../../kubernetes/client/discovered-kinds.ts';
 import {
   findKindOf,
@@ -56,7 +56,6 @@ import type {
   ResourceRequest,
 } from '../../kubernetes/protocol/apiserver.ts';
 import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
-import { sendFailures } from '../../runtime/actor/failure.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import { Deadline } from '../../waiting/deadline.ts';
@@ -80,10 +79,10 @@ import {
   type WatchOptions,
 } from './api-options.ts';
 import { type Applied, type ApplyOptions, applyError, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
-import { attempt } from './attempt.ts';
 import { administrator, buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
+import { runFlow } from './run-flow.ts';
 
 /** A name with its kind. */
 export interface NamedKind extends NamedResource {
@@ -99,7 +98,7 @@ const onConflict: RetryPolicy = {
 };
 
 const rediscoverMs = 100;
-const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
+const noServerText = 'no API server is running';
 
 /** The parts of a cluster that a client uses. */
 export interface ApiClientParts {
@@ -379,7 +378,7 @@ export class ApiClient {
   /** Does the same as `request`, as a client without retries does. @internal */
   async requestOnce(request: ApiRequest, timeoutMs: number): Promise<KubernetesObject> {
     const to = this.#server();
-    if (to === undefined) throw serviceUnavailable('no API server is running');
+    if (to === undefined) throw serviceUnavailable(noServerText);
     return objectIn(replyOf(await this.#fabric.drive(this.#bridge.ask(to, { type: 'call', request }, timeoutMs))));
   }
 
@@ -401,18 +400,18 @@ export class ApiClient {
     return this.request(request, remainderOf(deadline));
   }
 
-  async #sendWithRetries(request: ApiRequest, limitMs: number | undefined): Promise<ApiResponse> {
-    const attempts = new Attempts(request, this.#servers, this.#fabric.monotonicMs(), limitMs);
-    for (;;) {
-      if (this.#bridge.isClosed) return attempts.giveUp(stoppedText(awaitedBy(request)));
-      const to = this.#server();
-      // Like a refused connection, this ends a call at once, unless its caller has said how long it may wait.
-      if (to === undefined && limitMs === undefined) return attempts.giveUp();
-      const outcome = to === undefined ? noServer : await attempt(this.#bridge, this.#fabric, to, attempts);
-      const reply = attempts.take(to ?? '', outcome, this.#fabric.monotonicMs());
-      if (reply !== null) return reply;
-      await this.#fabric.sleep(attempts.pauseMs);
-    }
+  #sendWithRetries(request: ApiRequest, limitMs: number | undefined): Promise<ApiResponse> {
+    const sender = {
+      servers: this.#servers,
+      server: () => (this.#bridge.isClosed ? undefined : this.#server()),
+      reasonToGiveUp: () => {
+        if (this.#bridge.isClosed) return stoppedText(awaitedBy(request));
+        // Like a refused connection, this ends a call at once, unless its caller has said how long it may wait.
+        return limitMs === undefined ? noServerText : null;
+      },
+      nowMs: () => this.#fabric.monotonicMs(),
+    };
+    return runFlow(sendWithRetries(request, sender, limitMs), this.#bridge, this.#fabric);
   }
 
   #server(): ApiServerRef | undefined {

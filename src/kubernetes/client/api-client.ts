@@ -9,7 +9,7 @@ import { utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { transientUtf8 } from '../../base/transient-bytes.ts';
-import { type AskOutcome, type Flow, sleep } from '../../runtime/actor/flow.ts';
+import { type AskOutcome, type Flow } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import { readForPrograms } from '../api/json/json-for-programs.ts';
 import { textOfData } from '../api/json/plain-data.ts';
@@ -27,7 +27,7 @@ import {
   type ResourceRequest,
   type WriteCause,
 } from '../protocol/apiserver.ts';
-import { Attempts } from './attempts.ts';
+import { sendWithRetries } from './attempts.ts';
 import { exchange, exchangeAll } from './exchange.ts';
 import { attemptEnd } from './retry.ts';
 
@@ -114,7 +114,7 @@ export class ApiServerClient {
    */
   *call(subject: RequestSubject, limits: CallLimits = {}): Flow<ApiOutcome> {
     const { server } = this;
-    const outcome = yield* exchange(server, this.#request(subject, limits), this.#silenceMs(limits));
+    const outcome = yield* exchange(server, this.#request(subject, limits), () => this.#silenceMs(limits));
     return this.#read(server, subject.subresource, outcome);
   }
 
@@ -127,14 +127,7 @@ export class ApiServerClient {
 
   /** Like `send`, for a complete request. */
   *sendRequest(request: ApiRequest, nowMs: () => number): Flow<ServerReply> {
-    const attempts = new Attempts(request, this.#servers, nowMs());
-    for (;;) {
-      const { server } = this;
-      const outcome = yield* exchange(server, attempts.requestAt(nowMs()), attempts.timeoutMs(nowMs()));
-      const response = attempts.take(server, outcome, nowMs());
-      if (response !== null) return responseOf(response);
-      yield* sleep(attempts.pauseMs);
-    }
+    return responseOf(yield* sendWithRetries(request, { servers: this.#servers, server: () => this.server, nowMs }));
   }
 
   /** Sends several requests to one server at once, like `call`. The responses are in the order of the requests. */

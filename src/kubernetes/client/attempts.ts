@@ -1,17 +1,15 @@
-/**
- * Sends a request to one API server after another until one responds. This class decides the time limit of each
- * attempt, whether to retry the request, and whether to use another server. The caller sends the request, with Promises
- * or in the flow of an actor.
- */
+/** Sends a request to one API server after another until one responds, for actors and for the library. */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
-import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import { sendFailures } from '../../runtime/actor/failure.ts';
+import { type AskOutcome, type Flow, sleep } from '../../runtime/actor/flow.ts';
 import { StatusError } from '../api/status.ts';
 import { serviceUnavailable, timeout } from '../api/status-errors.ts';
 import type { ApiRequest, ApiResponse, ApiServerRef } from '../protocol/apiserver.ts';
 import { allottedTimeout, requestedTimeoutMs } from '../protocol/request-timeout.ts';
+import { exchange } from './exchange.ts';
 import { attemptEnd, bodyOf, isRead, mayRetry } from './retry.ts';
 
 export const requestTimeoutMs = 30_000;
@@ -23,7 +21,36 @@ export const retryDelayMs = 20;
 /** The pause after status 429. Overloaded servers request a pause of a second. */
 const overloadDelayMs = 1_000;
 
-export class Attempts {
+const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
+
+export interface Sender {
+  /** If a server cannot serve, the sender's other requests also move to the next one. */
+  readonly servers: FailoverList<ApiServerRef>;
+  /** Returns the server for the next attempt, if there is one. */
+  readonly server: () => ApiServerRef | undefined;
+  /** Returns why the request must not wait for a server if there is none, or null. */
+  readonly reasonToGiveUp?: () => string | null;
+  readonly nowMs: () => number;
+}
+
+/** Returns the response, also if it is an error. Throws a StatusError only if the sender gives up. */
+export function* sendWithRetries(request: ApiRequest, sender: Sender, timeoutMs?: number): Flow<ApiResponse> {
+  const { nowMs } = sender;
+  const attempts = new Attempts(request, sender.servers, nowMs(), timeoutMs);
+  const silenceMs = (): number => attempts.timeoutMs(nowMs());
+  for (;;) {
+    const server = sender.server();
+    const reason = server === undefined ? sender.reasonToGiveUp?.() : null;
+    if (typeof reason === 'string') return attempts.giveUp(reason);
+    const outcome = server === undefined ? noServer : yield* exchange(server, attempts.requestAt(nowMs()), silenceMs);
+    const response = attempts.take(server ?? '', outcome, nowMs());
+    if (response !== null) return response;
+    yield* sleep(attempts.pauseMs);
+  }
+}
+
+/** Decides the time limit of each attempt, whether to retry the request, and whether to use another server. */
+class Attempts {
   #request: ApiRequest;
   readonly #servers: FailoverList<ApiServerRef>;
   readonly #timeoutMs: number;
@@ -40,9 +67,6 @@ export class Attempts {
   #refusal: { readonly response: ApiResponse; readonly uid: string } | null = null;
   #pauseMs = retryDelayMs;
 
-  /**
-   * `servers` belongs to the client. If a server cannot serve, the client's other requests also move to the next one.
-   */
   constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number, timeoutMs = requestTimeoutMs) {
     this.#request = request.type === 'resource' ? { patienceMs: 0, ...request } : request;
     this.#servers = servers;
@@ -124,7 +148,7 @@ export class Attempts {
    * Returns the response if no server is running. Throws a StatusError unless an earlier attempt at a write may have
    * taken effect.
    */
-  giveUp(message = 'no API server is running'): ApiResponse {
+  giveUp(message: string): ApiResponse {
     if (this.#unknown === null) throw serviceUnavailable(message);
     return this.#unknown;
   }

@@ -11,8 +11,8 @@ import type { ApiRequest, ApiResponse, ApiServerRef } from '../protocol/apiserve
 type Outcome = AskOutcome<ApiResponse>;
 
 /** Sends a request, and waits until it is answered or the server has been silent about it for `silenceMs`. */
-export function* exchange(server: ApiServerRef, request: ApiRequest, silenceMs: number): Flow<Outcome> {
-  const step = askRequest(server, 'call', request, silenceMs);
+export function* exchange(server: ApiServerRef, request: ApiRequest, silenceMs: () => number): Flow<Outcome> {
+  const step = askRequest(server, 'call', request, silenceMs());
   const first = outcomeOf(step, yield step);
   if (ticketIn(first) === undefined) return first;
   const [last = first] = yield* collectAll(server, [first], silenceMs);
@@ -26,15 +26,19 @@ export function* exchangeAll(
   silenceMs: number,
 ): Flow<readonly Outcome[]> {
   const first = yield* askAll(requests.map((request) => askRequest(server, 'call', request, silenceMs)));
-  return yield* collectAll(server, first, silenceMs);
+  return yield* collectAll(server, first, () => silenceMs);
 }
 
-function* collectAll(server: ApiServerRef, first: readonly Outcome[], silenceMs: number): Flow<readonly Outcome[]> {
+function* collectAll(
+  server: ApiServerRef,
+  first: readonly Outcome[],
+  silenceMs: () => number,
+): Flow<readonly Outcome[]> {
   const outcomes = [...first];
   for (;;) {
     const open = outcomes.flatMap((outcome, index) => {
       const ticket = ticketIn(outcome);
-      return ticket === undefined ? [] : [{ index, step: askRequest(server, 'collect', ticket, silenceMs) }];
+      return ticket === undefined ? [] : [{ index, step: askRequest(server, 'collect', ticket, silenceMs()) }];
     });
     if (open.length === 0) return outcomes;
     const next = yield* askAll(open.map(({ step }) => step));
