@@ -3,13 +3,10 @@
 import { firstValueFrom, toArray } from 'rxjs';
 import { concatBytes, utf8Text } from '../base/bytes.ts';
 import { buildRequest } from '../cluster/api/build-request.ts';
-import { KnownKinds } from '../cluster/api/known-kinds.ts';
 import { explain } from '../cluster/api/why.ts';
 import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import type { Table } from '../kubernetes/api/table.ts';
 import { type DiscoveryDocument, discoveredKinds, discoveryRequest } from '../kubernetes/client/discovered-kinds.ts';
-import { mustFindResource } from '../kubernetes/client/find-kind.ts';
-import type { CustomResourceDefinition } from '../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { Pod } from '../kubernetes/kinds/pod/types.ts';
 import type { ApiServerProtocol } from '../kubernetes/protocol/apiserver.ts';
 import { actorAt } from '../runtime/actor/protocol.ts';
@@ -19,20 +16,14 @@ import { kindViews, tableView, whyView, yamlView } from './core/object-views.ts'
 
 export class DashboardObjects {
   readonly #cluster: RunningCluster;
-  readonly #kinds: KnownKinds;
 
   constructor(cluster: RunningCluster) {
     this.#cluster = cluster;
-    this.#kinds = new KnownKinds({
-      discover: () => this.#discover(),
-      definitions: () => cluster.api.list<CustomResourceDefinition>('customresourcedefinitions'),
-      clock: cluster.parts.fabric,
-    });
   }
 
   /** Resolves with the kinds that can be listed, each in its preferred version. */
   async kinds(): Promise<readonly KindView[]> {
-    return kindViews(discoveredKinds(await this.#discover()));
+    return kindViews(discoveredKinds((await this.#cluster.api.request(discoveryRequest)) as DiscoveryDocument));
   }
 
   /**
@@ -49,7 +40,7 @@ export class DashboardObjects {
         ? {}
         : { fieldSelector: `involvedObject.name=${about},involvedObject.kind=${asked.get('kind')}` }),
     };
-    const info = await this.#kinds.find(mustFindResource, asked.get('resource') ?? '');
+    const { info } = await this.#cluster.api.referenceOf(`${asked.get('resource') ?? ''}/`);
     const namespace = asked.get('namespace') ?? '';
     const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
     return tableView((await this.#cluster.api.request(request)) as unknown as Table);
@@ -75,7 +66,7 @@ export class DashboardObjects {
     const containers = [...(spec.initContainers ?? []), ...spec.containers].map((container) => container.name);
     const container = containers.includes(wanted) ? wanted : (spec.containers[0]?.name ?? '');
     const parameters = { container, tailLines: String(logLinesMax), limitBytes: String(logBytesMax) };
-    const info = await this.#kinds.find(mustFindResource, 'pods');
+    const { info } = await this.#cluster.api.referenceOf('pods/');
     const request = buildRequest('get', info, { namespace }, { name, subresource: 'log', parameters });
     const server = this.#cluster.apiServers()[0] ?? actorAt<ApiServerProtocol>('');
     const items$ = this.#cluster.parts.bridge.stream(server, { type: 'open', request });
@@ -83,10 +74,6 @@ export class DashboardObjects {
     const text = utf8Text(concatBytes(items.flatMap((item) => (item.type === 'chunk' ? [item.bytes] : []))));
     const isRefused = items.some((item) => item.type !== 'chunk' && item.status !== 200);
     return { containers, container, text: isRefused ? (JSON.parse(text) as { message: string }).message : text };
-  }
-
-  async #discover(): Promise<DiscoveryDocument> {
-    return (await this.#cluster.api.request(discoveryRequest)) as DiscoveryDocument;
   }
 }
 

@@ -8,6 +8,8 @@ import {
   catchError,
   defer,
   EMPTY,
+  firstValueFrom,
+  from,
   map,
   mergeMap,
   Observable,
@@ -39,6 +41,7 @@ import {
   type NamedResource,
   selectorForNames,
 } from '../../kubernetes/client/find-kind.ts';
+import { type Find, KnownKinds } from '../../kubernetes/client/known-kinds.ts';
 import {
   findTarget,
   namespaceIn,
@@ -80,7 +83,6 @@ import {
 } from './api-options.ts';
 import { type Applied, type ApplyOptions, applyError, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
 import { administrator, buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
-import { KnownKinds } from './known-kinds.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
 import { runFlow } from './run-flow.ts';
 
@@ -115,7 +117,7 @@ export class ApiClient {
   readonly #running: () => readonly ApiServerRef[];
   readonly #gate: ApiGate;
   readonly #servers = new FailoverList<ApiServerRef>([]);
-  readonly #kinds: KnownKinds;
+  readonly #kinds = new KnownKinds();
 
   /** `running` returns the API servers that run at the moment. */
   constructor(parts: ApiClientParts, running: () => readonly ApiServerRef[], gate: ApiGate = openGate) {
@@ -124,12 +126,6 @@ export class ApiClient {
     this.#fabric = parts.fabric;
     this.#running = running;
     this.#gate = gate;
-    this.#kinds = new KnownKinds({
-      discover: async (deadline) => (await this.#request(deadline, discoveryRequest)) as DiscoveryDocument,
-      definitions: (deadline) =>
-        this.list<CustomResourceDefinition>('customresourcedefinitions', remainderOf(deadline)),
-      clock: parts.fabric,
-    });
   }
 
   /** Returns another client of the same servers. Its requests and watches pass through `gate`. @internal */
@@ -172,10 +168,7 @@ export class ApiClient {
   list<T>(resource: string, options?: ListOptions & ReadOptions): Promise<T[]>;
   list(resource: string, options?: ListOptions & ReadOptions): Promise<KubernetesObject[]>;
   async list(resource: string, options: ListOptions & ReadOptions = {}): Promise<KubernetesObject[]> {
-    const deadline = this.#deadlineOf(options);
-    const operation = { type: 'list', target: resource } as const;
-    const found = await this.#kinds.find(findTarget, operation, deadline);
-    const list = await this.#request(deadline, this.#requestFor(operation, options, found));
+    const list = await this.#perform({ type: 'list', target: resource }, options);
     return list['items'] as KubernetesObject[];
   }
 
@@ -249,8 +242,8 @@ export class ApiClient {
     const deadline = this.#deadlineOf(options);
     const hasName = !reference.endsWith('/');
     const found = await (hasName
-      ? this.#kinds.find(findReference, reference, deadline)
-      : this.#kinds.find(findSelection, reference.slice(0, -1), deadline));
+      ? this.#find(findReference, reference, deadline)
+      : this.#find(findSelection, reference.slice(0, -1), deadline));
     return { ...found, apiVersion: apiVersionOf(found.info) };
   }
 
@@ -263,7 +256,7 @@ export class ApiClient {
   async evict(pod: string, options: EvictionOptions = {}): Promise<KubernetesObject> {
     const { namespace = 'default', uid } = options;
     const deadline = this.#deadlineOf(options);
-    const { info, name } = await this.#kinds.find(findReference, pod.includes('/') ? pod : `pod/${pod}`, deadline);
+    const { info, name } = await this.#find(findReference, pod.includes('/') ? pod : `pod/${pod}`, deadline);
     if (info.resource !== 'pods') throw badRequest(`expected a pod such as pod/web-0, not ${JSON.stringify(pod)}`);
     const metadata = { name, namespace };
     const deleteOptions = { preconditions: { uid } };
@@ -298,7 +291,7 @@ export class ApiClient {
         new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
     for (const object of await objectsToApply(manifest, environment.os)) {
-      const kind = this.#kinds.find(findKindOf, object, deadline);
+      const kind = this.#find(findKindOf, object, deadline);
       const result = kind.then((info) => applyObject(object, { info, ...client }, options));
       applied.push(await result.catch((error) => Promise.reject(applyError(error, describeObject(object, manifest)))));
     }
@@ -384,12 +377,20 @@ export class ApiClient {
 
   async #perform(operation: Operation, options: OperationOptions & CallOptions): Promise<KubernetesObject> {
     const deadline = this.#deadlineOf(options);
-    const found = await this.#kinds.find(findTarget, operation, deadline);
-    return this.#request(deadline, this.#requestFor(operation, options, found));
+    const found = await this.#find(findTarget, operation, deadline);
+    const subject = subjectOf(operation, options, found, this.#parts.random);
+    return this.#request(deadline, resourceRequest(subject, administrator));
   }
 
-  #requestFor(operation: Operation, options: OperationOptions, found: NamedResource): ResourceRequest {
-    return resourceRequest(subjectOf(operation, options, found, this.#parts.random), administrator);
+  #find<Argument, Found>(find: Find<Argument, Found>, argument: Argument, deadline: Deadline | null): Promise<Found> {
+    const found$ = this.#kinds.find$(find, argument, {
+      discover$: () => from(this.#request(deadline, discoveryRequest) as Promise<DiscoveryDocument>),
+      definitions$: () => from(this.list<CustomResourceDefinition>('customresourcedefinitions', remainderOf(deadline))),
+      timer$: (delayMs) => from(this.#fabric.sleep(delayMs)),
+      nowMs: () => this.#fabric.monotonicMs(),
+      remainingMs: () => deadline?.remainingMs ?? Infinity,
+    });
+    return firstValueFrom(found$);
   }
 
   #deadlineOf({ timeoutMs }: CallOptions): Deadline | null {
@@ -421,7 +422,7 @@ export class ApiClient {
   #events$(resource: string, options: WatchOptions): Observable<WatchedEvent> {
     const info = findResource(this.#kinds.registry, resource);
     // A watch outlasts an outage, also one that keeps it from discovering its kind.
-    const discovered$ = defer(() => this.#kinds.find(findSelection, resource)).pipe(
+    const discovered$ = defer(() => this.#find(findSelection, resource, null)).pipe(
       retryStream({ delay: (error) => (isOutage(error) ? this.#fabric.sleep(rediscoverMs) : throwError(() => error)) }),
     );
     const found$ = info === undefined ? discovered$ : of({ info, name: '' });

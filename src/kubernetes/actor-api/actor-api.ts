@@ -3,30 +3,22 @@
  * instead of Promises, because an actor works only during its steps.
  */
 
-import { defer, map, mergeMap, type Observable, of, retry, switchMap, tap, timer } from 'rxjs';
-import { pollIntervalMs } from '../../base/poll-interval.ts';
+import { map, mergeMap, type Observable, switchMap, timer } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../api/kubernetes-object.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import type { PatchType } from '../api/request.ts';
-import { StatusError, statusErrorOf } from '../api/status.ts';
+import { statusErrorOf } from '../api/status.ts';
 import { badRequest } from '../api/status-errors.ts';
 import type { RequestSubject } from '../client/api-client.ts';
-import {
-  type DiscoveryDocument,
-  discoveredKinds,
-  discoveryRequest,
-  isDefined,
-  servedTimeoutMs,
-} from '../client/discovered-kinds.ts';
+import { type DiscoveryDocument, discoveryRequest } from '../client/discovered-kinds.ts';
 import { findSelection, selectorForNames } from '../client/find-kind.ts';
+import { type Find, KnownKinds } from '../client/known-kinds.ts';
 import { argumentChecks, findTarget, type Operation, type OperationOptions, subjectOf } from '../client/operations.ts';
 import type { ApiConnection } from '../informers/api-connection.ts';
 import type { Change } from '../informers/informer.ts';
 import { eachOf } from '../informers/operators.ts';
-import type { CustomResourceDefinition } from '../kinds/customresourcedefinition/types.ts';
-import { builtInRegistry, type KindRegistry } from '../kinds/registry.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { isFenceRefusal } from '../protocol/fence-refusal.ts';
 
@@ -81,7 +73,7 @@ export class ActorApi {
   readonly #connection: () => ApiConnection;
   readonly #context: StreamContext;
   readonly #random: StreamContext['random'];
-  #kinds: KindRegistry = builtInRegistry();
+  readonly #kinds = new KnownKinds();
 
   constructor(connection: () => ApiConnection, context: StreamContext, guard: WriteGuard) {
     this.#guard = guard;
@@ -171,50 +163,24 @@ export class ActorApi {
     );
   }
 
-  /**
-   * Emits the result of `find`. If `find` fails, the kind may be a new one, so an API server is asked for all kinds,
-   * and again while the kind is defined and not served yet.
-   */
-  #find$<Argument, Found>(
-    find: (kinds: KindRegistry, argument: Argument) => Found,
-    argument: Argument,
-  ): Observable<Found> {
+  #find$<Argument, Found>(find: Find<Argument, Found>, argument: Argument): Observable<Found> {
     const { scheduler } = this.#context;
-    let startMs = 0;
-    return defer(() => of(find(this.#kinds, argument))).pipe(
-      retry({
-        delay: (error: unknown, failed) => {
-          if (failed === 1) startMs = scheduler.now();
-          const elapsedMs = scheduler.now() - startMs;
-          if (!(error instanceof StatusError) || elapsedMs > servedTimeoutMs) throw error;
-          if (failed === 1) return this.#discovered$();
-          const discovered$ = timer(pollIntervalMs(elapsedMs), scheduler).pipe(mergeMap(() => this.#discovered$()));
-          if (failed > 2) return discovered$;
-          return this.#definitions$().pipe(
-            mergeMap((definitions) => {
-              if (isDefined(find, argument, definitions)) return discovered$;
-              throw error;
-            }),
-          );
-        },
-      }),
-    );
+    const definitions = { type: 'list', target: 'customresourcedefinitions' } as const;
+    return this.#kinds.find$(find, argument, {
+      discover$: () => this.#discover$(),
+      definitions$: () => this.#perform$<KubernetesObject>(definitions, {}).pipe(map(({ items }) => items)),
+      timer$: (delayMs) => timer(delayMs, scheduler),
+      nowMs: () => scheduler.now(),
+      remainingMs: () => Infinity,
+    });
   }
 
-  #definitions$(): Observable<readonly CustomResourceDefinition[]> {
-    const list = { type: 'list', target: 'customresourcedefinitions' } as const;
-    return this.#perform$<KubernetesObject>(list, {}).pipe(map(({ items }) => items));
-  }
-
-  #discovered$(): Observable<KindRegistry> {
+  #discover$(): Observable<DiscoveryDocument> {
     const { run$, now } = this.#context;
     return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
       map((reply) => {
         if (reply.type === 'refused') throw statusErrorOf(reply.status);
-        return discoveredKinds(reply.object as DiscoveryDocument);
-      }),
-      tap((kinds) => {
-        this.#kinds = kinds;
+        return reply.object as DiscoveryDocument;
       }),
     );
   }

@@ -1,14 +1,7 @@
-/**
- * Reads the custom kinds of a cluster from its aggregated discovery document. A kind appears there shortly after its
- * CustomResourceDefinition was created. Callers wait for that, so that the first object can follow at once.
- */
-import { StatusError } from '../api/status.ts';
+/** Reads the custom kinds of a cluster from its aggregated discovery document, or from their definitions. */
 import { type CustomResourceDefinition, hasCondition } from '../kinds/customresourcedefinition/types.ts';
 import { builtInRegistry, type KindRegistry, type ResourceInfo } from '../kinds/registry.ts';
 import type { NonResourceRequest } from '../protocol/apiserver.ts';
-
-/** How long a caller asks for a kind that is defined, but not served yet. */
-export const servedTimeoutMs = 10_000;
 
 interface DiscoveredResource {
   readonly resource: string;
@@ -47,15 +40,8 @@ export function discoveredKinds({ items }: DiscoveryDocument): KindRegistry {
   return builtIn.with(others.filter((info) => builtIn.resource(info) === undefined));
 }
 
-/**
- * Returns whether `find` would succeed if the API servers served all kinds that are defined. Kinds whose names are
- * taken will not be served.
- */
-export function isDefined<Argument>(
-  find: (kinds: KindRegistry, argument: Argument) => unknown,
-  argument: Argument,
-  definitions: readonly CustomResourceDefinition[],
-): boolean {
+/** Returns the kinds that API servers will serve. Those whose names are taken are not among them. */
+export function definedKinds(definitions: readonly CustomResourceDefinition[]): KindRegistry {
   const infos = definitions
     .filter((each) => !hasCondition(each, 'Terminating') && !isRefused(each))
     .flatMap(({ spec: { group, versions, names, scope } }) =>
@@ -72,13 +58,7 @@ export function isDefined<Argument>(
           }),
         ),
     );
-  try {
-    find(builtInRegistry().with(infos), argument);
-    return true;
-  } catch (error: unknown) {
-    if (error instanceof StatusError) return false;
-    throw error;
-  }
+  return builtInRegistry().with(infos);
 }
 
 function isRefused({ status }: CustomResourceDefinition): boolean {
