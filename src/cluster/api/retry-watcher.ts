@@ -2,20 +2,19 @@
  * Watches for user code. `eventsFrom` watches at one API server. `watchOver` continues at the next one when a server
  * fails.
  */
-import { Observable, type Subscriber, Subscription } from 'rxjs';
+import { Observable, Subscription, takeUntil, tap } from 'rxjs';
 import { backoffMs } from '../../base/backoff.ts';
 import { utf8Text } from '../../base/bytes.ts';
-import { FailoverList } from '../../base/failover-list.ts';
 import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
 import { readForPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { Status } from '../../kubernetes/api/status.ts';
 import { type Change, Informer } from '../../kubernetes/informers/informer.ts';
-import { initialEventsEnd, type WatchSelection, watchRequest } from '../../kubernetes/informers/watch-event.ts';
-import { type Read, WatchReader } from '../../kubernetes/informers/watch-reader.ts';
+import { Reflector, type ReflectorSources } from '../../kubernetes/informers/reflector.ts';
+import { initialEventsEnd, type WatchSelection } from '../../kubernetes/informers/watch-event.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
-import type { ApiRequest, ApiServerRef, ApiStreamItem } from '../../kubernetes/protocol/apiserver.ts';
+import type { ApiRequest, ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import { Memo } from '../../runtime/actor/memo.ts';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
@@ -59,8 +58,6 @@ export interface RetryWatcher {
 const reopenDelayMs = 20;
 /** If servers refuse a watch again and again, the pause grows to this time. */
 const reopenDelayMaxMs = 1_280;
-/** If a server has sent nothing after this time, the next one is tried. */
-const openTimeoutMs = 5_000;
 /**
  * The time in which two bookmarks should arrive. A server that is cut off from the store sends none, so the watch moves
  * to another one.
@@ -98,103 +95,54 @@ export function eventsFrom(
 }
 
 /**
- * Watches until you unsubscribe. If a server ends the watch or stops sending, continues at the next one. An informer
- * keeps the known objects. So each change is emitted once, also if the servers no longer have the history since the
- * last event. Actors return to a preferred server (src/kubernetes/informers/api-connection.ts), but user code has none.
+ * Watches until you unsubscribe or the cluster stops. If a server ends the watch or stops sending, continues at the
+ * next one. An informer keeps the known objects, so each change is emitted once, also if the servers no longer have the
+ * history since the last event.
  */
 export function watchOver(watch: RetryWatcher): Observable<WatchedEvent> {
-  return new Observable((subscriber) => new Watching(watch, subscriber).begin());
+  const events$ = new Observable<WatchedEvent>((subscriber) => {
+    const informer = new Informer({ ...watch.selection, resource: watch.info }, new Memo());
+    let hasListed = false;
+    let isAfterGap = false;
+    const next = (changes: readonly Change[]): void => {
+      for (const change of changes) subscriber.next(isAfterGap ? { ...eventOf(change), isAfterGap } : eventOf(change));
+      if (hasListed || !informer.hasSynced) return;
+      hasListed = true;
+      subscriber.next({ type: 'BOOKMARK', object: bookmarkOf(watch.info, informer.revision) });
+    };
+    const sources = sourcesOf(watch, () => (isAfterGap = hasListed && informer.isListing));
+    const reflector = new Reflector(informer, { next, error: (error) => subscriber.error(error) }, sources);
+    reflector.start(watch.running(), watch.first());
+    subscriber.add(watch.recheck$?.subscribe(() => reflector.checkServer()));
+    return () => reflector.stop();
+  });
+  return events$.pipe(takeUntil(watch.bridge.closed$));
 }
 
-class Watching {
-  readonly #watch: RetryWatcher;
-  readonly #subscriber: Subscriber<WatchedEvent>;
-  readonly #informer: Informer;
-  /** This watch has its own list, so that it does not affect which server gets requests. */
-  readonly #servers: FailoverList<ApiServerRef>;
-  #hasListed = false;
-  #cancelTimer = (): void => {};
-  #stream = new Subscription();
+function sourcesOf({ bridge, fabric, running }: RetryWatcher, beforeItem: () => void): ReflectorSources {
+  return {
+    ...administrator,
+    open$: (server, request) => bridge.stream(server, { type: 'open', request }).pipe(tap(beforeItem)),
+    scheduler: {
+      now: () => fabric.trueMs(),
+      // Rounded up, because adding a fraction to the time of a simulation may not reach a deadline.
+      schedule: (work, delayMs) => new Subscription(fabric.after(Math.ceil(delayMs), work)),
+    },
+    silenceMs,
+    watchSeconds: () => watchSeconds,
+    running,
+    isUnresponsive: (server) => !running().includes(server),
+    // Unlike an actor, user code has no preferred server to return to.
+    moveOn(servers, _isOrderly, fruitlessWatches) {
+      servers.next();
+      return backoffMs(Math.max(0, fruitlessWatches - 2 * servers.members.length), reopenDelayMs, reopenDelayMaxMs);
+    },
+  };
+}
 
-  constructor(watch: RetryWatcher, subscriber: Subscriber<WatchedEvent>) {
-    this.#watch = watch;
-    this.#subscriber = subscriber;
-    this.#informer = new Informer({ ...watch.selection, resource: watch.info }, new Memo());
-    this.#servers = new FailoverList(watch.running());
-  }
-
-  /** Returns the function that ends the watch. */
-  begin(): () => void {
-    const first = this.#watch.first();
-    if (first !== undefined) this.#servers.select(first);
-    this.#open();
-    return () => this.#close();
-  }
-
-  #close(): void {
-    this.#cancelTimer();
-    this.#stream.unsubscribe();
-  }
-
-  #openSoon(): void {
-    this.#close();
-    this.#servers.next();
-    const inVain = Math.max(0, this.#informer.fruitlessWatches - 2 * this.#servers.members.length);
-    const delayMs = backoffMs(inVain, reopenDelayMs, reopenDelayMaxMs);
-    this.#cancelTimer = this.#watch.fabric.after(delayMs, () => this.#open());
-  }
-
-  #open(): void {
-    const { bridge, running, recheck$ } = this.#watch;
-    // The cluster has stopped. A timer would keep the program running.
-    if (bridge.isClosed) return;
-    const server = this.#servers.among(running());
-    if (server === undefined) return this.#openSoon();
-    const reader = new WatchReader(this.#informer);
-    const request = watchRequest(this.#informer.selection, this.#informer.begin(watchSeconds), administrator);
-    let isHeard = false;
-    const listen = (silenceMaxMs: number): void => {
-      this.#cancelTimer = this.#watch.fabric.after(silenceMaxMs, () => {
-        if (!isHeard) return this.#openSoon();
-        isHeard = false;
-        listen(silenceMs);
-      });
-    };
-    listen(openTimeoutMs);
-    this.#stream = bridge.stream(server, { type: 'open', request }).subscribe({
-      next: (item) => {
-        isHeard = true;
-        this.#take(reader, item);
-      },
-      error: () => this.#openSoon(),
-      complete: () => this.#openSoon(),
-    });
-    this.#stream.add(recheck$?.subscribe(() => running().includes(server) || this.#openSoon()));
-  }
-
-  #take(reader: WatchReader, item: ApiStreamItem): void {
-    const isAfterGap = this.#hasListed && this.#informer.isListing;
-    let read: Read<KubeObject>;
-    try {
-      read = reader.read(item);
-    } catch (error: unknown) {
-      return this.#subscriber.error(error);
-    }
-    for (const change of read.changes ?? [])
-      this.#subscriber.next(isAfterGap ? { ...eventOf(change), isAfterGap } : eventOf(change));
-    if (!this.#hasListed && this.#informer.hasSynced) {
-      this.#hasListed = true;
-      this.#subscriber.next({ type: 'BOOKMARK', object: this.#bookmark() });
-    }
-    if (read.outcome !== 'reading' && !this.#subscriber.closed) this.#openSoon();
-  }
-
-  #bookmark(): KubeObject {
-    const { info } = this.#watch;
-    const resourceVersion = String(this.#informer.revision);
-    const metadata = { resourceVersion, annotations: { [initialEventsEnd]: 'true' } };
-    return { apiVersion: apiVersionOf(info), kind: info.kind, metadata };
-  }
+function bookmarkOf(info: ResourceInfo, revision: number): KubeObject {
+  const metadata = { resourceVersion: String(revision), annotations: { [initialEventsEnd]: 'true' } };
+  return { apiVersion: apiVersionOf(info), kind: info.kind, metadata };
 }
 
 function eventOf(change: Change): WatchedEvent {

@@ -4,16 +4,19 @@
  */
 
 import { defer, filter, ignoreElements, merge, Observable, of, switchMap, tap } from 'rxjs';
+import { backoffMs } from '../../base/backoff.ts';
+import type { Random } from '../../base/random.ts';
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { type Watched } from '../../runtime/actor/interactions.ts';
+import { subscription } from '../../runtime/actor/messages.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import { type ApiIdentity, ApiServerClient } from '../client/api-client.ts';
 import type { ApiServerRef } from '../protocol/apiserver.ts';
 import { exposeInformer } from './exposed-informer.ts';
 import { type Change, Informer, type InformerOptions } from './informer.ts';
 import { LastingConnection } from './lasting-connection.ts';
-import { watchSilenceMs } from './limits.ts';
+import { reconnectMaxMs, reconnectMinMs, watchCreditItems, watchSilenceMs } from './limits.ts';
 import { Reflector, type ReflectorSources } from './reflector.ts';
 import type { WatchSelection } from './watch-event.ts';
 
@@ -35,6 +38,7 @@ export class ApiConnection {
   readonly upkeep$: Observable<never>;
   /** Emits the only server that is in use, each time it changes. Emits null if any server can be used. */
   readonly pinned$: Observable<ApiServerRef | null>;
+  readonly #context: StreamContext;
   readonly #sources: ReflectorSources;
   /** By their informers. */
   readonly #reflectors = new Map<object, Pick<Reflector<KubeObject>, 'replaceServers' | 'checkServer' | 'restart'>>();
@@ -54,15 +58,20 @@ export class ApiConnection {
     const lasting = hasShortcut(options, 'nextServer') ? null : new LastingConnection(context);
     const onHeard = lasting === null ? undefined : () => lasting.noteHeard();
     this.pinned$ = lasting?.server$ ?? of(null);
+    this.#context = context;
     this.#sources = {
       onHeard,
-      context,
-      random,
+      open$: (server, request) => context.stream$(subscription(server, 'open', request, watchCreditItems)),
+      scheduler: context.scheduler,
       silenceMs,
       bookmarkFactor,
       credentials,
       userAgent,
-      unresponsive: this.#unresponsive,
+      // Five to ten minutes, as in client-go. This spreads the ends of watches, and each new watch can go back to the
+      // preferred server.
+      watchSeconds: () => random.integer(300, 600),
+      isUnresponsive: (server) => this.#unresponsive.has(server),
+      moveOn: backToPreferred(random),
     };
     this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard, withoutShortcuts });
     this.upkeep$ = lasting === null ? this.#failOver$(servers$) : this.#stay$(lasting, servers$);
@@ -74,7 +83,7 @@ export class ApiConnection {
 
   /** Returns an empty cache. It is filled while there is a subscription to its changes. */
   informer<T extends KubeObject>(options: InformerOptions<T>): Informer<T> {
-    return new Informer<T>(options, this.#sources.context.memo);
+    return new Informer<T>(options, this.#context.memo);
   }
 
   /**
@@ -92,7 +101,7 @@ export class ApiConnection {
         reflector.stop();
       };
     });
-    const { exposed } = this.#sources.context;
+    const { exposed } = this.#context;
     return exposed === undefined ? changes$ : defer(() => changes$.pipe(exposeInformer(informer, exposed)));
   }
 
@@ -105,7 +114,7 @@ export class ApiConnection {
   #failOver$(servers$: ApiConnectionOptions['servers$']): Observable<never> {
     return servers$.pipe(
       tap((servers) => this.#replaceServers(servers)),
-      switchMap((servers) => merge(...servers.map((path) => this.#sources.context.watch$(path)))),
+      switchMap((servers) => merge(...servers.map((path) => this.#context.watch$(path)))),
       tap((watched) => this.#observe(watched)),
       ignoreElements(),
     );
@@ -134,4 +143,17 @@ export class ApiConnection {
     else this.#unresponsive.delete(path);
     for (const reflector of this.#reflectors.values()) reflector.checkServer();
   }
+}
+
+/**
+ * If a watch ends normally, the next one goes to the preferred server, and otherwise to the next server. If all servers
+ * have failed in a row, there is a growing pause.
+ */
+function backToPreferred(random: Random): ReflectorSources['moveOn'] {
+  return (servers, isOrderly, fruitlessWatches) => {
+    if (isOrderly) servers.select(servers.preferred);
+    else servers.next();
+    const rounds = Math.floor(Math.max(0, fruitlessWatches - 1) / servers.members.length);
+    return rounds === 0 ? 0 : backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs) * (0.5 + 0.5 * random.fraction());
+  };
 }

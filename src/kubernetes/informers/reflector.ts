@@ -1,39 +1,44 @@
 /**
- * Keeps one informer up to date, with one watch after another.
- *
- * If a watch ends normally, the next one goes to the preferred server. If a watch fails, the next one goes to the next
- * server. If all servers have failed in a row, there is a growing pause before the next attempt. Each watch continues
- * after the last revision that its informer has received, so no change is lost.
+ * Keeps one informer up to date, with one watch after another. Each watch continues after the last revision that its
+ * informer has received, so no change is lost. Actors and the library differ only in their `ReflectorSources`.
  *
  * A large cluster has tens of thousands of watches, so this is one object, and not a chain of operators.
  */
-import { type Subscriber, Subscription } from 'rxjs';
-import { backoffMs } from '../../base/backoff.ts';
+import { type Observable, type Observer, Subscription } from 'rxjs';
 import { FailoverList } from '../../base/failover-list.ts';
-import type { Random } from '../../base/random.ts';
-import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { StreamEndedError } from '../../runtime/actor/failure.ts';
-import { subscription } from '../../runtime/actor/messages.ts';
 import type { KubeObject } from '../api/object-meta.ts';
 import type { ApiIdentity } from '../client/api-client.ts';
-import type { ApiServerRef, ApiStreamItem } from '../protocol/apiserver.ts';
+import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../protocol/apiserver.ts';
 import type { Change, Informer } from './informer.ts';
-import { reconnectMaxMs, reconnectMinMs, watchCreditItems, watchOpenTimeoutMs } from './limits.ts';
+import { watchOpenTimeoutMs } from './limits.ts';
 import { watchRequest } from './watch-event.ts';
 import { WatchReader } from './watch-reader.ts';
 
-/** What the reflectors of a connection have in common. */
+/** How a client reaches the API servers with its watches. */
 export interface ReflectorSources extends Omit<ApiIdentity, 'servers'> {
-  readonly context: StreamContext;
-  readonly random: Random;
+  readonly open$: (server: ApiServerRef, request: ResourceRequest) => Observable<ApiStreamItem>;
+  readonly scheduler: { now(): number; schedule(work: () => void, delayMs: number): Subscription };
+  /** If a watch delivers nothing for this time, it counts as dead. */
   readonly silenceMs: number;
-  readonly bookmarkFactor: number;
-  readonly unresponsive: ReadonlySet<string>;
+  readonly bookmarkFactor?: number;
+  /** Returns the time after which a server ends the next watch. */
+  readonly watchSeconds: () => number;
+  /** Returns the servers for the next watch. Absent: the owner calls `replaceServers`. */
+  readonly running?: () => readonly ApiServerRef[];
+  readonly isUnresponsive: (server: ApiServerRef) => boolean;
+  /**
+   * Chooses the server for the next watch, and returns the pause before it. `isOrderly`: the last server works and can
+   * be used again.
+   */
+  readonly moveOn: (servers: FailoverList<ApiServerRef>, isOrderly: boolean, fruitlessWatches: number) => number;
 }
+
+type ChangeObserver<T extends KubeObject> = Omit<Observer<readonly Change<T>[]>, 'complete'>;
 
 export class Reflector<T extends KubeObject> {
   readonly #informer: Informer<T>;
-  readonly #changes: Subscriber<readonly Change<T>[]>;
+  readonly #changes: ChangeObserver<T>;
   readonly #sources: ReflectorSources;
   readonly #servers = new FailoverList<ApiServerRef>([]);
   /** Null between two watches. */
@@ -43,15 +48,15 @@ export class Reflector<T extends KubeObject> {
   #deadlineMs = 0;
 
   /** `changes` receives an empty list when a watch has ended. */
-  constructor(informer: Informer<T>, changes: Subscriber<readonly Change<T>[]>, sources: ReflectorSources) {
+  constructor(informer: Informer<T>, changes: ChangeObserver<T>, sources: ReflectorSources) {
     this.#informer = informer;
     this.#changes = changes;
     this.#sources = sources;
   }
 
-  start(servers: readonly ApiServerRef[], first: ApiServerRef): void {
+  start(servers: readonly ApiServerRef[], first: ApiServerRef | undefined): void {
     this.#servers.replace(servers);
-    this.#servers.select(first);
+    if (first !== undefined) this.#servers.select(first);
     this.#open();
   }
 
@@ -76,28 +81,27 @@ export class Reflector<T extends KubeObject> {
 
   /** Ends the watch if its server does not respond. */
   checkServer(): void {
-    if (this.#sources.unresponsive.has(this.#servers.current)) this.#end(false);
+    if (this.#watch !== null && this.#sources.isUnresponsive(this.#servers.current)) this.#end(false);
   }
 
   #open(): void {
-    const { context, random, silenceMs } = this.#sources;
-    // Five to ten minutes, as in client-go. This spreads the ends of watches, and each new watch can go back to the
-    // preferred server.
-    const start = this.#informer.begin(random.integer(300, 600));
-    const request = watchRequest(this.#informer.requested, start, this.#sources);
+    const { open$, scheduler, silenceMs, watchSeconds, running } = this.#sources;
+    const server = running === undefined ? this.#servers.current : this.#servers.among(running());
+    if (server === undefined) return this.#openLater(false);
+    const request = watchRequest(this.#informer.requested, this.#informer.begin(watchSeconds()), this.#sources);
     const reader = new WatchReader(this.#informer);
-    this.#watch = context.stream$(subscription(this.#servers.current, 'open', request, watchCreditItems)).subscribe({
+    this.#watch = open$(server, request).subscribe({
       next: (item) => this.#read(reader, item),
       error: (error: unknown) => (error instanceof StreamEndedError ? this.#end(false) : this.#changes.error(error)),
       complete: () => this.#end(true),
     });
-    this.#deadlineMs = context.scheduler.now() + watchOpenTimeoutMs;
+    this.#deadlineMs = scheduler.now() + watchOpenTimeoutMs;
     this.#checkSilenceAfter(Math.min(silenceMs, watchOpenTimeoutMs));
     this.checkServer();
   }
 
   #read(reader: WatchReader<T>, item: ApiStreamItem): void {
-    this.#deadlineMs = this.#sources.context.scheduler.now() + this.#sources.silenceMs;
+    this.#deadlineMs = this.#sources.scheduler.now() + this.#sources.silenceMs;
     try {
       const { changes, outcome } = reader.read(item);
       // Bookmarks do not count, because kube-apiserver sends far fewer.
@@ -110,7 +114,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   #checkSilenceAfter(delayMs: number): void {
-    const { scheduler } = this.#sources.context;
+    const { scheduler } = this.#sources;
     this.#timer = scheduler.schedule(() => {
       const leftMs = this.#deadlineMs - scheduler.now();
       if (leftMs > 0) this.#checkSilenceAfter(leftMs);
@@ -118,20 +122,15 @@ export class Reflector<T extends KubeObject> {
     }, delayMs);
   }
 
-  /** `isOrderly`: the server works and can be used again. */
   #end(isOrderly: boolean): void {
     if (this.#watch === null) return;
     this.stop();
-    if (isOrderly) this.#servers.select(this.#servers.preferred);
-    else this.#servers.next();
-    this.#timer = this.#sources.context.scheduler.schedule(() => this.#open(), this.#pauseMs());
+    this.#openLater(isOrderly);
     this.#changes.next([]);
   }
 
-  #pauseMs(): number {
-    const rounds = Math.floor(Math.max(0, this.#informer.fruitlessWatches - 1) / this.#servers.members.length);
-    if (rounds === 0) return 0;
-    const fullMs = backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs);
-    return fullMs * (0.5 + 0.5 * this.#sources.random.fraction());
+  #openLater(isOrderly: boolean): void {
+    const pauseMs = this.#sources.moveOn(this.#servers, isOrderly, this.#informer.fruitlessWatches);
+    this.#timer = this.#sources.scheduler.schedule(() => this.#open(), pauseMs);
   }
 }

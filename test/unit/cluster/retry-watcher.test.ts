@@ -15,8 +15,11 @@ test('a watch leaves a silent server as soon as a check finds that it does not r
     for (const [run, delayMs] of timers) if (delayMs < 1_000 && timers.delete(run)) run();
   };
   const watching = watchOver({
-    bridge: { stream: (server: string) => opened.push(server) && NEVER },
-    fabric: { after: (delayMs: number, run: () => void) => timers.set(run, delayMs) && (() => timers.delete(run)) },
+    bridge: { stream: (server: string) => opened.push(server) && NEVER, closed$: NEVER },
+    fabric: {
+      trueMs: () => 0,
+      after: (delayMs: number, run: () => void) => timers.set(run, delayMs) && (() => timers.delete(run)),
+    },
     running: () => running,
     first: () => running[0],
     info: builtInRegistry().preferredResource({ group: '', resource: 'pods' }),
