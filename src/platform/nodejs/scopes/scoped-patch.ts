@@ -18,12 +18,46 @@ export function simulating<Real extends object>(real: Real, simulate: Simulate):
   });
 }
 
+interface Patch {
+  readonly isLost: () => boolean;
+  readonly install: () => void;
+}
+
+/** In the order of their installation, because several can be stacked on one function. */
+const patches = new Set<Patch>();
+const replacements = new WeakSet<object>();
+
 /** Replaces a function for callers in a simulation. */
 export function patch(holder: object, name: string, simulate: Simulate): Restore {
   const members = holder as Record<string, object>;
-  return replace(members, name, simulating(members[name] as object, simulate));
+  let restore: Restore;
+  const install = (): void => {
+    const replacement = simulating(members[name] as object, simulate);
+    replacements.add(replacement);
+    restore = replace(members, name, replacement);
+  };
+  const isLost = (): boolean => {
+    const value: unknown = Object.getOwnPropertyDescriptor(holder, name)?.value;
+    return typeof value === 'function' && !replacements.has(value);
+  };
+  const installed = { isLost, install };
+  install();
+  patches.add(installed);
+  return () => {
+    patches.delete(installed);
+    restore();
+  };
 }
 
+/**
+ * Patches those functions again that the program has assigned since, as Vitest does with `process.exit` after each
+ * file. Returns whether there were any.
+ */
+export function renewPatches(): boolean {
+  const lost = Array.from(patches).filter(({ isLost }) => isLost());
+  for (const { install } of lost) install();
+  return lost.length > 0;
+}
 /**
  * Replaces a member that others replace, too, as fake timers and exit hooks do. Code outside of all scopes reads and
  * assigns it as ever, and code in a scope reads the result of `inScope`, whatever was assigned. `takes` can keep an

@@ -7,6 +7,7 @@ import { watchCalls, watchResources } from './leaks.ts';
 import { separateGlobals } from './process-globals.ts';
 import { separateProcess } from './process-object.ts';
 import { emptyScope, scopes, unscoped } from './scope.ts';
+import { renewPatches } from './scoped-patch.ts';
 import { simulateChance } from './simulated-chance.ts';
 import { simulateTime } from './simulated-time.ts';
 import { simulateWebLocks } from './web-locks.ts';
@@ -48,6 +49,11 @@ export function addPatches(wanted: readonly Install[]): void {
     stack.push(...[unscoped(() => install(stack))].flat());
   }
   if (missing.length > 0) scopes.run(emptyScope, publishPatches);
+}
+
+/** Must be called for each new simulation, which then has the same patches whether or not an earlier one is open. */
+export function refreshGlobals(): void {
+  if (unscoped(renewPatches)) scopes.run(emptyScope, publishPatches);
 }
 
 /** Must be called before code runs in a simulated scope, and the result afterwards. */

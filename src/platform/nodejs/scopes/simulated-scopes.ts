@@ -8,7 +8,7 @@ import { busyClock } from './busy-clock.ts';
 import { Delays } from './delays.ts';
 import { inNextTurn } from './real-work.ts';
 import { attempt, ProcessExit, type Realm, type Scope, scopes, unscoped } from './scope.ts';
-import { enterSimulation } from './simulated-globals.ts';
+import { enterSimulation, refreshGlobals } from './simulated-globals.ts';
 import { SimulatedProcess } from './simulated-process.ts';
 import { simulatedTimers, type TimerOwner } from './simulated-timer.ts';
 import type { StartTimer } from './timer-functions.ts';
@@ -24,6 +24,7 @@ const threads = new WeakMap<ThreadLife, Thread>();
 
 /** Replaces no global until the first scope opens. */
 export function simulatedScopes(given: ScopeSimulation): ActorScopes {
+  refreshGlobals();
   const simulation = { isOver: false, ...given };
   let leave: Restore | undefined;
   return {

@@ -115,6 +115,24 @@ test('the main program keeps the real globals, and its fake timers do not affect
   expect(globals()).toEqual(real);
 });
 
+// Vitest assigns `process.exit` after each file, and a test need not stop its simulated cluster.
+test('functions that the program has assigned during an earlier simulation are simulated in the next one', async () => {
+  const real = { random: Math.random, now: Date.now };
+  const { exit } = process;
+  const earlier = await start();
+  const drawn = await earlier.actor.ask('draw');
+  const exitsOfProgram = vi.fn();
+  onTestFinished(() => void (process.exit = exit));
+  process.exit = exitsOfProgram;
+  Math.random = real.random;
+  Date.now = real.now;
+  const { actor } = await start();
+  expect(await actor.ask('draw')).toEqual(drawn);
+  expect(new Date(await actor.ask('now')).getFullYear()).toBe(2023);
+  await expect(actor.ask('exit')).rejects.toThrow();
+  expect([actor.crashes.length, exitsOfProgram.mock.calls]).toEqual([1, []]);
+});
+
 test('real I/O in a simulated actor gets a warning with its line', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());

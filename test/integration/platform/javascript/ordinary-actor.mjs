@@ -28,6 +28,7 @@ export default defineActor(import.meta.url, ({ spawn }) => ({
     playRepeating,
     spawnChild: (channel) => spawn('child', child, { args: channel }),
     now: () => Date.now(),
+    exit: () => process.exit(3),
     nativeGlobals: () => [Date, Math.random, Date.now].map((each) => `${each}`.includes(each.name)),
     async elapsed(durationMs) {
       const before = Object.values(clocks).map((read) => read());
