@@ -18,8 +18,8 @@ interface Identity {
   readonly adminToken: string;
 }
 
-const directories = ['one', 'three', 'quota', 'nodes'] as const;
-const nodesOf = { one: [], three: ['node-0'], quota: ['node-0'], nodes: ['node-1', 'node-2'] };
+const directories = ['one', 'three', 'quota', 'nodes', 'shop'] as const;
+const nodesOf = { one: [], three: ['node-0'], quota: ['node-0'], nodes: ['node-1', 'node-2'], shop: ['node-0'] };
 
 test.for(directories)('a cluster resumes from data directory %s of an earlier version', async (name) => {
   const folder = await unpack(name);

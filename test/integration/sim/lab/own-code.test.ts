@@ -42,7 +42,9 @@ test.each([
   expect(corrected.text).toBe(corrected.search?.text);
 });
 
-test.each(['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0'].flatMap((version) => [`${version}/pages`, `${version}/seats`]))(
+const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0'];
+
+test.each(versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]))(
   'the failure file %s still fails',
   async (name) => {
     using run = await replay(`test/fixtures/failure-files/${name}-1.json`);
