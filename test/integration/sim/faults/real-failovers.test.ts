@@ -12,6 +12,7 @@ import type { Findings } from '../../../differential/failovers/probe.ts';
 import { recorded } from '../../../differential/failovers/records.ts';
 import { fits, samplesOf } from '../../../differential/failovers/rows.ts';
 import { type Scenario, scenarios } from '../../../differential/failovers/scenarios.ts';
+import { withSecondRuns } from '../../../second-runs.ts';
 
 const windowsMax = 3;
 
@@ -36,7 +37,7 @@ test.each(scenarios)('$name', async (scenario) => {
   expect(await lastingDifferences(scenario)).toEqual([]);
 });
 
-test.each(reliableSeeds())('the scenario of seed %i', async (seed) => {
+test.each(withSecondRuns(reliableSeeds()))('the scenario of seed %i', async (seed) => {
   expect(await lastingDifferences(drawnScenario(seed))).toEqual([]);
 });
 
