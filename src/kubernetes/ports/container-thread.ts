@@ -58,7 +58,8 @@ export interface ContainerStartup {
   readonly outputBytes: SharedArrayBuffer;
 }
 
-export const runStates = { running: 0, paused: 1, killed: 2 } as const;
+/** The thread changes `paused` to `blocked` when it begins to wait. */
+export const runStates = { running: 0, paused: 1, blocked: 2, killed: 3 } as const;
 
 /** A TCP connection that the node opens for a program. */
 export interface Dial {
@@ -111,6 +112,8 @@ export type FromContainer =
   /** The program will not connect to the address that it has asked for. */
   | { readonly type: 'cancelDial'; readonly id: number }
   | { readonly type: 'faultsApplied' }
+  /** The thread waits for the end of a pause, and takes no faults until then. */
+  | { readonly type: 'blocked' }
   /** A child process or another thread of the program has started or ended. */
   | { readonly type: 'child'; readonly pid: number; readonly isRunning: boolean }
   | { readonly type: 'thread'; readonly isRunning: boolean }

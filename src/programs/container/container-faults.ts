@@ -30,6 +30,7 @@ export class ContainerFaults {
   readonly #random = new Random(randomInt(2 ** 32));
   readonly #location: PodLocation;
   readonly #state: Int32Array;
+  readonly #port: MessagePort;
   /** The round trips that wait for the end of a cut. */
   readonly #waiting = new Set<() => void>();
   #links: PodLinks;
@@ -40,6 +41,7 @@ export class ContainerFaults {
   ) {
     this.#location = location;
     this.#state = new Int32Array(runState);
+    this.#port = port;
     this.#links = new PodLinks(faults, location);
     port.on('message', (message: ToContainer) => {
       if (message.type !== 'faults') return;
@@ -57,8 +59,13 @@ export class ContainerFaults {
 
   /** Blocks the thread while its pod is paused. Ends it if it is killed meanwhile. */
   blockWhilePaused(): void {
-    while (Atomics.load(this.#state, 0) === runStates.paused) Atomics.wait(this.#state, 0, runStates.paused);
-    if (Atomics.load(this.#state, 0) !== runStates.killed) return;
+    for (;;) {
+      const state = Atomics.compareExchange(this.#state, 0, runStates.paused, runStates.blocked);
+      if (state === runStates.running) return;
+      if (state === runStates.killed) break;
+      if (state === runStates.paused) this.#port.postMessage({ type: 'blocked' } satisfies FromContainer);
+      Atomics.wait(this.#state, 0, runStates.blocked);
+    }
     process.removeAllListeners('exit');
     process.exit();
   }

@@ -55,8 +55,8 @@ export class WorkerProgram implements ForegroundProgram {
   readonly #dials = new Map<number, () => void>();
   /** The functions that wait until it has applied faults, one for each message. */
   readonly #applying: (() => void)[] = [];
-  /** Resolves when it has applied the faults with which its pause began. */
-  #pausing: Promise<void> | undefined;
+  /** The functions that wait until it is blocked by a pause. */
+  readonly #blocking: (() => void)[] = [];
   #lastInput = 0;
   #isKilled = false;
   #isOutOfMemory = false;
@@ -148,16 +148,18 @@ export class WorkerProgram implements ForegroundProgram {
 
   async setFaults(faults: PodFaults, isPaused: boolean): Promise<string | null> {
     if (this.#isKilled) return null;
-    const applied = new Promise<void>((resolve) => this.#applying.push(resolve));
-    // A paused thread gets the faults when it resumes, before its program runs again.
-    this.#pausing = isPaused ? (this.#pausing ?? applied) : undefined;
+    const applied = new Promise<void>((resolve) => {
+      this.#applying.push(resolve);
+      // A paused thread gets the faults when it resumes, before its program runs again.
+      if (isPaused) this.#blocking.push(resolve);
+    });
     if (isPaused) this.#setRunState(runStates.paused);
     this.#tell({ type: 'faults', faults });
     if (!isPaused) this.#setRunState(runStates.running);
     this.#options.children?.setPaused(isPaused);
     // A thread that is still starting has run nothing of its program, and looks at the cell first.
     if (!this.#hasStarted) return null;
-    const isLate = await Promise.race([this.#pausing ?? applied, delay(faultWaitMs, true, { ref: false })]);
+    const isLate = await Promise.race([applied, delay(faultWaitMs, true, { ref: false })]);
     return isLate === true && isPaused
       ? 'its thread is busy, and pauses only when it yields: use the runtime process'
       : null;
@@ -259,6 +261,9 @@ export class WorkerProgram implements ForegroundProgram {
         return this.#options.children?.note(message);
       case 'faultsApplied':
         return this.#applying.shift()?.();
+      case 'blocked':
+        for (const resolve of this.#blocking.splice(0)) resolve();
+        return undefined;
       case 'started':
         this.#hasStarted = true;
         this.#thread = message.thread;
