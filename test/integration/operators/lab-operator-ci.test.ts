@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { quoted } from '../../../src/base/shell-word.ts';
 import { exploreCrashes } from '../../../src/lab/index.ts';
+import { withSecondRuns } from '../../second-runs.ts';
 import { careful, careless, crash, Project, site } from './small-operator.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -25,25 +26,30 @@ function type(project: Project, line: string) {
   return { group: -Number(child.pid), ended };
 }
 
-test.each(['SIGTERM', 'SIGHUP'])('after %s to its process group, a search reports its failure', async (signal) => {
-  using project = new Project(careless);
-  project.write('site.json', JSON.stringify(site));
-  const flags = '--scenario site.json --jobs 1 --junit junit.xml';
-  const { group, ended } = type(project, `exec ${command} ${small} ${flags} -- node manager.mjs`);
-  await expect.poll(() => project.read('search-operator.jsonl'), { timeout: 400_000 }).toContain('is missing');
-  expect(project.read('junit.xml')).toContain('The search has not finished');
-  process.kill(group, signal);
-  const { stdout, code } = await ended;
-  expect(stdout).toMatch(new RegExp(`^The operator does not survive: ${crash}.*stopped by ${signal}`, 's'));
-  expect(code).toBe(1);
-  expect(existsSync(project.path('failure-operator.json'))).toBe(true);
-  expect(project.read('junit.xml')).toMatch(/tests="11" failures="1" errors="1" skipped="9"/);
-});
+test.each(withSecondRuns(['SIGTERM', 'SIGHUP']))(
+  'after %s to its process group, a search reports its failure',
+  async (signal) => {
+    using project = new Project(careless);
+    project.write('site.json', JSON.stringify(site));
+    const flags = '--scenario site.json --jobs 1 --junit junit.xml';
+    const { group, ended } = type(project, `exec ${command} ${small} ${flags} -- node manager.mjs`);
+    await expect.poll(() => project.read('search-operator.jsonl'), { timeout: 400_000 }).toContain('is missing');
+    expect(project.read('junit.xml')).toContain('The search has not finished');
+    process.kill(group, signal);
+    const { stdout, code } = await ended;
+    expect(stdout).toMatch(new RegExp(`^The operator does not survive: ${crash}.*stopped by ${signal}`, 's'));
+    expect(code).toBe(1);
+    expect(existsSync(project.path('failure-operator.json'))).toBe(true);
+    expect(project.read('junit.xml')).toMatch(/tests="11" failures="1" errors="1" skipped="9"/);
+  },
+);
 
-test.each([
-  ['files', `--scenario "it's a site.json" --until 'test "$KUBECONFIG"' --ignore 'pod/a-*'`, 'lab operator'],
-  ['a pipe', `--scenario "it's a site.json" --manifests - < namespace.yaml`, 'lab replay'],
-])('the command that repeats a failure works as printed, after a test with %s', async (_name, flags, expected) => {
+test.each(
+  withSecondRuns([
+    ['files', `--scenario "it's a site.json" --until 'test "$KUBECONFIG"' --ignore 'pod/a-*'`, 'lab operator'],
+    ['a pipe', `--scenario "it's a site.json" --manifests - < namespace.yaml`, 'lab replay'],
+  ]),
+)('the command that repeats a failure works as printed, after a test with %s', async (_name, flags, expected) => {
   using project = new Project(careless);
   project.write("it's a site.json", JSON.stringify(site));
   project.write('namespace.yaml', '{ apiVersion: v1, kind: Namespace, metadata: { name: web } }');

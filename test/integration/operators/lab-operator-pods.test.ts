@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { exploreCrashes } from '../../../src/lab/index.ts';
 import { sandboxBlocker } from '../../../src/lab/operators/process/pod/sandbox.ts';
+import { withSecondRuns } from '../../second-runs.ts';
 import { careful, crash, Project } from './small-operator.ts';
 
 vi.setConfig({ testTimeout: 400_000 });
@@ -41,19 +42,21 @@ const givingUp = (symptom: string): string => `
 const httpGet = { path: '/healthz', port: 'web' };
 const often = { periodSeconds: 1, failureThreshold: 2 };
 
-test.each<[string, string, boolean, object]>([
-  [
-    'an HTTP probe that takes longer than a start may',
-    'status = 500;',
-    false,
-    {
-      startupProbe: { httpGet, ...often, failureThreshold: 30 },
-      livenessProbe: { httpGet, periodSeconds: 12, initialDelaySeconds: 4 },
-    },
-  ],
-  ['a TCP probe', 'server.close();', canIsolate, { livenessProbe: { tcpSocket: { port: 8081 }, ...often } }],
-  ['a probe that times out', 'for (;;);', canIsolate, { livenessProbe: { httpGet, ...often, failureThreshold: 1 } }],
-])('%s restarts an operator that has given up', async (_name, symptom, isolate, probes) => {
+test.each(
+  withSecondRuns<[string, string, boolean, object]>([
+    [
+      'an HTTP probe that takes longer than a start may',
+      'status = 500;',
+      false,
+      {
+        startupProbe: { httpGet, ...often, failureThreshold: 30 },
+        livenessProbe: { httpGet, periodSeconds: 12, initialDelaySeconds: 4 },
+      },
+    ],
+    ['a TCP probe', 'server.close();', canIsolate, { livenessProbe: { tcpSocket: { port: 8081 }, ...often } }],
+    ['a probe that times out', 'for (;;);', canIsolate, { livenessProbe: { httpGet, ...often, failureThreshold: 1 } }],
+  ]),
+)('%s restarts an operator that has given up', async (_name, symptom, isolate, probes) => {
   using project = new Project(givingUp(symptom));
   const { options } = project;
   const program = [...options.program, isolate ? '8081' : '{port:web}'];

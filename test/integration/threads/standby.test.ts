@@ -9,6 +9,7 @@ import { expect, test, vi } from 'vitest';
 import type { StandbySummary } from '../../../src/cli/standby/core/standby-command.ts';
 import { isProcessRunning } from '../../../src/platform/data-directory/process-identity.ts';
 import { CommandLine, type Started } from '../../command.ts';
+import { withSecondRuns } from '../../second-runs.ts';
 
 const program = `${process.execPath} ${resolve('dist/command.js')}`;
 const small = '--masters 1 --nodes 0';
@@ -114,11 +115,13 @@ test('two concurrent commands each get their own process', async () => {
   expect(both.map(({ pid }) => isRunning(pid))).toEqual([true, true]);
 });
 
-test.each([
-  ['stopped', (pid: number) => `kill -STOP ${pid};`],
-  ['killed', (pid: number) => `kill -KILL ${pid};`],
-  ['different', () => 'umask 0072;'],
-])('a start does without a waiting process that is %s, and that process ends', async (_state, prepare) => {
+test.each(
+  withSecondRuns([
+    ['stopped', (pid: number) => `kill -STOP ${pid};`],
+    ['killed', (pid: number) => `kill -KILL ${pid};`],
+    ['different', () => 'umask 0072;'],
+  ]),
+)('a start does without a waiting process that is %s, and that process ends', async (_state, prepare) => {
   await using line = new StandbyLine();
   const waiting = await line.switchOn();
   const { stdout, stderr } = await line.type(`${prepare(waiting)} ${program} start --detach ${small} -o json`);

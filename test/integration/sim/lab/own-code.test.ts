@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
 import { exploreCrashes, fuzz, type LabTest, replay, stress } from '../../../../src/lab/index.ts';
+import { withSecondRuns } from '../../../second-runs.ts';
 import { tracePageIn } from '../../../trace-page.ts';
 
 const bare = { nodes: 0, controllers: [], scheduler: false, seconds: 1 } as const;
@@ -17,12 +18,14 @@ function newFolder(): string {
   return folder;
 }
 
-test.each([
-  ['actors/queue.ts', /delete configmaps.*worker\.ts:\d+]/],
-  ['actors/shards.ts', /create configmaps.*shard\.ts:\d+]/],
-  ['actors/replicas.ts', /tell merge.*replica\.ts:\d+]/],
-  ['operators/finalizer.ts', /create secrets.*finalizer\.ts:\d+]/],
-])('the bug of %s is detected, again after an edit, and not after its correction', async (example, request) => {
+test.each(
+  withSecondRuns([
+    ['actors/queue.ts', /delete configmaps.*worker\.ts:\d+]/],
+    ['actors/shards.ts', /create configmaps.*shard\.ts:\d+]/],
+    ['actors/replicas.ts', /tell merge.*replica\.ts:\d+]/],
+    ['operators/finalizer.ts', /create secrets.*finalizer\.ts:\d+]/],
+  ]),
+)('the bug of %s is detected, again after an edit, and not after its correction', async (example, request) => {
   const folder = newFolder();
   cpSync('examples', folder, { recursive: true });
   const module = join(folder, example);
