@@ -13,7 +13,7 @@ import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
-import { benchPodCost, benchScale } from './scale.ts';
+import { benchIdleNodes, benchPodCost, benchScale } from './scale.ts';
 import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchStartup, benchStartupOfCommand, benchWithoutKubernetes } from './startup.ts';
@@ -26,6 +26,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   startup: () => benchStartup(),
   'without-kubernetes': () => benchWithoutKubernetes(),
   idle: benchIdle,
+  'idle-nodes': benchIdleNodes,
   'startup-command': () => benchStartupOfCommand(),
   failover: () => benchFailover(),
   elections: benchElections,

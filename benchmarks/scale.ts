@@ -40,6 +40,15 @@ export async function benchPodCost(): Promise<Figure[]> {
   });
 }
 
+/** Measures three idle masters with 4 nodes, and with 100, whose Leases take most of the CPU time. */
+export async function benchIdleNodes(): Promise<Figure[]> {
+  const idle = (nodes: number, idleSeconds: number): Figure[] =>
+    compareReleases((root) => measure(root, { nodes, idleSeconds }))
+      .filter(({ name }) => name.startsWith('idle'))
+      .map((figure) => ({ ...figure, name: `${nodes} nodes: ${figure.name}` }));
+  return [...idle(4, 2), ...idle(100, 15)];
+}
+
 /** Returns the cost of ten times the nodes with ten times the pods. */
 function growthOf(figures: readonly Figure[]): Figure[] {
   const at = (name: string): number => figures.find((figure) => figure.name === name)?.value ?? Number.NaN;
