@@ -1,6 +1,6 @@
-/** A watch that is told to check its API server. */
+/** When a watch of the library leaves its API server. */
 import { NEVER, Subject } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type RetryWatcher, watchOver } from '../../../src/cluster/api/retry-watcher.ts';
 import { apiServerPath } from '../../../src/cluster/topology/names.ts';
 import { builtInRegistry } from '../../../src/kubernetes/kinds/registry.ts';
@@ -33,4 +33,31 @@ test('a watch leaves a silent server as soon as a check finds that it does not r
   expect(opened).toEqual(['master-0/apiserver', 'master-1/apiserver']);
   watching.unsubscribe();
   expect([recheck$.observed, timers.size]).toEqual([false, 0]);
+});
+
+test('a watch leaves a server 20 s after its last item', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const running = ['master-0', 'master-1'].map(apiServerPath);
+  const opened: string[] = [];
+  const items$ = new Subject();
+  const after = (delayMs, run) => {
+    const timer = setTimeout(run, delayMs);
+    return () => clearTimeout(timer);
+  };
+  const watching = watchOver({
+    bridge: { stream: (server: string) => opened.push(server) && items$, closed$: NEVER },
+    fabric: { trueMs: () => Date.now(), after },
+    running: () => running,
+    first: () => running[0],
+    info: builtInRegistry().preferredResource({ group: '', resource: 'pods' }),
+    selection: {},
+  } as unknown as RetryWatcher).subscribe();
+  vi.advanceTimersByTime(1_000);
+  items$.next({ type: 'head', status: 200 });
+  vi.advanceTimersByTime(19_900);
+  expect(opened).toEqual(running.slice(0, 1));
+  vi.advanceTimersByTime(200);
+  expect(opened).toEqual(running);
+  watching.unsubscribe();
 });
