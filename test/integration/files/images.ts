@@ -33,8 +33,16 @@ export interface Program {
   readonly folder: string;
 }
 
+const sweep = process.env['FILE_FAULTS_SWEEP'] ?? '';
+if (!/^(full|\d*)$/.test(sweep)) throw new Error(`expected FILE_FAULTS_SWEEP to be full or a seed, but got ${sweep}`);
+
 /** Without this, states that differ only in details count as one, and a full disk is tried at a sample of operations. */
-export const isFullSweep = process.env['FILE_FAULTS_SWEEP'] === 'full';
+export const isSweep = sweep !== '';
+
+/** Returns every seventh check if the sweep has a seed, and otherwise all. The seeds of seven nights cover all. */
+export function shareOf<Check>(checks: readonly Check[]): readonly Check[] {
+  return /^\d+$/.test(sweep) ? checks.filter((_, index) => index % 7 === Number(sweep) % 7) : checks;
+}
 
 const tree = { recursive: true, force: true };
 const preload = fileURLToPath(new URL('file-faults.cjs', import.meta.url));
@@ -69,7 +77,7 @@ export function without(image: Image, ...names: readonly string[]): Image {
 /** Returns a string that is equal for images that need only one check. */
 export function stateOf(image: Image): string {
   const kept = image.filter(([name]) => !name.startsWith('lock.')).toSorted(([a], [b]) => (a < b ? -1 : 1));
-  if (isFullSweep) {
+  if (isSweep) {
     const exact = JSON.stringify(kept.map(([name, content]) => [name, name === 'lock' || content]));
     return createHash('sha256').update(exact).digest('hex');
   }

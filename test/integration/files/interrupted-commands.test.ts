@@ -13,10 +13,11 @@ import {
   clusterCall,
   type FileOperation,
   type Image,
-  isFullSweep,
+  isSweep,
   readImage,
   recordOperations,
   runOnFullDisk,
+  shareOf,
   stateOf,
   without,
   writeImage,
@@ -77,13 +78,13 @@ const scenarios: readonly Scenario[] = [
   { name: 'upgrade of a full store', from: 'full', words: call('start'), masters: [3], isNightly: true },
 ];
 
-const timeout = isFullSweep ? 3_600_000 : 600_000;
+const timeout = isSweep ? 3_600_000 : 600_000;
 const fullDiskMessage = /disk .*is full.*free some space/is;
 
 /** Returns the numbers of the operations at which the disk becomes full: all, or `count` that are evenly spread. */
 function fullDiskPoints(operations: readonly FileOperation[], count: number): number[] {
   const all = [...operations.filter(({ needsSpace }) => needsSpace).keys()];
-  const stride = isFullSweep ? 1 : Math.ceil(all.length / count);
+  const stride = isSweep ? 1 : Math.ceil(all.length / count);
   return all.filter((number) => number % stride === stride >> 1);
 }
 
@@ -103,7 +104,7 @@ function judgeOf(folder: string, { masters, remedy }: Scenario, sample: Sample) 
   };
 }
 
-test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
+test.for(scenarios.filter(({ isNightly }) => isSweep || !isNightly))(
   '$name survives a kill or a full disk at its file operations',
   { timeout },
   async (scenario) => {
@@ -129,11 +130,11 @@ test.for(scenarios.filter(({ isNightly }) => isFullSweep || !isNightly))(
       if (code !== 0 && !failed.includes('fdatasync')) expect(stderr, failed).toMatch(fullDiskMessage);
     };
     await checkAll([
-      ...operations.map(
-        ({ operation, image }, index) => [`kill at ${index}, ${operation}`, () => judge(image)] as const,
+      ...shareOf([...operations.entries()]).map(
+        ([index, { operation, image }]) => [`kill at ${index}, ${operation}`, () => judge(image)] as const,
       ),
       ['no fault', () => judge(last)],
-      ...fullDiskPoints(operations, 2).map((point) => [`ENOSPC at ${point}`, () => fillDisk(point)] as const),
+      ...shareOf(fullDiskPoints(operations, 2)).map((point) => [`ENOSPC at ${point}`, () => fillDisk(point)] as const),
     ]);
   },
 );

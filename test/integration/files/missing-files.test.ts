@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster, recoverDataDirectory } from '../../../src/index.ts';
 import { CommandLine } from '../../command.ts';
-import { type Image, isFullSweep, readImage, recordOperations, without, writeImage } from './images.ts';
+import { type Image, isSweep, readImage, recordOperations, without, writeImage } from './images.ts';
 import { checkAll, earlierSample, expectWhole, makeSample, serversOnly } from './whole-cluster.ts';
 
-const timeout = isFullSweep ? 3_600_000 : 600_000;
+const timeout = isSweep ? 3_600_000 : 600_000;
 const namesIn = (image: Image): string[] => image.map(([name]) => name);
 /** These files of three masters are like those of master-0, or do not depend on the number of masters. */
 const isRedundant = (name: string): boolean => !/^(master-0|watermark\.1|cluster\.json)/.test(name);
@@ -19,7 +19,7 @@ const directories = [
   { from: 1, place: 'data' },
   { from: 1, place: 'copy' },
   { from: 3, place: 'data' },
-  ...(isFullSweep
+  ...(isSweep
     ? ([
         { from: 3, place: 'copy' },
         { from: 'three', place: 'data' },
@@ -42,7 +42,7 @@ test.for(directories)(
       const isOnlyLog = from === 1 && name.startsWith('master-0');
       await expectWhole(folder, isOnlyLog ? sample : { ...sample, backup: undefined });
     };
-    const isAll = isFullSweep || (from === 1 && place === 'data');
+    const isAll = isSweep || (from === 1 && place === 'data');
     const names = namesIn(sample.image).filter((name) => isAll || !isRedundant(name));
     await checkAll(names.map((name) => [name, () => check(name)]));
   },
