@@ -101,7 +101,7 @@ const asides = [
   // The scheduler also says that preemption would not help either.
   / preemption: 0\/\d+ nodes are available: .*$/,
   / in pod \S+\([0-9a-f-]{36}\)/,
-  / \(\S+ including waiting\)\. Image size: \d+ bytes\./,
+  / \(\S+ including waiting\)\. Image size: \d+ bytes/,
 ];
 
 /** Returns the message of an event or a condition without its asides. */
