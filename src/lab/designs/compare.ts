@@ -12,7 +12,7 @@ import { comparisonOptions, validSetup } from './options.ts';
 /**
  * Compares the failover times of two setups by making the leading master fail. Simulated setups with the same seed get
  * the same random numbers.
- * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } })).text);
+ * @example console.log((await compare({ three: { masters: 3 }, five: { masters: 5 } }, { seeds: 3 })).text);
  */
 export function compare(one: Setup, other: Setup, options?: ComparisonOptions): Promise<FailoverReport>;
 /** Compares named designs as simulated clusters under the same load and faults. See docs/guides/compare-designs.md. */

@@ -19,7 +19,7 @@ const designsMax = 100;
  * Measures a design with each combination of the values, as `compare` does. Rejects with ClusterOptionsError.
  *
  * @example
- * const report = await sweep({ masters: 3 }, { electionTimeoutMs: [200, 600], preVote: [true, false] });
+ * const report = await sweep({ masters: 3 }, { electionTimeoutMs: [200, 600], preVote: [true, false] }, { seeds: 3 });
  */
 export async function sweep(base: Design, values: SweepValues, options: DesignOptions = {}): Promise<DesignReport> {
   const lists = recordOf(listOf(anything), 'values by setting, such as { electionTimeoutMs: [200, 600] }');

@@ -53,7 +53,7 @@ const scoreOptions: Check = options({
 /**
  * Plants known bugs in simulated clusters, and reports which of them the checks of `stress` detect. Rejects with
  * ClusterOptionsError for invalid options.
- * @example console.log((await score({ bugs: ['stale-api'], seeds: 5 })).text);
+ * @example console.log((await score({ bugs: ['stale-api'], seeds: 5, control: 2 })).text);
  */
 export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   checkArguments({ options: [options, scoreOptions] });
