@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Random } from '../../../src/base/random.ts';
 import type { Outcome } from '../../command.ts';
 
 /** The files of a folder by relative path, parents first. Contents are in Latin-1, and folders have null. */
@@ -39,9 +40,9 @@ if (!/^(full|\d*)$/.test(sweep)) throw new Error(`expected FILE_FAULTS_SWEEP to 
 /** Without this, states that differ only in details count as one, and a full disk is tried at a sample of operations. */
 export const isSweep = sweep !== '';
 
-/** Returns every seventh check if the sweep has a seed, and otherwise all. The seeds of seven nights cover all. */
-export function shareOf<Check>(checks: readonly Check[]): readonly Check[] {
-  return /^\d+$/.test(sweep) ? checks.filter((_, index) => index % 7 === Number(sweep) % 7) : checks;
+/** Returns `count` random checks if the sweep has a seed, and otherwise all. */
+export function sampleOf<Check>(checks: readonly Check[], count: number): readonly Check[] {
+  return /^\d+$/.test(sweep) ? new Random(Number(sweep), 'sweep').shuffle(checks).slice(0, count) : checks;
 }
 
 const tree = { recursive: true, force: true };
