@@ -70,8 +70,7 @@ function step(state: NodeRuntimeState, input: RuntimeInput): readonly Effect[] {
       return asked(state, input);
     case 'subscribed':
       if (input.body.type !== 'events') return passTo(ownerOf(state, input.body.request), state, input);
-      state.listeners.add(input.stream);
-      return [];
+      return addListener(state, input.stream);
     case 'unsubscribed':
       state.listeners.delete(input.stream);
       return passToBoth(state, input);
@@ -93,6 +92,12 @@ function step(state: NodeRuntimeState, input: RuntimeInput): readonly Effect[] {
 
 function flush({ simulated }: NodeRuntimeState, stamp: ClockReading): readonly Effect[] {
   return simulated.flush(stamp);
+}
+
+function addListener({ listeners, simulated, programs }: NodeRuntimeState, stream: StreamId): readonly Effect[] {
+  listeners.add(stream);
+  const hasContainers = simulated.containers().length + programs.containers().length > 0;
+  return hasContainers ? [{ type: 'emit', stream, body: null }] : [];
 }
 
 function asked(state: NodeRuntimeState, input: RuntimeAskInput): readonly Effect[] {

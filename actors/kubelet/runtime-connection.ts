@@ -7,6 +7,7 @@
 import {
   BehaviorSubject,
   concat,
+  defer,
   distinctUntilChanged,
   EMPTY,
   map,
@@ -26,7 +27,7 @@ import type { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import type { RuntimeHealth } from '../../src/node/kubelet/node/node-object.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import { StreamEndedError } from '../../src/runtime/actor/failure.ts';
-import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
+import { askRequest, reliably, subscription } from '../../src/runtime/actor/messages.ts';
 
 const unknownRuntime: RuntimeHealth = { name: 'threemaster', version: '0.0.0', isReachable: false };
 /** The number of changes that the runtime may send in advance. */
@@ -90,8 +91,9 @@ export class RuntimeConnection {
 
   #connected$(): Observable<unknown> {
     const { ask$, stream$, now, scheduler } = this.#context;
-    const changes$ = stream$(subscription(this.path, 'events', null, changesCredit)).pipe(
-      tap((container) => this.#kubelet.containerChanged(container, now())),
+    // The stream has no heartbeat, so nothing would reveal that its last change is lost.
+    const changes$ = stream$(reliably(subscription(this.path, 'events', null, changesCredit))).pipe(
+      tap((container) => (container === null ? this.list() : this.#kubelet.containerChanged(container, now()))),
     );
     const ended$ = throwError(() => new StreamEndedError(this.path, 'completed'));
     const named$ = ask$(askRequest(this.path, 'version', null, runtimeCallTimeoutMs)).pipe(
@@ -107,7 +109,9 @@ export class RuntimeConnection {
       tap(({ sandboxes, containers }) => this.#kubelet.listed(sandboxes, containers, now())),
       repeat(),
     );
-    this.list();
-    return silently(concat(changes$, ended$), named$, listed$).pipe(retryAfter(this.#retryMs, scheduler));
+    return defer(() => {
+      this.list();
+      return silently(concat(changes$, ended$), named$, listed$);
+    }).pipe(retryAfter(this.#retryMs, scheduler));
   }
 }

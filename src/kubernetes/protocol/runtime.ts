@@ -420,10 +420,10 @@ export interface RuntimeProtocol extends Protocol {
     readonly connect: { readonly request: ConnectRequest; readonly item: SessionItem };
     readonly dial: { readonly request: DialRequest; readonly item: DialItem };
     /**
-     * Delivers the new state of each container that changes. Starts with the next change. Call `list` for the current
-     * state.
+     * Delivers the new state of each container that changes. Starts with null if there are containers already: call
+     * `list` then, because an earlier list may have overtaken the subscription.
      */
-    readonly events: { readonly request: null; readonly item: RuntimeContainer };
+    readonly events: { readonly request: null; readonly item: RuntimeContainer | null };
   };
 }
 

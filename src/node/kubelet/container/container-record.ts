@@ -207,6 +207,8 @@ export function observeInstance(
     record.restartCount = attempt;
   }
   if (isSame && record.instance?.state === 'exited') return;
+  // A change that was sent again can arrive after a newer list or reply.
+  if (isSame && record.instance?.state === 'running' && seen.state === 'created') return;
   record.image = seen.config.image;
   record.imageId = seen.config.imageId;
   record.instance = instanceOf(seen, nowMs, wallMs);

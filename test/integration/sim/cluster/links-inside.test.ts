@@ -71,3 +71,27 @@ test.each([
   await cluster.sleep(60_000);
   expect(await phase()).toBe('Running');
 });
+
+const link = ['node-0/kubelet', 'node-0/runtime'];
+const restart = { at: '100ms', kill: 'node-0/kubelet', for: '20ms' };
+const lossy = { drop: link[0], to: link[1], chance: 0.5, for: '5s' };
+
+test.each([
+  ['a partition', 1, [{ partition: link, for: '5s' }]],
+  ['a partition in which it restarts', 1, [{ partition: link, for: '5s' }, restart]],
+  ['a loss of messages', 4, [lossy]],
+  ['a loss of messages in which it restarts', 12, [lossy, { ...restart, at: '1800ms' }]],
+])('a kubelet learns of containers that end during %s', async (_, seeds, steps) => {
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    await using started = await start({ nodes: 1, simulated: { seed } });
+    const { cluster } = started;
+    const containers = ['2', '3'].map((time) => ({ name: `for-${time}`, image: 'busybox', command: ['sleep', time] }));
+    const spec = { restartPolicy: 'Never', containers };
+    await cluster.api.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'work' }, spec });
+    await cluster.waitFor('pod/work', 'Ready');
+    await cluster.faults.run({ steps });
+    // A lost request to the runtime times out after 10 s.
+    await cluster.sleep(12_000);
+    expect((await cluster.api.get('pod/work')).status.phase, `seed ${seed}`).toBe('Succeeded');
+  }
+});
