@@ -23,6 +23,11 @@ const overloadDelayMs = 1_000;
 
 const noServer = { type: 'failed', failure: sendFailures.noSuchActor } as const;
 
+/** The key under which a retry refers to the first attempt. A symbol is not sent. */
+const firstAttempt: unique symbol = Symbol('firstAttempt');
+
+type Attempt = ApiRequest & { readonly [firstAttempt]?: ApiRequest };
+
 export interface Sender {
   /** If a server cannot serve, the sender's other requests also move to the next one. */
   readonly servers: FailoverList<ApiServerRef>;
@@ -49,9 +54,15 @@ export function* sendWithRetries(request: ApiRequest, sender: Sender, timeoutMs?
   }
 }
 
+/** Returns the same object for all attempts at a request, by which a trace recognizes a retry. */
+export function firstAttemptOf(request: Attempt): ApiRequest {
+  return request[firstAttempt] ?? request;
+}
+
 /** Decides the time limit of each attempt, whether to retry the request, and whether to use another server. */
 class Attempts {
   #request: ApiRequest;
+  #first: ApiRequest | undefined;
   readonly #servers: FailoverList<ApiServerRef>;
   readonly #timeoutMs: number;
   readonly #endMs: number;
@@ -68,7 +79,7 @@ class Attempts {
   #pauseMs = retryDelayMs;
 
   constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number, timeoutMs = requestTimeoutMs) {
-    this.#request = request.type === 'resource' ? { patienceMs: 0, ...request } : request;
+    this.#request = request;
     this.#servers = servers;
     this.#timeoutMs = timeoutMs;
     const allottedMs = requestedTimeoutMs(request);
@@ -77,15 +88,15 @@ class Attempts {
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
 
-  /**
-   * Returns the request for the next server. It is one object until a creation has to be confirmed, by which a trace
-   * recognizes a retry.
-   */
-  requestAt(nowMs: number): ApiRequest {
+  /** Returns the request for the next server. It is a new object, because a fork sends the earlier ones again. */
+  requestAt(nowMs: number): Attempt {
     const request = this.#request;
-    return request.type === 'resource'
-      ? Object.assign(request, { patienceMs: Math.floor(this.#endMs - nowMs) })
-      : request;
+    if (request.type !== 'resource') return request;
+    const attempt = { patienceMs: 0, ...request };
+    attempt.patienceMs = Math.floor(this.#endMs - nowMs);
+    if (this.#first !== undefined) return { [firstAttempt]: this.#first, ...attempt };
+    this.#first = attempt;
+    return attempt;
   }
 
   /** Returns how long the next server may be silent. An interim response begins this time anew. */
@@ -131,6 +142,7 @@ class Attempts {
     this.#refusal = { response, uid: request.uid };
     const { name } = (bodyOf(request)['metadata'] ?? {}) as { readonly name?: string };
     this.#request = { ...request, verb: 'get', name: name ?? '', parameters: {}, body: null };
+    this.#first = undefined;
     return null;
   }
 

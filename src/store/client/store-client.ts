@@ -226,7 +226,9 @@ export class StoreClient {
     };
   }
 
-  async #persist(request: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
+  async #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
+    // Retries and forks send the request later, when the caller may have reused its bytes and lists.
+    const request = copyOf(given);
     const { timeoutMs = requestTimeoutMs } = options;
     const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
@@ -280,6 +282,16 @@ export function textOf(keyValue: KeyValue): string {
 export function putTransaction(key: string, value: string | Uint8Array, lease: LeaseId = noLease): Transaction {
   const bytes = typeof value === 'string' ? utf8(value) : value;
   return { compares: [], success: [putOperation(key, bytes, { lease })], failure: [] };
+}
+
+/** Copies plain data. `structuredClone` would copy the whole buffer behind each array of bytes. */
+function copyOf<Data>(data: Data): Data {
+  if (typeof data !== 'object' || data === null) return data;
+  if (data instanceof Uint8Array) return new Uint8Array(data) as Data;
+  if (Array.isArray(data)) return data.map(copyOf) as Data;
+  const copy = { ...data };
+  for (const name in copy) copy[name] = copyOf(copy[name]);
+  return copy;
 }
 
 function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreReply>): StoreRequestError {

@@ -6,6 +6,7 @@
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { ClientFaultListener } from '../../../cluster/fabric/core/client-faults.ts';
 import { withoutNumbers } from '../../../cluster/faults/core/requests.ts';
+import { firstAttemptOf } from '../../../kubernetes/client/attempts.ts';
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import { sendFailures } from '../../../runtime/actor/failure.ts';
@@ -65,7 +66,7 @@ export class MessageLog extends Recorder {
   readonly #starts: RunEvent[] = [];
   readonly #lateness = new Lateness();
   readonly #versions = new KeyVersions();
-  /** The attempts at each write that may have taken effect. A client library sends the same object each time. */
+  /** The attempts at each write that may have taken effect, by the first one. */
   readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
   /** The numbers of messages that have not arrived, by their identity; see contentsOf. */
   readonly #onTheirWay = new Map<string, number[]>();
@@ -307,15 +308,17 @@ export class MessageLog extends Recorder {
   #addAttempt({ number, envelope }: SentMessage): number | undefined {
     const request = envelope[0] === operation.ask ? apiRequestIn(envelope[1], envelope[6]) : null;
     if (request === null) return undefined;
-    const earlier = this.#attempts.get(request) ?? [];
-    this.#attempts.set(request, [...earlier, number]);
+    const first = firstAttemptOf(request);
+    const earlier = this.#attempts.get(first) ?? [];
+    this.#attempts.set(first, [...earlier, number]);
     return earlier.at(-1);
   }
 
   #forgetAttempt({ number, to, body }: Query): void {
     const request = apiRequestIn(to, body);
-    if (request !== null)
-      this.#attempts.set(request, this.#attempts.get(request)?.filter((each) => each !== number) ?? []);
+    if (request === null) return;
+    const first = firstAttemptOf(request);
+    this.#attempts.set(first, this.#attempts.get(first)?.filter((each) => each !== number) ?? []);
   }
 }
 

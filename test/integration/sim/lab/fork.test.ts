@@ -4,7 +4,7 @@
  */
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { Cluster, ForkError } from '../../../../src/index.ts';
+import { Cluster, ForkError, putKey } from '../../../../src/index.ts';
 import { nodePlatform } from '../../../../src/platform/cluster/node-platform.ts';
 import { web } from './web.ts';
 
@@ -173,4 +173,32 @@ test('a cluster that cannot be forked says why', async () => {
   await (await original.fork()).stop();
   await original.stop();
   await expect(original.fork()).rejects.toThrow(ForkError);
+});
+
+test.each([
+  [
+    'a request was retried',
+    async (cluster) => {
+      const faults = cluster.faults.run({ steps: [{ pause: 'master-0', for: '6s' }] });
+      await cluster.sleep(50);
+      await Promise.all([cluster.api.list('pods'), faults]);
+    },
+  ],
+  ['the bytes of a write were reused', ({ store }, bytes) => store.put('key', bytes)],
+  [
+    'the list of a transaction was reused',
+    async ({ store }) => {
+      const success = [putKey('key', 'value')];
+      await store.transaction({ compares: [], success, failure: [] });
+      success.pop();
+    },
+  ],
+])('a cluster can be forked after %s', async (_, call) => {
+  await using original = await Cluster.start({ masters: 1, nodes: 0, simulated: { seed: 5 } });
+  const bytes = Buffer.from('value');
+  await call(original, bytes);
+  bytes.fill(0);
+  await using fork = await original.fork();
+  expect(fork.traceHash()).toBe(original.traceHash());
+  expect(await fork.store.get('key')).toEqual(await original.store.get('key'));
 });
