@@ -204,6 +204,12 @@ export class NodeBench {
 
   // Time and faults ---------------------------------------------------------------------------------------------
 
+  /** Delivers changes that the runtime has sent earlier. */
+  deliverLate(changes: RuntimeStep['changes']): void {
+    this.#told({ changes, replies: [] });
+    this.#exchange();
+  }
+
   runFor(durationMs: number): void {
     const endMs = this.nowMs + durationMs;
     for (;;) {

@@ -36,13 +36,11 @@ class Bench {
     const programs = { images: {}, folder: 'folder', volumesFolder: 'volumes' };
     const context = { self: from, random: new Random(1), memo: new Memo(), ...this.#stamp };
     this.#state = nodeRuntimeMachine.init({ handler: 'simulated', programs }, context);
-    this.#take({
-      type: 'subscribed',
-      from,
-      stream: eventsStream,
-      credit: 1_000,
-      body: { type: 'events', request: null },
-    });
+    this.listen(eventsStream);
+  }
+
+  listen(stream: number): void {
+    this.#take({ type: 'subscribed', from, stream, credit: 1_000, body: { type: 'events', request: null } });
   }
 
   get #stamp(): { readonly monotonicMs: MonotonicMs; readonly wallMs: WallMs } {
@@ -138,6 +136,13 @@ function benchWithBoth(): { readonly bench: Bench; readonly stop: number } {
   bench.changes.length = 0;
   return { bench, stop };
 }
+
+test.each(['worker', 'simulated'])('a subscriber that comes after a %s container is told to list', (handler) => {
+  const bench = new Bench();
+  bench.run('early', handler);
+  bench.listen(eventsStream + 1);
+  expect(bench.items).toEqual([null]);
+});
 
 const bothEnded = ['short exited', 'stopped exited'];
 

@@ -22,6 +22,17 @@ test('a pod starts with an image that has to be pulled', () => {
   ]);
 });
 
+test('a container keeps running if the report of its creation arrives late', () => {
+  const bench = new NodeBench();
+  bench.add('web');
+  bench.runFor(5_000);
+  const before = [...bench.transcript, ...bench.events];
+  const [running] = bench.ask({ type: 'list', request: null }).containers;
+  bench.deliverLate([{ ...running, state: 'created', startedAtMs: null }]);
+  bench.runFor(5_000);
+  expect([...bench.transcript, ...bench.events]).toEqual(before);
+});
+
 test('restartPolicy Never: one run, and the exit code decides', () => {
   const bench = new NodeBench();
   bench.add('good', { restartPolicy: 'Never' }, { runMs: 3_000 });
