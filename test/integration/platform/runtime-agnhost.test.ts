@@ -128,12 +128,18 @@ describe('netexec', () => {
   });
 
   test('keeps serving its --http-override response during the shutdown delay', async () => {
-    const args = ['netexec', '--http-override=/echo?msg=same', '--delay-shutdown', '1'];
+    const args = ['netexec', '--http-override=/echo?msg=same', '--delay-shutdown', '600'];
     const { containerId, address } = await serve({ args }, 'Started UDP server');
-    const ended = node.ask('stopContainer', { containerId, graceMs: 10_000 });
-    await expect.poll(() => node.logs(containerId), patience).toContain('Sleeping 1 seconds');
+    const ended = node.ask('stopContainer', { containerId, graceMs: 600_000 });
+    await expect.poll(() => node.logs(containerId), patience).toContain('Sleeping 600 seconds');
     expect(await sh(`curl -s http://${address}:8080/hostname`)).toBe('same');
-    await ended;
+    await Promise.all([ended, node.ask('stopContainer', { containerId, graceMs: 0 })]);
+  });
+
+  test('exits by itself after the shutdown delay', async () => {
+    const { containerId } = await serve({ args: ['netexec', '--delay-shutdown', '1'] }, 'Started UDP server');
+    await node.ask('stopContainer', { containerId, graceMs: 10_000 });
+    expect(await node.logs(containerId)).toContain('Sleeping 1 seconds');
     expect(await node.container(containerId)).toMatchObject({ exitCode: 0 });
   });
 });
