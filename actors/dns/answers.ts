@@ -9,7 +9,7 @@ import {
   type NameServerEvent,
   serverFailure,
 } from '../../src/kubernetes/ports/name-server-port.ts';
-import { answerQuestion } from '../../src/node/network/dns/answer-question.ts';
+import { answerQuestion, type OwnAddresses } from '../../src/node/network/dns/answer-question.ts';
 import { Directory, directoryIndexes } from '../../src/node/network/dns/directory.ts';
 import { firstListTimeoutMs } from '../../src/node/network/dns/limits.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
@@ -21,14 +21,14 @@ const sliceResource = { group: 'discovery.k8s.io', version: 'v1', resource: 'end
 
 export class Answers {
   readonly #context: StreamContext;
-  readonly #serverAddress: string;
+  readonly #addresses: OwnAddresses;
   /** Emits immediately if the caches are complete, and after each change. */
   readonly #directory$: Observable<Directory>;
   #changedMs = 0;
 
-  constructor(api: ApiConnection, serverAddress: string, context: StreamContext) {
+  constructor(api: ApiConnection, addresses: OwnAddresses, context: StreamContext) {
     this.#context = context;
-    this.#serverAddress = serverAddress;
+    this.#addresses = addresses;
     const caches = {
       namespaces: api.informer<KubeObject>({ resource: { ...core, resource: 'namespaces' }, output: 'metadata' }),
       services: api.informer<Service>({
@@ -70,7 +70,7 @@ export class Answers {
         const serial = Math.floor(this.#changedMs / 1_000);
         return {
           query,
-          ...answerQuestion(question, { directory, random, serial, serverAddress: this.#serverAddress }),
+          ...answerQuestion(question, { directory, random, serial, ...this.#addresses }),
         };
       }),
     );

@@ -24,7 +24,7 @@ const credentials = { type: 'component', user: 'system:kube-dns', groups: ['syst
 
 export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerEvent }> = (inputs$, context) => {
   const { args, args$, scheduler } = context;
-  const { address: host, port, serviceAddress } = args;
+  const { address: host, port, serviceAddress, etcdAddress } = args;
   // If the cluster has its own address, port 53 of this address also belongs to the cluster. Then the API can contain
   // it.
   const hasOwnAddress = host === serviceAddress;
@@ -37,7 +37,9 @@ export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerE
   const wellKnown$ = hasOwnAddress ? attempts$(wellKnownPort).pipe(take(1), share()) : EMPTY;
   const listen = (at: number): Effect => toPort({ type: 'listen', host, port: at });
 
-  const answered$ = new Answers(api, serviceAddress, context).answered$(events$).pipe(map(toPort));
+  const answered$ = new Answers(api, { serverAddress: serviceAddress, etcdAddress }, context)
+    .answered$(events$)
+    .pipe(map(toPort));
   const listensAgain$ = failures$.pipe(
     delay(relistenMs, scheduler),
     map(() => listen(port)),

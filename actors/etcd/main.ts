@@ -1,7 +1,7 @@
 /** The server of etcd's API on a real thread, with a gRPC server. */
 
-import { openGrpcServer } from '../../src/platform/io/etcd/grpc-server.ts';
 import { openPasswords } from '../../src/platform/io/etcd/passwords.ts';
+import { openGrpcServer } from '../../src/platform/io/etcd/tls-transport.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';
 import { etcdMachine } from './step-machine.ts';
 

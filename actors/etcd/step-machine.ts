@@ -4,6 +4,7 @@
  * refuses connections while the replica is down.
  */
 import type { WallMs } from '../../src/base/brand.ts';
+import { etcdPodUser } from '../../src/base/etcd-service.ts';
 import { fnv1a } from '../../src/base/hash.ts';
 import type { PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
 import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
@@ -63,8 +64,8 @@ interface EtcdEvents {
 
 type EtcdInput = Input<EtcdProtocol, EtcdEvents, EtcdArgs>;
 
-/** Only administrators of the cluster may use the API, because it gives access to all objects. */
-const administrators = 'system:masters';
+/** The API gives access to all objects, so it does not admit every client certificate of the cluster. */
+const groups = ['system:masters', etcdPodUser.group];
 /** Methods that need more than requests to this master's replica. */
 const ownMethods = [moveLeaderMethod, ...memberChangeMethods];
 /** Bytes of a request in addition to its keys and values, as in etcd. */
@@ -158,7 +159,7 @@ function listen({ port, args: { host, certificate, key, authority } }: EtcdState
     certificate,
     key,
     authority,
-    group: administrators,
+    groups,
     messageBytesMax: requestBytesMax + overheadBytes,
     calls: [...callMethods, ...authMethods, ...ownMethods],
     streams: streamMethods,

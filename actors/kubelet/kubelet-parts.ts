@@ -40,7 +40,17 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
   const labels = { ...description.labels, ...ownLabels(description) };
   const { pods: staticPods, problems } = staticPodsOf(description.staticPods ?? [], name);
   const names = args.resolver === undefined ? {} : { resolver: args.resolver };
-  const kubelet = new Kubelet({ nodeName: name, hostIp: address, limits, allocatable, labels, staticPods, ...names });
+  const { tokenFiles } = args;
+  const kubelet = new Kubelet({
+    nodeName: name,
+    hostIp: address,
+    limits,
+    allocatable,
+    labels,
+    staticPods,
+    tokenFiles,
+    ...names,
+  });
   const api = connect(context, limits);
   const runtime = new RuntimeConnection(args.runtime, kubelet, limits.runtimeRetryMs, context);
   const events = new PodEvents(name, api.client, limits, context);

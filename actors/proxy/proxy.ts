@@ -3,7 +3,7 @@
  * Programs in pods connect to the endpoint directly. For other programs, a port listens and passes bytes on.
  */
 
-import { merge, type Observable, ReplaySubject, switchMap } from 'rxjs';
+import { filter, map, merge, type Observable, ReplaySubject, switchMap } from 'rxjs';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { onDemand, whenServing$ } from '../../src/kubernetes/informers/operators.ts';
 import type { ProxyArgs, ProxyEvents } from '../../src/kubernetes/protocol/args/proxy.ts';
@@ -35,7 +35,11 @@ function serve(
     return connection;
   };
   const { balancer, nodeName } = context.args;
-  const watch = new ServiceWatch(api, context, context.args);
+  const etcd$ = context.args$.pipe(
+    map(({ etcd }) => etcd),
+    filter((route) => route !== undefined),
+  );
+  const watch = new ServiceWatch(api, context, context.args, etcd$);
   const proxy$ = (nodeName === '' ? machineProxy : nodeProxy)(inputs$, watch, api, context);
   const begun$ = balancer === undefined ? proxy$ : whenServing$(balancer, context).pipe(switchMap(() => proxy$));
   const upkeep$ = connection$.pipe(switchMap((each) => each.upkeep$));

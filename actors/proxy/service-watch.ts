@@ -20,6 +20,7 @@ import type { EndpointSlice } from '../../src/kubernetes/kinds/endpointslice/typ
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import type { HealthCheck } from '../../src/kubernetes/ports/forward-port.ts';
 import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
+import { type EtcdRoute, etcdService, etcdSlices } from '../../src/node/network/etcd-routes.ts';
 import { healthCheckOf } from '../../src/node/network/listening.ts';
 import { RouteFeed } from '../../src/node/network/route-feed.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
@@ -49,9 +50,16 @@ export class ServiceWatch {
   #slices: Informer<EndpointSlice> | undefined;
   #isKnown = false;
 
-  constructor(connect: Connect, { turnEnds$ }: StreamContext, options: RouteOptions) {
+  /** `etcd$` emits the route to etcd's API, if the cluster serves it, and again when the masters change. */
+  constructor(
+    connect: Connect,
+    { turnEnds$ }: StreamContext,
+    options: RouteOptions,
+    etcd$: Observable<EtcdRoute> = EMPTY,
+  ) {
     this.#options = options;
-    const changes$ = defer(() => this.#changes$(connect())).pipe(ignoreElements());
+    const ofEtcd$ = etcd$.pipe(tap((route) => this.#table.replace(etcdService(route), etcdSlices(route))));
+    const changes$ = defer(() => merge(ofEtcd$, this.#changes$(connect()))).pipe(ignoreElements());
     const changed$ = turnEnds$.pipe(
       filter(() => this.#services?.hasSynced === true && this.#slices?.hasSynced === true),
       map(() => this.#table.takeChanged()),

@@ -26,6 +26,11 @@ export function nameServerAddress(network: string): string {
   return `${network}.0.10`;
 }
 
+/** Returns the address that leads to the etcd API of the masters. */
+export function etcdAddress(network: string): string {
+  return `${network}.0.30`;
+}
+
 /** Returns the address of the cluster's own ingress. */
 export function ingressAddress(network: string): string {
   return `${network}.0.20`;

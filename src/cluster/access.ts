@@ -31,9 +31,12 @@ export interface Access {
   readonly kubeconfigFor: (user: string, groups: readonly string[]) => Promise<string>;
 }
 
-/** The connection settings for etcd clients. The files are PEM, and share the lifetime of the cluster. */
+/**
+ * The connection settings for etcd clients. The files are PEM, and share the lifetime of the cluster. In a
+ * simulation their names are empty, because TLS is not simulated.
+ */
 export interface EtcdAccess {
-  /** `https://127.0.0.1:PORT` of each master that is currently serving. */
+  /** `https://HOST:PORT` of each master that is currently serving. */
   readonly endpoints: readonly string[];
   readonly caFile: string;
   readonly certFile: string;

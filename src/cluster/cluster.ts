@@ -205,8 +205,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * The address and credentials for clients outside this process. Throws for a simulated cluster: it has no HTTP.
-   * Without Kubernetes it needs `serveEtcd`, and the members for the Kubernetes API throw.
+   * The address and credentials for clients outside this process. In a simulation and without Kubernetes it needs
+   * `serveEtcd`, and the members for the Kubernetes API throw.
    */
   get access(): Access {
     return this.#running.mustHaveAccess();

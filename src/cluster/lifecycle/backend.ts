@@ -34,5 +34,5 @@ export interface MachineParts {
   /** Saves the identity with its current ports, if the cluster has a data directory. */
   readonly saveIdentity: () => Promise<void>;
   readonly replicaFiles: ReplicaFiles;
-  readonly blueprint: Pick<BlueprintOptions, 'machineResolver' | 'machineSecret'>;
+  readonly blueprint: Pick<BlueprintOptions, 'machineResolver' | 'machineSecret' | 'etcdCertificates'>;
 }

@@ -87,7 +87,11 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     listeners,
     designNode: (index, group) => designNode(blueprint, index, group),
     resources: {
-      open: (name) => listeners.open(name),
+      async open(name) {
+        await listeners.open(name);
+        // The faults that are in force must also reach the new port.
+        if (options.serveEtcd) await cluster.faults.pods.inspect();
+      },
       clear: (name) => Promise.all([listeners.close(name), folder.eraseReplica(name)]).then(() => {}),
     },
     replicaFiles:

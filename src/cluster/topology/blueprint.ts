@@ -7,7 +7,7 @@ import type { ActorPlan } from '../../runtime/fabric/topology.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { TimingProfile } from '../options/timing.ts';
-import type { ClusterIdentity } from './identity.ts';
+import type { ClusterIdentity, EtcdCertificates } from './identity.ts';
 import type { MemberList } from './member-list.ts';
 import { type Networks, networksOf } from './networks.ts';
 
@@ -29,6 +29,8 @@ export interface BlueprintOptions {
   readonly machineResolver?: ResolverSettings;
   /** Encrypts what masters of several machines send each other through the API (base64). */
   readonly machineSecret?: string;
+  /** Absent in simulation, and unless the cluster serves etcd's API. */
+  readonly etcdCertificates?: EtcdCertificates;
   readonly os: OperatingSystem | null;
   /** Ports of the machine that lead to Services. */
   readonly published?: { all(): readonly PublishedPort[] };

@@ -29,6 +29,14 @@ export interface KeyedCertificate {
   readonly key: string;
 }
 
+/** The certificates for etcd's API. They are made at each start. */
+export interface EtcdCertificates {
+  readonly authority: string;
+  readonly server: KeyedCertificate;
+  /** The client certificate that all pods share. */
+  readonly pods: KeyedCertificate;
+}
+
 /** What a machine that has joined a cluster needs to start again. */
 interface JoinedMachine {
   /** The number of the machine, and the address for which its certificate is valid. */

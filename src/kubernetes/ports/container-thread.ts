@@ -43,6 +43,8 @@ export interface ContainerStartup {
   readonly nameServer?: NameServerAddress;
   /** The address of the Service `kubernetes`. Absent outside of a cluster. */
   readonly apiService?: string;
+  /** True if the masters serve etcd's API. */
+  readonly servesEtcd?: boolean;
   /** The environment variable by which the node finds the processes that the program starts. */
   readonly mark: { readonly name: string; readonly value: string };
   /** The name of the BroadcastChannel with the cluster's `NetworkNotice`s. */

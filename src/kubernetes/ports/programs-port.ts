@@ -361,6 +361,8 @@ export interface ProgramsSettings {
   readonly nameServer?: NameServerAddress;
   /** The address of the Service `kubernetes`. */
   readonly apiService?: string;
+  /** True if the masters serve etcd's API. */
+  readonly servesEtcd?: boolean;
   /** How many containers of the node can start at the same time. Default: 1. */
   readonly startsAtOnce?: number;
   /** What this machine shows to others, so that workers can connect to pods there. Absent if there are no others. */

@@ -1,5 +1,6 @@
 /** What a simulation with the runtime `worker` has in place of the machine's threads, sockets and name server. */
 import type { OpenPort } from '../../runtime/actor/port.ts';
+import type { GrpcEvent } from '../../runtime/ports/grpc-port.ts';
 import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { ListenerEvent } from './listener-port.ts';
 import type { NameAnswer, NameServerEvent, Question } from './name-server-port.ts';
@@ -9,6 +10,7 @@ import type { SocketAddress } from './routes.ts';
 export interface SimulatedPods {
   readonly openPrograms: OpenPort<ProgramsEvent, ProgramsArgs | null>;
   readonly openListener: OpenPort<ListenerEvent>;
+  readonly openEtcd: OpenPort<GrpcEvent, { readonly host: string }>;
   readonly openNames: OpenPort<NameServerEvent>;
   /** Returns the pods that run a program. */
   running(): readonly RealPod[];

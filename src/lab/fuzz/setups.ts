@@ -121,8 +121,10 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   if ('controller' in test) return new ControllerGenerator({ module, options }, random);
   checkArguments({ excludeFaults: [test.excludeFaults ?? [], faultKindList] });
   const whole = { module, isOwn: true, options: { ...options, ...searched }, ...sizeOf(test) };
-  const hasPods = [test, ...(test.machines ?? [])].some(({ runtime }) => runtime === 'worker');
-  const isLayered = !hasPods && mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
+  const hasSockets =
+    test.serveEtcd === true || [test, ...(test.machines ?? [])].some(({ runtime }) => runtime === 'worker');
+  const isLayered =
+    !hasSockets && mayLeaveOutLayers(clusterOptionsOf({ ...test, ...options }), { ...test, ...options });
   const setups = isLayered ? layered(whole) : [whole];
   const cheapest = {
     ...(setups.at(-1) ?? whole),
@@ -131,7 +133,7 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
     excluded: test.excludeFaults,
   };
   const aiming = new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
-  return hasPods ? new ServiceGenerator(aiming, cheapest, random.copy().fork('pods')) : aiming;
+  return hasSockets ? new ServiceGenerator(aiming, cheapest, random.copy().fork('pods')) : aiming;
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */

@@ -7,6 +7,7 @@ import type { Route } from '../../kubernetes/ports/routes.ts';
 import {
   addressOfEnd,
   type Link,
+  machineHost,
   nameServerEnd,
   type PodFaults,
   PodLinks,
@@ -64,6 +65,9 @@ export function faultRules({ faults, place }: FaultRulesInput, pod: PodDirection
   const named = [...pods, place.address, rangeOf(address), ...Object.keys(faults.nodes)];
   return [
     ...api.flatMap(({ host, port }) => rules(host, links.toApi()[direction].drop, ` tcp ${peerPort} ${port}`)),
+    ...Object.entries(faults.etcdServers).flatMap(([port, replica]) =>
+      rules(machineHost, links.to(replica)[direction].drop, ` tcp ${peerPort} ${port}`),
+    ),
     ...rules(place.nameServer ?? '', links.to(nameServerEnd)[direction].drop),
     ...behindProxy,
     ...named.filter((block) => !isRange(block)).flatMap((host) => rules(host, dropTo(host))),

@@ -52,6 +52,13 @@ export class ServiceTable {
     this.#changed.add(service);
   }
 
+  /** Sets a Service together with all of its slices. */
+  replace(service: Service, slices: readonly EndpointSlice[]): void {
+    this.#slices.delete(objectKey(service));
+    this.setService(service);
+    for (const slice of slices) this.setSlice(slice);
+  }
+
   /**
    * Returns the Services that have changed since the last call. Deleted ones come first, because another Service may
    * have their addresses now.

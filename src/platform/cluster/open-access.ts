@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { type Access, contextName } from '../../cluster/access.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
-import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
-import { needsKubernetes } from '../../cluster/options/without-kubernetes.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { balancerPath, listenHost, registryPath } from '../../cluster/topology/names.ts';
 import { formatKubeconfig, kubeconfig } from '../../kubernetes/http/kubeconfig.ts';
@@ -50,26 +48,6 @@ export async function openAccess(
       return formatKubeconfig(kubeconfig({ ...place, userName: user, clientCertificate: certificate, clientKey: key }));
     },
   };
-}
-
-/** Returns the access to a cluster without Kubernetes. The members for its API throw ClusterOptionsError. */
-export function etcdOnlyAccess({ certificates, ports }: ClusterIdentity, etcd: Access['etcd']): Access {
-  const refuse = (name: string): never => {
-    throw new ClusterOptionsError(needsKubernetes(name));
-  };
-  const kubeconfigFor = async (): Promise<string> => refuse('kubeconfigFor');
-  const access: Partial<Access> = {
-    etcd,
-    ports,
-    authority: certificates.authority,
-    machineUrl: null,
-    registry: null,
-    kubeconfigFor,
-  };
-  // They are not enumerable, so that the rest can be copied and printed.
-  for (const name of ['url', 'token', 'kubeconfigPath', 'config'] satisfies (keyof Access)[])
-    Object.defineProperty(access, name, { get: () => refuse(`access.${name}`) });
-  return access as Access;
 }
 
 /** Returns the address for clients of this machine. A server at 0.0.0.0 listens at all addresses. */

@@ -3,21 +3,16 @@
 import { randomInt } from 'node:crypto';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import { etcdOnlyAccess } from '../../cluster/etcd-only-access.ts';
 import type { Backend, MachineParts } from '../../cluster/lifecycle/backend.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
+import { etcdUrls } from '../../cluster/topology/etcd-api.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
-import {
-  balancerPath,
-  etcdPath,
-  listenHost,
-  machineOf,
-  ownThread,
-  registryPath,
-} from '../../cluster/topology/names.ts';
+import { balancerPath, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { persistentFolder, temporaryFolder } from '../data-directory/data-folder.ts';
 import type { EtcdClaim } from '../data-directory/etcd-claim.ts';
@@ -32,7 +27,7 @@ import { machineResolver } from '../io/names/machine-resolver.ts';
 import { writeCodeCaches } from '../threads/code-cache.ts';
 import { authorityHashOf, checkFirst, checkJoined } from './machines/common-trust.ts';
 import type { AcceptedInvitation } from './machines/read-invitation.ts';
-import { etcdOnlyAccess, openAccess } from './open-access.ts';
+import { openAccess } from './open-access.ts';
 import { openIdentity } from './open-identity.ts';
 import { WorkerFabric } from './worker-fabric.ts';
 
@@ -125,12 +120,14 @@ async function machineNumber(
   return invitation.machine ?? (roster === null ? claim.machineAt(bind ?? '') : machineOf(roster));
 }
 
-function machineParts(
-  { bind }: CheckedOptions,
+async function machineParts(
+  { bind, serveEtcd }: CheckedOptions,
   folder: DataFolder,
   identity: ClusterIdentity,
   keptIn: string | null,
-): MachineParts {
+): Promise<MachineParts> {
+  const certificates = serveEtcd ? await import('../data-directory/certificates.ts') : undefined;
+  const etcd = certificates && { etcdCertificates: await certificates.makeEtcdCertificates(identity.certificates) };
   const secret = bind === null ? {} : { machineSecret: certificateKeyOf(identity).toString('base64') };
   return {
     identity,
@@ -138,19 +135,20 @@ function machineParts(
       if (keptIn !== null) await saveIdentity(keptIn, identity).catch(explainFullDisk(keptIn));
     },
     replicaFiles: replicaFilesIn(folder.path),
-    blueprint: { machineResolver: machineResolver(), ...secret },
+    blueprint: { machineResolver: machineResolver(), ...secret, ...etcd },
   };
 }
 
 async function serve(cluster: RunningCluster, folder: DataFolder, clock: StarvationClock): Promise<void> {
-  const { options, roster, listeners } = cluster.parts;
+  const { options, roster, listeners, launcher } = cluster.parts;
   const identity = must(cluster.parts.identity, 'a cluster on threads has an identity');
   const status = cluster.status.forStart(clock);
   await status.untilLeader();
   const others = [...(options.registry === null ? [] : [registryPath]), ...(options.kubernetes ? [balancerPath] : [])];
   await listeners.openAll(roster.members(), others, await status.maxWaitMs(), clock);
-  const endpoints = (): string[] =>
-    roster.withPart('store').map((name) => `https://${listenHost}:${identity.ports[etcdPath(name)]}`);
+  const endpoints = (): readonly string[] => etcdUrls(cluster.parts);
+  // Only now can the proxies learn the ports.
+  if (options.serveEtcd) await launcher.reconfigure('masters');
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
   cluster.access = options.kubernetes
     ? { ...(await openAccess(options, folder.path, identity, cluster.api)), etcd }

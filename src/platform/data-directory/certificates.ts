@@ -21,10 +21,12 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
+import { etcdHostname, etcdPodUser } from '../../base/etcd-service.ts';
 import { apiServerAddress, defaultServiceNetwork } from '../../base/service-network.ts';
 import {
   type ClusterCertificates,
   certifiedAddresses,
+  type EtcdCertificates,
   type KeyedCertificate,
 } from '../../cluster/topology/identity.ts';
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
@@ -172,6 +174,16 @@ export async function makeMachineRequest(
     extensions: [namesOf(serverNamesAnd(addresses))],
   });
   return { request: `${request.toString('pem')}\n`, key: await pemKey(keys.privateKey) };
+}
+
+/** Makes the serving certificate of etcd's API, and the client certificate of pods. */
+export async function makeEtcdCertificates(signer: Signer): Promise<EtcdCertificates> {
+  return {
+    authority: signer.authority,
+    // The search list of a pod completes the short name.
+    server: await makeServingCertificate(signer, ...serverNamesAnd([etcdHostname, 'etcd'])),
+    pods: await makeClientCertificate(signer, etcdPodUser.name, [etcdPodUser.group]),
+  };
 }
 
 function serverNamesAnd(addresses: readonly string[]): readonly string[] {

@@ -2,6 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { etcdFolder } from '../../base/data-layout.ts';
+import { etcdAdminName } from '../../base/etcd-service.ts';
 import type { EtcdAccess } from '../../cluster/access.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 
@@ -16,7 +17,7 @@ export async function openEtcdAccess(
   endpoints: () => readonly string[],
 ): Promise<EtcdAccess> {
   const { makeClientCertificate } = await import('./certificates.ts');
-  const { certificate, key } = await makeClientCertificate(certificates, 'etcd-client', ['system:masters']);
+  const { certificate, key } = await makeClientCertificate(certificates, etcdAdminName, ['system:masters']);
   const path = join(folder, etcdFolder);
   await mkdir(path, { recursive: true, mode: 0o700 });
   const write = async (name: string, text: string): Promise<string> => {

@@ -7,8 +7,12 @@ import { type Envelope, operation } from '../../runtime/host/delivery/envelope.t
 import { undisturbed } from '../../runtime/host/faults/link-faults.ts';
 import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import { EtcdReader, type StreamTraffic } from './etcd-reader.ts';
+import { startsHttp2 } from './http2/frame-reader.ts';
 import { Secrets } from './secrets.ts';
 import { TrafficReader } from './traffic-reader.ts';
+
+type Read = (bytes: Buffer, sender: Station) => readonly StreamTraffic[];
 
 const unchanged: Fate = { isLost: false, delayMs: 0 };
 
@@ -23,20 +27,29 @@ export class Announcer {
   }
 
   readonly observe = (): TrafficObserver => {
-    const reader = new TrafficReader(this.#secrets);
-    const unanswered: number[] = [];
+    let read: Read | undefined;
+    /** The numbers of the requests without a reply, by their streams. */
+    const unanswered = new Map<number, number[]>();
+    const requestOf = ({ stream, traffic: { type } }: StreamTraffic): number | undefined => {
+      const waiting = unanswered.get(stream) ?? [];
+      if (type === 'request') waiting.push(++this.#lastRequest);
+      const request = type === 'response' ? waiting.shift() : this.#lastRequest;
+      if (waiting.length > 0) unanswered.set(stream, waiting);
+      else unanswered.delete(stream);
+      return request;
+    };
     return {
-      wrote: (from, to, bytes, isHeld) => {
+      wrote: (from, to, written, isHeld) => {
         this.#universe.trace.addNumber(this.#universe.nowMs);
-        this.#universe.trace.addBytes(bytes);
-        const traffic = reader.read(bytes, from.isApi === true || to.isApi === true);
-        if (traffic === null) return unchanged;
-        if (traffic.type === 'request') unanswered.push(++this.#lastRequest);
-        const request = traffic.type === 'response' ? unanswered.shift() : this.#lastRequest;
-        return this.#announce(from, to, { isHeld, ...traffic }, request);
+        this.#universe.trace.addBytes(written);
+        const bytes = Buffer.from(written.buffer, written.byteOffset, written.length);
+        read ??= this.#readerFor(from, to, bytes);
+        return together(
+          read(bytes, from).map((each) => this.#announce(from, to, { isHeld, ...each.traffic }, requestOf(each))),
+        );
       },
       ended: (from, to, how) => {
-        const head = how === 'close' && unanswered.length > 0 ? 'close without a reply' : how;
+        const head = how === 'close' && unanswered.size > 0 ? 'close without a reply' : how;
         this.#announce(from, to, { type: 'connection', head }).arrived?.();
       },
     };
@@ -45,6 +58,20 @@ export class Announcer {
   /** Announces something that happens within a pod. */
   note(pod: Station | undefined, head: 'start' | 'exit' | 'log' | 'sync' | 'lost', text: string): void {
     if (pod !== undefined) this.#announce(pod, pod, { type: 'note', head, payload: () => this.#secrets.redact(text) });
+  }
+
+  /** Chooses by the first write of a connection. The port of etcd's API also serves health checks over HTTP/1.1. */
+  #readerFor(from: Station, to: Station, first: Buffer): Read {
+    if (to.serves === 'etcd' && startsHttp2(first)) {
+      const reader = new EtcdReader(this.#secrets);
+      return (bytes, sender) => reader.read(bytes, sender === from);
+    }
+    const reader = new TrafficReader(this.#secrets);
+    const isOfApi = from.serves === 'kubernetes' || to.serves === 'kubernetes';
+    return (bytes) => {
+      const traffic = reader.read(bytes, isOfApi);
+      return traffic === null ? [] : [{ stream: 0, traffic }];
+    };
   }
 
   #announce({ name: from }: Station, { name: to }: Station, traffic: Traffic, request = 0): Fate {
@@ -56,6 +83,18 @@ export class Announcer {
     const arrived = (): void => messages.hostInspector(to).handles?.(to, { type: 'tell', body } as never);
     return { isLost: copies === 0, delayMs, arrived };
   }
+}
+
+/** The messages of one write share their fate. */
+function together(fates: readonly Fate[]): Fate {
+  if (fates.length <= 1) return fates[0] ?? unchanged;
+  return {
+    isLost: fates.some(({ isLost }) => isLost),
+    delayMs: fates.reduce((most, { delayMs }) => Math.max(most, delayMs), 0),
+    arrived: () => {
+      for (const { arrived } of fates) arrived?.();
+    },
+  };
 }
 
 function envelopeOf(from: string, to: string, body: TrafficBody, request: number): Envelope {

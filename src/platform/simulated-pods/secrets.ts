@@ -35,6 +35,14 @@ export class Secrets {
     const longestFirst = [...this.#values].sort((one, other) => other.length - one.length);
     return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
   }
+
+  /** Returns a copy of plain data in which each string is redacted. */
+  redactWithin(value: unknown): unknown {
+    if (typeof value === 'string') return this.redact(value);
+    if (Array.isArray(value)) return value.map((item) => this.redactWithin(item));
+    if (typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, this.redactWithin(each)]));
+  }
 }
 
 function formsOf(value: string): readonly string[] {

@@ -19,6 +19,7 @@ import { unscoped } from '../nodejs/scopes/scope.ts';
 import type { Kernel } from '../nodejs/simulated-pods/event-loop.ts';
 import { enterPodSimulation } from '../nodejs/simulated-pods/install.ts';
 import { Announcer } from './announcer.ts';
+import { EtcdListener } from './etcd-listener.ts';
 import { GatewayListener, gatewayPort } from './gateway-listener.ts';
 import { SimulatedNameServer } from './name-server.ts';
 import { NodePrograms } from './node-programs.ts';
@@ -81,7 +82,7 @@ class Pods implements SimulatedPods, PodWorld {
     const { kernel } = this;
     const thread = this.#threadOf(path);
     const address = this.#gateways.get(path)?.address ?? addressIn('10.1', this.#gateways.size + 1);
-    const station: Station = { address, end: `${memberOf(path)}/apiserver`, name: path, isApi: true };
+    const station: Station = { address, end: `${memberOf(path)}/apiserver`, name: path, serves: 'kubernetes' };
     this.#gateways.set(path, station);
     kernel.network.stations.set(address, station);
     const random = new Random(this.#universe.seed, path);
@@ -89,6 +90,20 @@ class Pods implements SimulatedPods, PodWorld {
       thread,
       new GatewayListener({ kernel, station, random, clock: thread.host.clock, router: nowhere }, emit),
     );
+  };
+
+  readonly openEtcd: SimulatedPods['openEtcd'] = (emit, { path }, { host: address }) => {
+    const { kernel } = this;
+    const thread = this.#threadOf(path);
+    const master = memberOf(path);
+    // To clients, the replica and its API are one process.
+    const station: Station = { address, end: `${master}/store`, name: master, serves: 'etcd' };
+    kernel.network.stations.set(address, station);
+    const random = new Random(this.#universe.seed, path);
+    const listener = new EtcdListener({ kernel, station, random, clock: thread.host.clock, router: nowhere }, emit);
+    // Otherwise a paused master would still answer the keep-alive pings of HTTP/2.
+    thread.onPause = (isPaused) => listener.loop.setPaused(isPaused);
+    return endingWith(thread, listener);
   };
 
   /** As with the balancer, a new connection goes to a master that works and that the pod can reach. */
@@ -141,8 +156,10 @@ class Pods implements SimulatedPods, PodWorld {
   #addClient(client: SocketClient): SocketStack {
     const { number, name } = client;
     const station = { address: addressIn('10.2', number), end: name, name: `main/${name}` };
-    const router: Router = (...query) =>
-      this.latestRoutes === undefined ? nowhere(...query) : this.latestRoutes.route(station.address, ...query);
+    const router: Router = (protocol, to, found) =>
+      this.latestRoutes === undefined
+        ? found(this.kernel.network.stations.has(to.host) ? [to] : [])
+        : this.latestRoutes.route(station.address, protocol, to, found);
     const stack = new SocketStack(this.kernel.network, station, router, (event) => this.toClient(client, event));
     this.#lastClient = Math.max(this.#lastClient, number);
     this.#clients.set(number, stack);

@@ -20,8 +20,7 @@ export class TrafficReader {
   }
 
   /** `isOfApi` says that one end is an API server. Returns null if there is nothing to say. */
-  read(written: Uint8Array, isOfApi: boolean): Traffic | null {
-    const bytes = Buffer.from(written.buffer, written.byteOffset, written.length);
+  read(bytes: Buffer, isOfApi: boolean): Traffic | null {
     const text = bytes.toString('latin1', 0, headBytesMax);
     const [line, target, status] = startLine.exec(text) ?? [];
     if (target !== undefined) this.#request = this.#secrets.redact(target);

@@ -18,6 +18,7 @@ import {
   tunnelTo,
 } from '../../kubernetes/ports/routes.ts';
 import { admits, RouteTable } from '../../node/network/route-table.ts';
+import { machineHost } from '../../runtime/ports/pod-faults.ts';
 
 type Endpoints = readonly SocketAddress[];
 
@@ -33,6 +34,7 @@ export class ServiceRoutes {
   readonly #port: MessagePort;
   readonly #hasOwnNetwork: boolean;
   readonly #apiRoute: string;
+  readonly #servesEtcd: boolean;
   /**
    * The functions that wait for a reply of the node, by the number of the request. 0 stands for the routes and
    * NetworkPolicies.
@@ -47,11 +49,12 @@ export class ServiceRoutes {
   #lastRequest = 0;
 
   constructor(
-    startup: Pick<ContainerStartup, 'address' | 'hasOwnNetwork' | 'routes' | 'apiService'>,
+    startup: Pick<ContainerStartup, 'address' | 'hasOwnNetwork' | 'routes' | 'apiService' | 'servesEtcd'>,
     port: MessagePort,
   ) {
     const { address, hasOwnNetwork, routes, apiService = '' } = startup;
     this.#apiRoute = routeKey({ protocol: 'tcp', host: apiService, port: 443 });
+    this.#servesEtcd = startup.servesEtcd === true;
     this.address = address;
     this.#hasOwnNetwork = hasOwnNetwork;
     this.#port = port;
@@ -142,6 +145,11 @@ export class ServiceRoutes {
     const isAt = (endpoint: SocketAddress): boolean =>
       endpoint.port === port && (endpoint.host === host || host.startsWith('127.0.'));
     return this.#table.get(this.#apiRoute)?.endpoints.some(isAt) === true;
+  }
+
+  /** Returns whether a host can have etcd's API. A node that is cut off would not learn the ports of new masters. */
+  mayBeEtcd(host: string): boolean {
+    return this.#servesEtcd && host === machineHost;
   }
 
   /**

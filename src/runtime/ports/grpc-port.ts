@@ -1,11 +1,11 @@
 /**
  * The Grpc port: a gRPC server on TLS as commands and events. It passes messages as bytes, and admits only clients
- * whose certificate is one of the authority's and names the group.
+ * whose certificate is one of the authority's and names one of the groups.
  *
  * A method either takes one message and gives one (`called`, then `end` or `fail`), or both sides send any number
  * (`opened`, `received`, `write`). Methods that were not named in `listen` are refused as unimplemented.
  *
- * Clients of HTTP/1.1 use the same port (`requested`, then `respond`). Their certificate need not name the group.
+ * Clients of HTTP/1.1 use the same port (`requested`, then `respond`). Their certificate need not name a group.
  */
 
 /** The identity that a client claims. */
@@ -26,8 +26,8 @@ export type GrpcCommand =
       readonly certificate: string;
       readonly key: string;
       readonly authority: string;
-      /** The organization that the certificate of a client must name. */
-      readonly group: string;
+      /** The certificate of a client must name one of these organizations. */
+      readonly groups: readonly string[];
       /** The server refuses longer messages of clients. */
       readonly messageBytesMax: number;
       /** The paths of the methods: `/package.Service/Method`. */

@@ -29,11 +29,13 @@ export interface PodFaults {
   readonly nodes: Readonly<Record<string, string>>;
   /** The paths of all API servers. */
   readonly apiServers: readonly string[];
+  /** The paths of the replicas that serve etcd's API, by their ports on the machine's loopback address. */
+  readonly etcdServers: Readonly<Record<number, string>>;
   /** The names of paused nodes, and the uids of paused pods. */
   readonly paused: readonly string[];
 }
 
-export const noPodFaults: PodFaults = { rules: [], nodes: {}, apiServers: [], paused: [] };
+export const noPodFaults: PodFaults = { rules: [], nodes: {}, apiServers: [], etcdServers: {}, paused: [] };
 
 /** Why a type of fault reaches only a part of a pod. Such a fault is injected, and reports the miss. */
 export interface PartialMisses {
@@ -69,6 +71,9 @@ const noFault: PacketFault = { drop: 0, delayMinMs: 0, delayMaxMs: 0 };
 const cut: PacketFault = { ...noFault, drop: 1 };
 export const healthyLink: Link = { out: noFault, back: noFault };
 export const cutLink: Link = { out: cut, back: cut };
+
+/** Where the masters listen. */
+export const machineHost = '127.0.0.1';
 
 export const nameServerEnd = 'machine/dns';
 
@@ -157,6 +162,13 @@ export class PodLinks {
 
   toAddress(address: string): Link {
     return this.#faults.rules.length === 0 ? healthyLink : this.to(this.endAt(address));
+  }
+
+  /** Returns the link of a TCP connection. Faults leave pods connected to the other programs of the machine. */
+  toPeer({ host, port }: { readonly host: string; readonly port: number }): Link {
+    if (host !== machineHost) return this.toAddress(host);
+    const replica = this.#faults.etcdServers[port];
+    return replica === undefined ? healthyLink : this.to(replica);
   }
 
   /**

@@ -268,7 +268,8 @@ function nearest(value: unknown): number {
   return Math.min(Math.max(read, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
 }
 
-function keyBytes(value: string): Uint8Array {
+/** Returns the bytes of a key, which has one character for each. */
+export function keyBytes(value: string): Uint8Array {
   const view = new Uint8Array(value.length);
   for (let index = 0; index < value.length; index += 1) view[index] = value.charCodeAt(index);
   return view;

@@ -33,7 +33,7 @@ const responseHeader = message<ResponseHeader>({
 /** The first field of every reply. */
 export const header: Field<ResponseHeader | null> = nested(1, () => responseHeader);
 
-interface WireKeyValue {
+export interface WireKeyValue {
   readonly key: string;
   readonly createRevision: number;
   readonly modRevision: number;

@@ -29,9 +29,9 @@ import type {
 import { checkRange, keyRangeOf, queryOf, rangeReply } from './range.ts';
 
 /** The operators, by the number of `result`. */
-const operators: readonly CompareOperator[] = ['=', '>', '<', '!='];
+export const compareOperators: readonly CompareOperator[] = ['=', '>', '<', '!='];
 /** The compared fields, by the number of `target`. */
-const targets = ['version', 'createRevision', 'modRevision', 'value', 'lease'] as const;
+export const compareTargets = ['version', 'createRevision', 'modRevision', 'value', 'lease'] as const;
 
 export function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutRequest): EtcdFailure | null {
   if (key === '') return failures.emptyKey;
@@ -144,8 +144,8 @@ function operationReply(
 
 function compareOf(compare: CompareRequest): Compare {
   const range = keyRangeOf(compare);
-  const operator = operators[compare.result] ?? '=';
-  const type = targets[compare.target] ?? 'version';
+  const operator = compareOperators[compare.result] ?? '=';
+  const type = compareTargets[compare.target] ?? 'version';
   if (type === 'value') return { type, range, operator, operand: compare.value };
   return { type, range, ...withoutSign(operator, compare[type]) };
 }

@@ -1,9 +1,13 @@
-/** Sends the same gRPC calls to a real etcd and to the masters. Each difference must be a row of the manual. */
+/**
+ * Sends the same gRPC calls to a real etcd, and to masters on threads and in simulation. Each difference must be a row
+ * of the manual.
+ */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { authMethods } from '../../../actors/etcd/access-control.ts';
 import { streamMethods } from '../../../actors/etcd/streams.ts';
 import { Cluster } from '../../../src/index.ts';
+import { TestScope } from '../../../src/lab/user-code/test-scope.ts';
 import { callMethods } from '../../../src/store/etcd/calls.ts';
 import { memberChangeMethods } from '../../../src/store/etcd/member-changes.ts';
 import { Client } from './differential/client.ts';
@@ -31,9 +35,11 @@ function clientOf(cluster: Cluster): Client {
 
 async function startBoth(masters: number) {
   const etcd = await EtcdServers.start(masters, { hasTls: true, flags: ['--bcrypt-cost=4'] });
-  const cluster = await Cluster.start({ kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes' });
+  const options = { kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes' } as const;
+  const cluster = await Cluster.start(options);
+  const simulated = await Cluster.start({ ...options, simulated: { seed: 1 } });
   return {
-    [Symbol.asyncDispose]: () => Promise.all([etcd[Symbol.asyncDispose](), cluster.stop()]),
+    [Symbol.asyncDispose]: () => Promise.all([etcd[Symbol.asyncDispose](), cluster.stop(), simulated.stop()]),
     async compare(name: string, scenario: typeof lostLeader): Promise<void> {
       const theirs = new Client(etcd.endpoints[0], etcd.tls);
       const ours = clientOf(cluster);
@@ -41,9 +47,20 @@ async function startBoth(masters: number) {
         scenario(theirs, () => etcd.kill(1)).finally(() => theirs.close()),
         scenario(ours, () => cluster.kill('master-1')).finally(() => ours.close()),
       ]);
-      const steps = theirs.transcript.map(([step, outcome], index) => [step, outcome, ours.transcript[index]?.[1]]);
-      expect(steps.filter(([, expected, actual]) => expected !== actual)).toEqual(listed(name));
-      expect(ours.transcript).toHaveLength(steps.length);
+      const inSimulation = async (): Promise<Client> => {
+        const client = new Client(simulated.access.etcd.endpoints[0], {});
+        await scenario(client, () => simulated.kill('master-1')).finally(() => client.close());
+        return client;
+      };
+      const virtual = await new TestScope(1).run(simulated, inSimulation, ({ text }) => expect.fail(text));
+      for (const [mode, { transcript }] of Object.entries({ threads: ours, simulation: virtual })) {
+        const steps = theirs.transcript.map(([step, outcome], index) => [step, outcome, transcript[index]?.[1]]);
+        expect(
+          steps.filter(([, expected, actual]) => expected !== actual),
+          mode,
+        ).toEqual(listed(name));
+        expect(transcript, mode).toHaveLength(steps.length);
+      }
     },
   };
 }

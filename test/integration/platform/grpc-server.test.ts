@@ -5,7 +5,7 @@ import { Client, compressionAlgorithms, credentials, Metadata, status } from '@g
 import { afterAll, expect, test, vi } from 'vitest';
 import { makeCertificates, makeClientCertificate } from '../../../src/platform/data-directory/certificates.ts';
 import { framed, MessageReader } from '../../../src/platform/io/etcd/grpc-frames.ts';
-import { openGrpcServer } from '../../../src/platform/io/etcd/grpc-server.ts';
+import { openGrpcServer } from '../../../src/platform/io/etcd/tls-transport.ts';
 
 const messageBytesMax = 200_000;
 const certificates = await makeCertificates();
@@ -22,7 +22,7 @@ const server = openGrpcServer((event) => {
 const { server: certificate, serverKey: key, authority } = certificates;
 const methods = { calls: ['/t/Echo', '/t/Fail', '/t/Wait'], streams: ['/t/Stream'] };
 const place = { host: '127.0.0.1', port: 0, certificate, key, authority };
-server.handle({ type: 'listen', group: 'admins', messageBytesMax, ...place, ...methods });
+server.handle({ type: 'listen', groups: ['admins'], messageBytesMax, ...place, ...methods });
 await vi.waitUntil(() => events.length > 0, 20_000);
 const address = `127.0.0.1:${events[0].port}`;
 const clients = [];

@@ -20,6 +20,8 @@ export type PodEffect =
 export interface PodScene {
   readonly pods: readonly RealPod[];
   readonly apiServers: readonly string[];
+  /** The replicas that serve etcd's API. */
+  readonly etcdServers: readonly string[];
   readonly isNode: (name: string) => boolean;
 }
 
@@ -85,14 +87,18 @@ function blockerOf({ drop = 0, delayMinMs = 0, delayMaxMs = delayMinMs }: Rule, 
   return pod.runtime === 'worker' ? null : `the runtime ${pod.runtime} cannot delay packets: use the runtime worker`;
 }
 
-/** A master that is cut off from everyone is also cut off from the balancer, and so from all of its clients. */
-function isLeftToBalancer({ from, to, drop }: Rule, { apiServers }: PodScene): boolean {
+/**
+ * A master that is cut off from everyone is also cut off from the balancer, and so from all of its clients, except for
+ * those of etcd's API.
+ */
+function isLeftToBalancer({ from, to, drop }: Rule, { apiServers, etcdServers }: PodScene): boolean {
   const named = from === '*' ? to : from;
+  if (etcdServers.some((server) => isWithin(server, named))) return false;
   return drop === 1 && (from === '*' || to === '*') && apiServers.some((server) => isWithin(server, named));
 }
 
 /** Returns whether a rule applies to a link between a pod and anything that it can connect to. */
-function concerns(rules: readonly Rule[], pod: RealPod, { pods, apiServers, isNode }: PodScene): boolean {
+function concerns(rules: readonly Rule[], pod: RealPod, { pods, apiServers, etcdServers, isNode }: PodScene): boolean {
   const cuts = rules.map((rule) => ({ ...rule, drop: 1 }));
   const ends = rules.flatMap(({ from, to }) => [from, to]);
   // Simulated pods are not reported, so each named pod, and each node at the far end of a link, stands for one.
@@ -100,6 +106,7 @@ function concerns(rules: readonly Rule[], pod: RealPod, { pods, apiServers, isNo
   const peers = [
     nameServerEnd,
     ...apiServers,
+    ...etcdServers,
     ...pods.map(endOf),
     ...ends.filter((end) => addressOfEnd(end) !== null),
     ...linked.filter(isNode).map((node) => podEnd(node, 'any')),

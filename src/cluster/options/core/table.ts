@@ -381,9 +381,9 @@ export const clusterOptions = {
   serveEtcd: {
     ...onOrOff,
     default: false,
-    help: "serves etcd's API on loopback, for etcdctl and other clients of etcd",
+    help: "serves etcd's API on loopback and to pods, for etcdctl and other clients of etcd",
     page: 'etcd-api.md',
-    excludes: { ...noSockets, ...ownStore },
+    excludes: ownStore,
     flag: { usage: '--serve-etcd', negation: { value: false, help: "stops serving etcd's API" } },
   },
   etcd: {

@@ -9,4 +9,6 @@ export interface DnsArgs extends NameServerAddress {
   readonly apiServers: readonly ApiServerRef[];
   /** The balancer knows when an API server takes writes. Without it, the name server publishes no Service. */
   readonly balancer?: BalancerRef;
+  /** The address that leads to etcd's API. Absent unless the cluster serves it. */
+  readonly etcdAddress?: string;
 }

@@ -18,6 +18,8 @@ export interface KubeletArgs extends ShortcutSettings {
   readonly runtime: RuntimeRef;
   readonly limits?: Partial<KubeletLimits>;
   readonly resolver?: NodeResolver;
+  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   /** The stages that simulated pods follow instead of running containers. */
   readonly stages?: StagesArgs;
 }

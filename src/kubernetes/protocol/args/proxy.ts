@@ -1,5 +1,6 @@
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { MachineAddress } from '../../../node/network/distant-pods.ts';
+import type { EtcdRoute } from '../../../node/network/etcd-routes.ts';
 import type { ProxyLocation, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
 import type { Input } from '../../../runtime/actor/input.ts';
 import type { DialerEvent } from '../../ports/dialer-port.ts';
@@ -31,6 +32,8 @@ export interface ProxyArgs extends ShortcutSettings, ProxyLocation, RouteOptions
   readonly tunnel?: TunnelCredentials;
   /** Ports of the machine that lead to Services. */
   readonly published?: readonly PublishedPort[];
+  /** Absent unless the cluster serves etcd's API. */
+  readonly etcd?: EtcdRoute;
 }
 
 export interface IngressArgs extends Pick<RouteOptions, 'simulatesPods'> {

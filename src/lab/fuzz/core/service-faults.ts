@@ -1,4 +1,4 @@
-/** Draws the incidents that a service meets: those of its pods, their nodes, the network, and the API if it uses it. */
+/** Draws the incidents that a service meets: those of its pods, their nodes, the network, and the APIs that it uses. */
 import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { Services } from './service-log.ts';
@@ -11,8 +11,10 @@ interface Victims {
   readonly random: Random;
 }
 
-/** Each returns the faults that begin together, without their duration, or none if it does not apply. */
-const incidents: readonly ((victims: Victims) => readonly Partial<FaultAction>[])[] = [
+/** Returns the faults that begin together, without their duration, or none if it does not apply. */
+type Incident = (victims: Victims) => readonly Partial<FaultAction>[];
+
+const incidents: readonly Incident[] = [
   ({ pods }) => [{ kill: pods }],
   ({ pods }) => [{ pause: pods }],
   ({ pods }) => [{ isolate: pods }],
@@ -32,6 +34,18 @@ const incidents: readonly ((victims: Victims) => readonly Partial<FaultAction>[]
   ({ services: { clients }, random }) => (clients.length === 0 ? [] : [{ isolate: random.pick(clients) }]),
 ];
 
+/** For a service that uses etcd's API. A master fails as a whole, with its replica. */
+const etcdIncidents: readonly Incident[] = [
+  (victims) => [{ kill: someMasters(victims) }],
+  (victims) => [{ pause: someMasters(victims) }],
+  (victims) => [{ isolate: someMasters(victims) }],
+  () => [{ kill: 'every master' }],
+  ({ pods, services: { clients }, random }) => {
+    const cut = pods.length > 0 ? pods : random.shuffle(clients).slice(0, 1);
+    return cut.length === 0 ? [] : [{ partition: [cut, 'every master'], oneWay: random.chance(0.5) }];
+  },
+];
+
 /** The faults that a search should have tried, in the words of its report. */
 export const serviceAims = ['kill', 'pause', 'isolate', 'delay']
   .map((fault) => `${fault} of a pod`)
@@ -42,11 +56,15 @@ export function drawIncidents(services: Services, number: number, runMs: number,
   const count = random.pick([1, 2, 2, 3]);
   const drawn = Array.from({ length: count }, (_, index) => {
     const shuffled = random.shuffle(services.pods);
-    const hit = shuffled.slice(0, random.chance(0.6) ? 1 : random.integer(1, shuffled.length + 1));
+    const hit = shuffled.slice(
+      0,
+      shuffled.length === 0 || random.chance(0.6) ? 1 : random.integer(1, shuffled.length + 1),
+    );
     const pods = hit.map(({ name }) => name);
     const others = shuffled.slice(hit.length).map(({ name }) => name);
     const victims = { pods, others, nodes: [...new Set(hit.map(({ node }) => node))], services, random };
-    const possible = incidents.map((draw) => draw(victims)).filter(({ length }) => length > 0);
+    const known = [...(pods.length > 0 ? incidents : []), ...(services.etcdMasters.length > 0 ? etcdIncidents : [])];
+    const possible = known.map((draw) => draw(victims)).filter(({ length }) => length > 0);
     const faults =
       index === 0 || random.chance(0.4) ? (possible[number % possible.length] ?? []) : random.pick(possible);
     // A long fault outlasts leases and timeouts. Times are not round, because those of requests are.
@@ -65,4 +83,9 @@ export function drawIncidents(services: Services, number: number, runMs: number,
         }) as FaultStep,
     ),
   );
+}
+
+/** Returns the leader, a master that has clients, or enough masters to stop the store. */
+function someMasters({ services, random }: Victims): string {
+  return random.pick(['leader', random.pick(services.etcdMasters), 'majority of masters']);
 }

@@ -1,6 +1,6 @@
 /**
- * Generates the trials for a test with `worker` pods: rules at their requests, in turns with random incidents. The
- * names of pods depend on the seed, so a run without faults shows them, and the next trials have its seed.
+ * Generates the trials for a test with `worker` pods or clients of etcd: rules at their requests, in turns with random
+ * incidents. The names of pods depend on the seed, so a run without faults shows them, and the next trials have its seed.
  */
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
@@ -42,6 +42,7 @@ export class ServiceGenerator implements FuzzGenerator {
   }
 
   get aims(): readonly string[] {
+    if (this.#quiet?.services.pods.length === 0 && this.#quiet.services.etcdMasters.length > 0) return [];
     return serviceAims.filter((aim) => !this.#setup.excluded?.some((fault) => aim.startsWith(`${fault} `)));
   }
 
@@ -60,7 +61,7 @@ export class ServiceGenerator implements FuzzGenerator {
     if (this.#quiet === undefined || this.#count % trialsPerSeed === 0)
       return { seed: this.#random.integer(1, 2 ** 31), ...base, steps: [] };
     const { seed, services } = this.#quiet;
-    if (services.pods.length === 0 || (turn === 'other' && this.#needsOthers)) {
+    if (services.pods.length + services.etcdMasters.length === 0 || (turn === 'other' && this.#needsOthers)) {
       const trial = this.#others.next();
       this.#ofOthers.add(trial);
       return trial;
@@ -83,29 +84,30 @@ export class ServiceGenerator implements FuzzGenerator {
     this.#rules.learn(kindsOf(services), []);
   }
 
-  /** The rules know receivers by their positions. Half of their restarts hit the node, and so the unsynced data. */
+  /** The rules know pods by their positions. Half of their restarts hit the node, and so the unsynced data. */
   #withTargets(step: FaultStep, { pods }: Services): FaultStep {
     if (!('kill' in step) || !Array.isArray(step.kill)) return step;
     const target = this.#random.pick(['name', 'node'] as const);
-    return {
-      ...step,
-      overlap: false,
-      kill: [...new Set(step.kill.flatMap((index) => pods[Number(index) % pods.length]?.[target] ?? []))],
-    };
+    const targetOf = (receiver: string): string | undefined =>
+      /^\d+$/.test(receiver) ? pods[Number(receiver) % pods.length]?.[target] : receiver;
+    return { ...step, overlap: false, kill: [...new Set(step.kill.flatMap((receiver) => targetOf(receiver) ?? []))] };
   }
 }
 
-function kindsOf({ pods, requests, leaseMs }: Services): readonly RequestKind[] {
+function kindsOf({ pods, etcdMasters, requests, leaseMs }: Services): readonly RequestKind[] {
   return requests.map(({ when, count, receivers }) => ({
     when: when as FaultTrigger,
     count,
     replyMs,
     ttlMs: leaseMs,
-    isRead: when.includes(' sends GET '),
+    isRead: / sends (GET|etcd (Range|Watch))\b/.test(when),
     canKillSender: when.startsWith('any pod'),
     canDuplicate: false,
     hasConnection: true,
-    receivers: pods.flatMap(({ name }, index) => (receivers.includes(name) ? [String(index)] : [])),
+    receivers: [
+      ...pods.flatMap(({ name }, index) => (receivers.includes(name) ? [String(index)] : [])),
+      ...etcdMasters.filter((master) => receivers.includes(master)),
+    ],
     peers: null,
   }));
 }

@@ -8,7 +8,7 @@ export interface ServiceRequest {
   /** Such as `any pod sends POST /charges`. */
   readonly when: string;
   count: number;
-  /** The pods that have got it. */
+  /** The pods and masters that have got it. */
   readonly receivers: string[];
 }
 
@@ -18,7 +18,9 @@ export interface Services {
   readonly clients: readonly string[];
   readonly requests: readonly ServiceRequest[];
   readonly usesApi: boolean;
-  /** The longest duration of a Lease that a pod has written, or 0. */
+  /** The masters that have got requests to etcd's API. */
+  readonly etcdMasters: readonly string[];
+  /** The longest duration of a Lease that a pod has written, or of a lease that it has asked etcd for, or 0. */
   readonly leaseMs: number;
 }
 
@@ -28,6 +30,7 @@ export class ServiceLog {
   readonly #nodes = new Map<string, string>();
   readonly #clients = new Set<string>();
   readonly #requests = new Map<string, ServiceRequest>();
+  readonly #etcdMasters = new Set<string>();
   #usesApi = false;
   #leaseMs = 0;
   #isFaultTime = false;
@@ -38,6 +41,7 @@ export class ServiceLog {
       clients: [...this.#clients],
       requests: [...this.#requests.values()],
       usesApi: this.#usesApi,
+      etcdMasters: [...this.#etcdMasters].sort(),
       leaseMs: this.#leaseMs,
     };
   }
@@ -53,16 +57,22 @@ export class ServiceLog {
     if (sender === null || name === null) return;
     const isToPod = this.#nodes.has(to);
     this.#usesApi ||= to.endsWith('/gateway');
-    if (!isToPod && name.includes('/leases')) {
-      const lease = traffic.payload?.() as { readonly spec?: { readonly leaseDurationSeconds?: number } } | undefined;
-      this.#leaseMs = Math.max(this.#leaseMs, 1_000 * (Number(lease?.spec?.leaseDurationSeconds) || 0));
-    }
+    const isToEtcd = name.startsWith('etcd ');
+    if (isToEtcd) this.#etcdMasters.add(to);
+    if (!isToPod) this.#leaseMs = Math.max(this.#leaseMs, 1_000 * leaseSecondsIn(name, traffic));
     const when = `any ${sender === from ? 'pod' : 'client'} sends ${name}`;
     if (!this.#isFaultTime || !requestForm.test(when)) return;
     if (sender !== from) this.#clients.add(sender);
     const request = this.#requests.get(when) ?? { when, count: 0, receivers: [] };
     if (this.#requests.size < requestsMax) this.#requests.set(when, request);
     request.count += 1;
-    if (isToPod && !request.receivers.includes(to)) request.receivers.push(to);
+    if ((isToPod || isToEtcd) && !request.receivers.includes(to)) request.receivers.push(to);
   }
+}
+
+/** Returns the duration of the lease that a request to a master asks for, or 0. */
+function leaseSecondsIn(name: string, { payload }: Traffic): number {
+  if (name !== 'etcd LeaseGrant' && !name.includes('/leases')) return 0;
+  const lease = payload?.() as { ttlSeconds?: number; spec?: { leaseDurationSeconds?: number } } | undefined;
+  return Number(lease?.ttlSeconds ?? lease?.spec?.leaseDurationSeconds) || 0;
 }

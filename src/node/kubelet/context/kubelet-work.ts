@@ -18,6 +18,8 @@ export interface KubeletOptions {
   /** The labels that the node registers with. */
   readonly labels?: StringMap;
   readonly resolver?: NodeResolver;
+  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   /** With defaults filled in; see `staticPodsOf`. */
   readonly staticPods?: readonly Pod[];
 }

@@ -9,6 +9,8 @@ import type { NodeResolver } from './pod-resolver.ts';
 export interface NodeFacts extends PodHost {
   /** Absent: the cluster has no name server. */
   readonly resolver?: NodeResolver;
+  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   readonly limits: KubeletLimits;
   /** Returns the name of the runtime, with which container ids begin. */
   runtimeName(): string;

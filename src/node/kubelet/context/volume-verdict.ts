@@ -33,6 +33,8 @@ export interface VolumeSources {
   readonly pod: Pod;
   readonly place: PodHost;
   readonly objects: ObjectSource;
+  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   token(audience: string, expirationSeconds: number): TokenVerdict;
 }
 

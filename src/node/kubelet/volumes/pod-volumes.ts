@@ -138,8 +138,9 @@ export class PodVolumes {
   }
 
   #sourcesOf(pod: Pod, pass: SyncPass): VolumeSources {
-    const { objects } = this.#facts;
+    const { objects, tokenFiles } = this.#facts;
     return {
+      tokenFiles,
       pod,
       place: this.#facts,
       objects,

@@ -155,8 +155,10 @@ function projectedPart(projection: VolumeProjection, mode: number | undefined, s
     const verdict = sources.token(audience, expirationSeconds);
     if (verdict.type === 'missing') return missing(verdict.message);
     if (verdict.type === 'waiting') return waiting;
-    const file = { path, bytes: utf8(verdict.token), mode: mode ?? fileModeDefault };
-    return { type: 'found', files: [file] };
+    // A token for another audience is no credential for the cluster.
+    const texts = { [path]: verdict.token, ...(audience === '' && sources.tokenFiles) };
+    const data = new Map(Object.entries(texts).map(([name, text]) => [name, utf8(text)]));
+    return filesOf(data, {}, mode, 'secret');
   }
   // API servers drop sources of features that are off, and leave an empty projection.
   const kinds = Object.keys(projection).join(', ');

@@ -19,13 +19,19 @@ import { aliasesMax, answerTtlSeconds as ttl } from './limits.ts';
 import { addressOfReverseName } from './reverse-name.ts';
 import { hostnameOf, type NameTarget, targetsOf } from './targets.ts';
 
-export interface AnswerContext {
+/** The addresses of the names that belong to the zone itself. */
+export interface OwnAddresses {
+  /** The address of the Service `kube-dns`. */
+  readonly serverAddress: string;
+  /** Absent unless the cluster serves etcd's API. */
+  readonly etcdAddress?: string | undefined;
+}
+
+export interface AnswerContext extends OwnAddresses {
   readonly directory: Directory;
   readonly random: Random;
   /** It increases with each change. */
   readonly serial: number;
-  /** The address of the Service `kube-dns`. */
-  readonly serverAddress: string;
 }
 
 export type NameDecision = { readonly type: 'answer'; readonly answer: NameAnswer } | Forward;
@@ -77,7 +83,8 @@ type Records = Partial<Pick<NameAnswer, 'answers' | 'additionals'>>;
 type AddressTarget = Extract<NameTarget, { type: 'address' }>;
 
 /** Returns the records of names that belong to the zone itself; null for any other name. */
-function ownRecords({ name, type }: Question, label: string, { serial, serverAddress }: AnswerContext): Records | null {
+function ownRecords({ name, type }: Question, label: string, context: AnswerContext): Records | null {
+  const { serial, serverAddress, etcdAddress } = context;
   const isServer = type === 'A' && label === 'ns.dns';
   switch (label) {
     case '':
@@ -89,6 +96,9 @@ function ownRecords({ name, type }: Question, label: string, { serial, serverAdd
       };
     case 'dns-version':
       return type === 'TXT' ? { answers: [{ name, ttl: versionTtl, type, data: [specificationVersion] }] } : {};
+    case 'etcd':
+      if (etcdAddress === undefined) return null;
+      return type === 'A' ? { answers: [{ name, ttl, type, data: etcdAddress }] } : {};
     case 'dns':
     case 'ns.dns':
       return isServer ? { answers: [{ name, ttl, type: 'A', data: serverAddress }] } : {};

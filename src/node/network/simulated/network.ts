@@ -12,7 +12,8 @@ export interface Station {
   readonly end: string | null;
   /** Its name in traces. Null if its traffic is left out. */
   readonly name: string | null;
-  readonly isApi?: true;
+  /** The API that a master serves at this address. */
+  readonly serves?: 'kubernetes' | 'etcd';
   /** Set when its kernel has ended, with the pod or the node. What that has not sent yet is lost. */
   isGone?: boolean;
 }

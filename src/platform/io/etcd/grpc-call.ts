@@ -2,7 +2,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { unzipSync } from 'node:zlib';
 import { timerMsMax } from '../../../base/timer-limit.ts';
-import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
 import { framed, MessageReader } from './grpc-frames.ts';
 
 export const statusCodes = {
@@ -20,23 +19,28 @@ const withTrailers = { waitForTrailers: true, sendDate: false };
 const success = { 'grpc-status': '0' };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
 
+/** The timers of the machine, or those of a simulated process. */
+export type Timers = Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>;
+
 export class GrpcCall {
   readonly #stream: ServerHttp2Stream;
   readonly #encoding: unknown;
   readonly #onEnd: () => void;
+  readonly #timers: Timers;
   readonly #deadline: ReturnType<typeof setTimeout> | undefined;
   #status: OutgoingHttpHeaders = success;
   #isOver = false;
 
   /** `onEnd` is called once, when the call has its status or the client has cancelled it. */
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, onEnd: () => void) {
+  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, timers: Timers, onEnd: () => void) {
     this.#stream = stream;
     this.#encoding = headers['grpc-encoding'] ?? 'identity';
     this.#onEnd = onEnd;
+    this.#timers = timers;
     stream.on('close', () => this.#finish());
     const timeoutMs = timeoutMsOf(headers['grpc-timeout']);
     if (timeoutMs <= timerMsMax)
-      this.#deadline = setTimeout(() => this.fail(statusCodes.deadlineExceeded, 'Deadline exceeded'), timeoutMs);
+      this.#deadline = timers.setTimeout(() => this.fail(statusCodes.deadlineExceeded, 'Deadline exceeded'), timeoutMs);
   }
 
   /** Passes on the messages of the client. `onFinished` is called after the last one. */
@@ -103,7 +107,7 @@ export class GrpcCall {
   #finish(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    clearTimeout(this.#deadline);
+    this.#timers.clearTimeout(this.#deadline);
     this.#onEnd();
   }
 

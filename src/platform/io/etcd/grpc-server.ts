@@ -5,40 +5,48 @@
 
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
-import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
+import type { Server, Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';
-import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
-import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
-import { organizationsOf } from '../crypto/organizations.ts';
-import { listenAt, OpenSockets } from '../sockets/listening.ts';
-import { GrpcCall, statusCodes } from './grpc-call.ts';
+import { OpenSockets } from '../sockets/listening.ts';
+import { GrpcCall, statusCodes, type Timers } from './grpc-call.ts';
 import { createSessionServer } from './session-server.ts';
 
-type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
+export type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
 
 /** What the certificate of a connection says. */
-interface Peer {
+export interface Peer {
   readonly isAdmitted: boolean;
   readonly commonName: string | null;
 }
 
-export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {
-  const server = new GrpcServer(emit);
-  return { handle: (command) => server.handle(command), close: () => server.close() };
+export interface ConnectionHandlers {
+  /** Takes a connection that speaks HTTP/2. */
+  session(socket: Socket, peer: Peer): void;
+  /** Takes a connection that speaks HTTP/1.1. */
+  page(socket: Socket): void;
+  report(event: Extract<GrpcEvent, { type: 'listening' | 'failed' }>): void;
 }
 
-class GrpcServer {
+/** Where connections come from: TLS on the machine, or a simulated network. */
+export interface GrpcTransport {
+  readonly timers: Timers;
+  listen(command: ListenCommand, handlers: ConnectionHandlers): Server;
+}
+
+export class GrpcServer {
+  readonly #transport: GrpcTransport;
   readonly #emit: (event: GrpcEvent) => void;
   readonly #calls = new Map<number, GrpcCall>();
   readonly #sessions = new Set<ServerHttp2Session>();
-  #listener: TlsServer | undefined;
+  #listener: Server | undefined;
   #sockets: OpenSockets | undefined;
   readonly #responses = new Map<number, ServerResponse>();
   #lastCall = 0;
   #isClosed = false;
 
-  constructor(emit: (event: GrpcEvent) => void) {
+  constructor(transport: GrpcTransport, emit: (event: GrpcEvent) => void) {
+    this.#transport = transport;
     this.#emit = emit;
   }
 
@@ -88,24 +96,14 @@ class GrpcServer {
     if (!this.#isClosed) this.#emit(event);
   }
 
-  /** Terminates TLS. Clients of gRPC offer only HTTP/2, so every client that can speak HTTP/1.1 wants a page. */
   #listen(command: ListenCommand): void {
-    const { certificate: cert, key, authority: ca } = command;
     const pages = createHttpServer((request, response) => this.#requested(request, response));
-    const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
-    this.#listener = createTlsServer(options, (socket) => {
-      socket.on('error', () => {});
-      if (socket.alpnProtocol === 'h2') return this.#connected(socket, command);
-      pages.emit('connection', socket);
-      return readByStream(socket);
+    this.#listener = this.#transport.listen(command, {
+      session: (socket, peer) => this.#connected(socket, peer, command),
+      page: (socket) => pages.emit('connection', socket),
+      report: (event) => this.#tell(event),
     });
     this.#sockets = new OpenSockets(this.#listener);
-    listenAt(
-      this.#listener,
-      command,
-      (listening) => this.#tell(listening),
-      (message) => this.#tell({ type: 'failed', message }),
-    );
   }
 
   #requested({ method = 'GET', url: target = '/' }: IncomingMessage, response: ServerResponse): void {
@@ -116,14 +114,8 @@ class GrpcServer {
     this.#tell({ type: 'requested', request, method, target });
   }
 
-  #connected(socket: TLSSocket, command: ListenCommand): void {
-    const { subject } = socket.getPeerCertificate();
-    const name: unknown = subject?.CN;
-    const peer = {
-      isAdmitted: organizationsOf(subject).includes(command.group),
-      commonName: typeof name === 'string' ? name : null,
-    };
-    const server = createSessionServer().on('session', (session) => {
+  #connected(socket: Socket, peer: Peer, command: ListenCommand): void {
+    const server = createSessionServer(this.#transport.timers).on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));
       session.on('stream', (stream, headers) => this.#serve(stream, headers, peer, command));
@@ -142,7 +134,7 @@ class GrpcServer {
     const method = headers[':path'] ?? '';
     this.#lastCall += 1;
     const call = this.#lastCall;
-    const open = new GrpcCall(stream, headers, () => this.#close(call));
+    const open = new GrpcCall(stream, headers, this.#transport.timers, () => this.#close(call));
     const isUnary = command.calls.includes(method);
     if (!isUnary && !command.streams.includes(method))
       return open.fail(

@@ -3,8 +3,8 @@
  * connection after 1,000 resets. That limit is meant for anonymous clients, whereas these have shown a certificate.
  */
 import { constants, createServer, type Http2Server, type Http2Stream } from 'node:http2';
-import { setTimeout } from '../../../waiting/real-timers.ts';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
+import type { Timers } from './grpc-call.ts';
 
 const options = {
   // The memory of a session includes the replies that wait to be sent, and a range can have any size.
@@ -17,7 +17,7 @@ const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 /** Earlier versions lack the two options. There the resets bypass the session, and the server closes the streams. */
 const hasResetOptions = major > 22 || (major === 22 && minor >= 10);
 
-export function createSessionServer(): Http2Server {
+export function createSessionServer({ setTimeout }: Timers): Http2Server {
   const server = createServer(options);
   if (hasResetOptions) return readInPieces(server);
   const streams = new Map<number | undefined, Http2Stream>();

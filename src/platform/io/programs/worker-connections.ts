@@ -153,6 +153,6 @@ export class WorkerConnections {
 
   #linkOf({ from, dial }: Connection): Link {
     const links = new PodLinks(this.#faults, from);
-    return dial.isApi ? links.toApi() : links.toAddress(dial.peer.host);
+    return dial.isApi ? links.toApi() : links.toPeer(dial.peer);
   }
 }

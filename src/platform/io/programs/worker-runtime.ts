@@ -85,7 +85,7 @@ export class WorkerRuntime implements ProgramRuntime {
   start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
     const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
-    const { nameServer, apiService } = this.#node.settings;
+    const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
     const image = this.#imageOf.get(container);
     const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
     const workingDirectory = asked === '' ? '/' : asked;
@@ -133,6 +133,7 @@ export class WorkerRuntime implements ProgramRuntime {
         location: { address: boundAddress(address), node: { name, address: boundAddress(null) } },
         ...(nameServer === undefined ? {} : { nameServer }),
         ...(apiService === undefined ? {} : { apiService }),
+        servesEtcd,
       },
       env,
       memoryLimitBytes: spec.memoryLimitBytes,

@@ -60,7 +60,7 @@ function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const connect: Connect = function (request, endpoint): number {
     const { host, port } = endpoint;
     if (!routes.permits('TCP', endpoint)) return refuse(this, request);
-    const isRelayed = routes.isPeer(host) || routes.isApi(endpoint);
+    const isRelayed = routes.isPeer(host) || routes.isApi(endpoint) || routes.mayBeEtcd(host);
     return isRelayed ? throughNode.call(this, request, endpoint) : open.call(this, request, host, port);
   };
   replace(prototype, 'connect', function (this: TcpHandle, request, host, port): number {
@@ -87,7 +87,7 @@ function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
 function connectThroughNode(open: TcpHandle['connect'], routes: ServiceRoutes, faults: ContainerFaults): Connect {
   return function (request, peer): number {
     const dial = dialOf(this, peer, routes);
-    const linkOf = (links: PodLinks): Link => (dial.isApi ? links.toApi() : links.toAddress(peer.host));
+    const linkOf = (links: PodLinks): Link => (dial.isApi ? links.toApi() : links.toPeer(peer));
     const cancels: (() => void)[] = [];
     const fail = (error: number): void => {
       Reflect.deleteProperty(this, 'close');

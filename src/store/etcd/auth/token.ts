@@ -13,7 +13,8 @@ const blockBytes = 64;
 
 export function tokenOf(book: AuthStore, name: string, nowMs: number, secret: string): string {
   const revision = userOf(book, name)?.passwordRevision ?? 0;
-  const claims = [encodeBase64Url(utf8(name)), nowMs + lifetimeMs, revision].join('.');
+  // Dots separate the claims, so the time has no fraction.
+  const claims = [encodeBase64Url(utf8(name)), Math.floor(nowMs) + lifetimeMs, revision].join('.');
   return `${claims}.${encodeBase64Url(signature(claims, secret))}`;
 }
 

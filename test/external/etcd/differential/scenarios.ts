@@ -22,9 +22,15 @@ const chosen = {
   MemberList: ['id', 'name'],
 };
 
+/** `expect.poll` has real timers, also in a simulation. */
+async function until(read: () => Promise<object>, field: string, wanted: number): Promise<void> {
+  const endMs = Date.now() + 30_000;
+  while ((await read())[field] !== wanted && Date.now() < endMs) await new Promise((resolve) => setTimeout(resolve, 5));
+  expect(await read()).toMatchObject({ [field]: wanted });
+}
+
 function untilQueued(client: Client, name: string, count: number): Promise<void> {
-  const read = () => client.ask('Range', { key: `${name}/`, rangeEnd: `${name}0` });
-  return expect.poll(read, { timeout: 30_000, interval: 5 }).toMatchObject({ count });
+  return until(() => client.ask('Range', { key: `${name}/`, rangeEnd: `${name}0` }), 'count', count);
 }
 
 async function defaults(client: Client): Promise<void> {
@@ -246,7 +252,7 @@ export async function lostLeader(client: Client, killOther: () => Promise<void>)
   for (const stream of streams) await stream.next();
   await killOther();
   client.metadata = {};
-  await expect.poll(() => client.ask('Status'), { timeout: 30_000 }).toMatchObject({ leader: 0 });
+  await until(() => client.ask('Status'), 'leader', 0);
   client.metadata = { hasleader: 'true' };
   await client.call('Put', { key: 'a' });
   for (const stream of streams) client.note('open stream', await stream.next());

@@ -1,0 +1,38 @@
+/** The access to a cluster that serves etcd's API and no other. The other members throw ClusterOptionsError. */
+import type { Access } from './access.ts';
+import { ClusterOptionsError } from './options/options-error.ts';
+import { needsKubernetes } from './options/without-kubernetes.ts';
+import type { ClusterIdentity } from './topology/identity.ts';
+
+export const noAddress =
+  'a simulated cluster has no address or kubeconfig: use cluster.api, or start it without the option simulated';
+
+/** Returns the access to a cluster without Kubernetes. */
+export function etcdOnlyAccess({ certificates, ports }: ClusterIdentity, etcd: Access['etcd']): Access {
+  return refusingOthers({ etcd, ports, authority: certificates.authority }, needsKubernetes);
+}
+
+/** Returns the access to a simulated cluster, whose clients need no certificates. */
+export function simulatedAccess(endpoints: () => readonly string[]): Access {
+  const etcd = {
+    get endpoints() {
+      return endpoints();
+    },
+    caFile: '',
+    certFile: '',
+    keyFile: '',
+  };
+  return refusingOthers({ etcd, ports: {}, authority: '' }, () => noAddress);
+}
+
+function refusingOthers(known: Pick<Access, 'etcd' | 'ports' | 'authority'>, reason: (name: string) => string): Access {
+  const refuse = (name: string): never => {
+    throw new ClusterOptionsError(reason(name));
+  };
+  const kubeconfigFor = async (): Promise<string> => refuse('kubeconfigFor');
+  const access: Partial<Access> = { ...known, machineUrl: null, registry: null, kubeconfigFor };
+  // They are not enumerable, so that the rest can be copied and printed.
+  for (const name of ['url', 'token', 'kubeconfigPath', 'config'] satisfies (keyof Access)[])
+    Object.defineProperty(access, name, { get: () => refuse(`access.${name}`) });
+  return access as Access;
+}

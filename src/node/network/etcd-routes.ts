@@ -1,0 +1,33 @@
+/**
+ * Describes the etcd API of the masters as a Service, so that proxies route it like any other. The Kubernetes API does
+ * not have this Service, because it refuses endpoints on loopback, and because it would outlive the option in a data
+ * directory.
+ */
+import { etcdHostname, etcdPort } from '../../base/etcd-service.ts';
+import { ownEndpoints } from '../../kubernetes/kinds/endpoints/own-endpoints.ts';
+import type { EndpointSlice } from '../../kubernetes/kinds/endpointslice/types.ts';
+import type { Service } from '../../kubernetes/kinds/service/types.ts';
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
+
+export interface EtcdRoute {
+  /** The address that pods connect to. */
+  readonly address: string;
+  /** One for each master that has a replica. */
+  readonly endpoints: readonly SocketAddress[];
+}
+
+/** The name of a stored Service has no dots. */
+const metadata = { name: etcdHostname, namespace: 'kube-system' };
+
+export function etcdService({ address }: EtcdRoute): Service {
+  const ports = [{ name: '', port: etcdPort, protocol: 'TCP', targetPort: etcdPort }] as const;
+  return { apiVersion: 'v1', kind: 'Service', metadata, spec: { clusterIP: address, ports } };
+}
+
+/** Returns a slice for each endpoint, because their ports can differ. */
+export function etcdSlices({ endpoints }: EtcdRoute): readonly EndpointSlice[] {
+  return endpoints.map(({ host, port }) => {
+    const { slice } = ownEndpoints(metadata, [host], [{ name: '', port, protocol: 'TCP' }]);
+    return { ...slice, metadata: { ...slice.metadata, name: `${host}:${port}` } };
+  });
+}

@@ -1,0 +1,37 @@
+/** The Grpc port of a master on threads: a server with mutual TLS on a socket of the machine. */
+import { createServer, type Server, type TLSSocket } from 'node:tls';
+import type { Port } from '../../../runtime/actor/port.ts';
+import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
+import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
+import { organizationsOf } from '../crypto/organizations.ts';
+import { listenAt } from '../sockets/listening.ts';
+import { type ConnectionHandlers, GrpcServer, type ListenCommand, type Peer } from './grpc-server.ts';
+
+export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {
+  const server = new GrpcServer({ timers: { setTimeout, clearTimeout }, listen }, emit);
+  return { handle: (command) => server.handle(command), close: () => server.close() };
+}
+
+/** Clients of gRPC offer only HTTP/2, so every client that can speak HTTP/1.1 wants a page. */
+function listen(command: ListenCommand, { session, page, report }: ConnectionHandlers): Server {
+  const { certificate: cert, key, authority: ca } = command;
+  const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
+  const server = createServer(options, (socket) => {
+    socket.on('error', () => {});
+    if (socket.alpnProtocol === 'h2') return session(socket, peerOf(socket, command));
+    page(socket);
+    return readByStream(socket);
+  });
+  listenAt(server, command, report, (message) => report({ type: 'failed', message }));
+  return server;
+}
+
+function peerOf(socket: TLSSocket, { groups }: ListenCommand): Peer {
+  const { subject } = socket.getPeerCertificate();
+  const name: unknown = subject?.CN;
+  return {
+    isAdmitted: organizationsOf(subject).some((group) => groups.includes(group)),
+    commonName: typeof name === 'string' ? name : null,
+  };
+}

@@ -1,0 +1,93 @@
+/** Simulated pods and the clients of a test use the store through etcd's API, and the lab sees their requests. */
+import { connect } from 'node:http2';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
+import { Client } from '../../../external/etcd/differential/client.ts';
+import { testPodEtcd } from '../../../pod-etcd.ts';
+import { temporaryProject } from '../../platform/loading/projects.ts';
+
+const module = 'examples/services/tickets-test.mjs';
+const storeOnly = { kubernetes: false, serveEtcd: true, masters: 3, simulated: { seed: 1 } };
+
+/** Runs code as the `setup` of a test, which is on the simulated network. */
+async function onNetwork(use: (cluster: Cluster, endpoint: string) => Promise<void>) {
+  const setup = (cluster) => use(cluster, cluster.access.etcd.endpoints[0]);
+  const verdict = await stress({ ...storeOnly, seconds: 0.1, setup, workloads: [{ run: () => {}, rate: 50 }] });
+  expect(verdict.outcome, verdict.text).toBe('ok');
+}
+
+describe('etcd3 in pods', () => testPodEtcd({ simulated: { seed: 1 } }));
+
+test('the access of a simulated cluster has the endpoints of etcd, and refuses the rest', async () => {
+  await using cluster = await Cluster.start(storeOnly);
+  expect(cluster.access.etcd.endpoints).toEqual([1, 2, 3].map((number) => `https://10.3.0.${number}:2379`));
+  expect(() => cluster.access.url).toThrow('a simulated cluster has no address');
+});
+
+test('deadlines, leases and watches follow the virtual clock', () =>
+  onNetwork(async (_, endpoint) => {
+    const client = new Client(endpoint, {});
+    await client.ask('LeaseGrant', { id: 1, ttlSeconds: 200 });
+    await client.ask('LeaseGrant', { id: 2, ttlSeconds: 600 });
+    const { key } = await client.ask('Lock', { name: 'job', lease: 1 });
+    const watch = client.open('Watch', { create: { key } });
+    await watch.next();
+    const startMs = Date.now();
+    client.metadata = { 'grpc-timeout': '90S' };
+    expect(await client.ask('Lock', { name: 'job', lease: 2 })).toBe('4 Deadline exceeded');
+    expect((Date.now() - startMs) / 1_000).toBeCloseTo(90, 0);
+    expect((await watch.next()).events).toMatchObject([{ type: 1, keyValue: { key } }]);
+    expect((Date.now() - startMs) / 1_000).toBeCloseTo(200, -1);
+    client.close();
+  }));
+
+test('a master serves health checks, and answers no ping while it is paused', () =>
+  onNetwork(async (cluster, endpoint) => {
+    expect(await (await fetch(`${endpoint}/health`)).json()).toMatchObject({ health: 'true' });
+    const session = connect(endpoint);
+    const ping = () => new Promise((resolve) => session.ping(() => resolve(Date.now())));
+    await new Promise((resolve) => session.once('remoteSettings', resolve));
+    await cluster.pause('master-0');
+    const [startMs, answered] = [Date.now(), ping()];
+    await cluster.sleep(5_000);
+    await cluster.resume('master-0');
+    expect(await answered).toBeGreaterThanOrEqual(startMs + 5_000);
+    session.destroy();
+  }));
+
+test('bytes that are no HTTP/2 end only their connection', () =>
+  onNetwork(async (_, endpoint) => {
+    const { hostname, port } = new URL(endpoint);
+    const socket = (await import('node:net')).connect(Number(port), hostname).on('error', () => {});
+    socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+    socket.resume().write(Uint8Array.of(0, 0, 2, 1, 4, 0, 0, 0, 1, 0xff, 0xff));
+    await new Promise((resolve) => socket.on('close', resolve));
+    expect((await fetch(`${endpoint}/health`)).status).toBe(200);
+  }));
+
+test('a trigger names a request to etcd, and the trace has its keys and results', async () => {
+  const failureFile = join(temporaryProject({}), 'failure.json');
+  const steps = [{ when: 'any pod sends etcd Range tickets', skip: 1, pause: 'that member', for: '4s' }];
+  const verdict = await stress({ module, simulated: { seed: 1 }, seconds: 6, faults: { steps }, failureFile });
+  expect(verdict.text).toMatch(/ticket-\d was issued twice/);
+  using run = await replay(failureFile);
+  expect(run.isSame).toBe(true);
+  const lines = run.about('lock/tickets').text;
+  expect(lines).toMatch(/pod\/tickets\S+ +> master-\d +etcd Txn lock\/tickets .*createRevision\(lock\/tickets\) = 0/);
+  expect(lines).toMatch(/master-\d +> pod\/tickets\S+ +reply to \d+: comparison failed/);
+  expect(run.messages.map(({ type }) => type)).toEqual(expect.arrayContaining(['etcd Put tickets', 'etcd LeaseGrant']));
+});
+
+test('fuzz finds the write without a fencing token', async () => {
+  const report = await fuzz(module, { seed: 1, runs: 100, failuresMax: 1, threads: 1, folder: temporaryProject({}) });
+  expect(report.text).toMatch(/ticket-\d+ was issued twice/);
+});
+
+test('with the token, fuzz stays quiet while it kills, pauses and isolates masters', async () => {
+  vi.stubEnv('FENCED', 'yes');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const report = await fuzz(module, { seed: 1, runs: 40, threads: 1, folder: temporaryProject({}) });
+  expect(report.failures, report.text).toEqual([]);
+});
