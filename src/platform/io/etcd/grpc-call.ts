@@ -16,6 +16,7 @@ const encodings: readonly unknown[] = ['identity', 'deflate', 'gzip'];
 const responseHeaders = { ':status': 200, 'content-type': 'application/grpc' };
 /** Clients of gRPC have no use for a date. */
 const withTrailers = { waitForTrailers: true, sendDate: false };
+const trailersOnly = { endStream: true, sendDate: false };
 const success = { 'grpc-status': '0' };
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
 
@@ -88,7 +89,7 @@ export class GrpcCall {
     this.#status = status;
     if (stream.headersSent) stream.end();
     else if (!stream.closed && !stream.destroyed) {
-      stream.respond({ 'grpc-accept-encoding': encodings.join(), ...responseHeaders, ...status }, { endStream: true });
+      stream.respond({ 'grpc-accept-encoding': encodings.join(), ...responseHeaders, ...status }, trailersOnly);
       stream.resume();
     }
     this.#finish();

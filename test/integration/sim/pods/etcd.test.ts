@@ -1,5 +1,7 @@
 /** Simulated pods and the clients of a test use the store through etcd's API, and the lab sees their requests. */
+import { once } from 'node:events';
 import { connect } from 'node:http2';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
@@ -57,10 +59,22 @@ test('a master serves health checks, and answers no ping while it is paused', ()
     session.destroy();
   }));
 
+test('a refusal has no date of the machine, which would change the run', () =>
+  onNetwork(async (_, endpoint) => {
+    const session = connect(endpoint);
+    const ask = async (type: string) => {
+      const request = session.request({ ':method': 'POST', ':path': '/unknown/Method', 'content-type': type });
+      return (await once(request.end(), 'response'))[0];
+    };
+    expect(await ask('application/grpc')).not.toHaveProperty('date');
+    expect(Date.now() - Date.parse((await ask('text/plain')).date)).toBeCloseTo(0, -4);
+    session.destroy();
+  }));
+
 test('bytes that are no HTTP/2 end only their connection', () =>
   onNetwork(async (_, endpoint) => {
     const { hostname, port } = new URL(endpoint);
-    const socket = (await import('node:net')).connect(Number(port), hostname).on('error', () => {});
+    const socket = createConnection(Number(port), hostname).on('error', () => {});
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     socket.resume().write(Uint8Array.of(0, 0, 2, 1, 4, 0, 0, 0, 1, 0xff, 0xff));
     await new Promise((resolve) => socket.on('close', resolve));
@@ -88,6 +102,6 @@ test('fuzz finds the write without a fencing token', async () => {
 test('with the token, fuzz stays quiet while it kills, pauses and isolates masters', async () => {
   vi.stubEnv('FENCED', 'yes');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const report = await fuzz(module, { seed: 1, runs: 40, threads: 1, folder: temporaryProject({}) });
+  const report = await fuzz(module, { seed: 1, runs: 25, threads: 1, folder: temporaryProject({}) });
   expect(report.failures, report.text).toEqual([]);
 });

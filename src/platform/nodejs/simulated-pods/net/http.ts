@@ -1,6 +1,6 @@
 /** The few places where the real `node:http` and `node:http2` read the real clock, or share state among processes. */
 import http from 'node:http';
-import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import http2, { type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import https from 'node:https';
 import type { Server } from 'node:net';
 import { connectionsOf, type HttpParser, parserPool, requireInternals } from '../../internals.ts';
@@ -13,6 +13,12 @@ type Agent = http.Agent & { addRequest(...args: unknown[]): void };
 export function simulateHttp(): readonly Restore[] {
   return [
     ...poolParsersByProcess(),
+    // A server need not listen itself: another one can pass connections to it.
+    ...['createServer', 'createSecureServer'].map((name) =>
+      onNetwork(http2, name, (_network, _args, real) =>
+        (real() as Http2Server).prependListener('session', (session) => session.prependListener('stream', dateReplies)),
+      ),
+    ),
     onNetwork<Agent>(http.Agent.prototype, 'addRequest', (network, args, real, agent) => {
       const module = [http, https].find(({ globalAgent }) => globalAgent === agent);
       if (module === undefined) return real();
@@ -56,7 +62,6 @@ function poolParsersByProcess(): readonly Restore[] {
 
 export function adaptHttpServer(server: Server): void {
   server.once('listening', () => expireInVirtualTime(server));
-  server.prependListener('session', (session: ServerHttp2Session) => session.prependListener('stream', dateReplies));
 }
 
 /** A slow request counts from the first periodic check that sees it. */
