@@ -1,18 +1,33 @@
 /** The thread of one container of the runtime `worker`. */
-import { runMain } from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { createRequire, runMain } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Preload } from '../kubernetes/ports/container-thread.ts';
 import { makeConnectionsSafe } from '../platform/nodejs/sockets/safe-connections.ts';
 import { runContainer } from './stand-ins/container-main.ts';
 
+const typeScript = /\.[cm]?tsx?$/;
+
 makeConnectionsSafe();
-runContainer(async (url) => {
+runContainer(async (url, { preloads, preloadFolder }) => {
+  for (const each of preloads) await preload(each, join(preloadFolder, 'preload'));
   // A container has a thread of its own, so its variables are new without a compiler.
-  if (!/\.[cm]?tsx?$/.test(url)) return importAsMain(url);
+  return typeScript.test(url) ? importCompiled(url, true) : importAsMain(url);
+});
+
+async function preload({ type, specifier }: Preload, parent: string): Promise<unknown> {
+  if (type === 'require' && !typeScript.test(specifier)) return createRequire(parent)(specifier);
+  const { resolveLink } = await import('../platform/io/user-modules/resolve.ts');
+  const { url } = resolveLink(specifier, pathToFileURL(parent).href, type);
+  return typeScript.test(url) ? importCompiled(url, false) : import(url);
+}
+
+async function importCompiled(url: string, isMain: boolean): Promise<object> {
   const { compileModule } = await import('../platform/io/user-modules/compile.ts');
   const { stopCompiler } = await import('../platform/io/user-modules/esbuild.ts');
   const { instantiateModule } = await import('../platform/io/user-modules/instantiate.ts');
-  return (await instantiateModule(await compileModule(url).finally(stopCompiler), true)).exports;
-});
+  return (await instantiateModule(await compileModule(url).finally(stopCompiler), isMain)).exports;
+}
 
 /** Runs a file as `node FILE` does. The import then finds that instance. */
 function importAsMain(url: string): Promise<object> {

@@ -6,6 +6,39 @@ import type { PodFaults, PodLocation } from '../../runtime/ports/pod-faults.ts';
 import type { NameServerAddress, ProgramUser } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
+/** A module of `--require` or `--import`. */
+export interface Preload {
+  readonly type: 'require' | 'import';
+  readonly specifier: string;
+}
+
+/** Where a container sees the project of its mapped image. */
+export interface ProjectPlace {
+  /** The folder on the machine, which the container sees at the same path. */
+  readonly folder: string;
+  /** A second path of that folder, such as the `workingDir` /app. */
+  readonly alias: string | null;
+  readonly workingDirectory: string;
+  /** The working directory of the test. A relative path that only exists there leads there, as it did up to 0.6. */
+  readonly formerDirectory: string | null;
+}
+
+/** How Node.js starts a module. */
+export interface NodeStartup {
+  readonly execArgv: readonly string[];
+  /** The options that the thread itself gets. */
+  readonly flags: readonly string[];
+  readonly preloads: readonly Preload[];
+  /** The folder from which the preloads are resolved. */
+  readonly preloadFolder: string;
+  /** NODE_OPTIONS. A thread that started with it would run the preloads before it has become a pod. */
+  readonly variable: string | undefined;
+  /** Whether the default export of the module can be a function for the container. */
+  readonly callsMain: boolean;
+  /** Null unless the image is mapped to a file. */
+  readonly project: ProjectPlace | null;
+}
+
 export interface ContainerStartup {
   readonly container: string;
   /** The root folder of the container on the machine. */
@@ -24,6 +57,8 @@ export interface ContainerStartup {
     | { readonly type: 'builtIn'; readonly name: string }
     | { readonly type: 'module'; readonly url: string }
     | { readonly type: 'tool' };
+  /** Only for a module. */
+  readonly node?: NodeStartup;
   readonly argv: readonly string[];
   readonly workingDirectory: string;
   readonly hostname: string;

@@ -4,6 +4,7 @@
  * and Cmd.
  */
 import type { ImageConfig } from './manifest.ts';
+import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
 /** The `command` and `args` of the pod. If they are empty, those of the image are used. */
 export interface LaunchRequest {
@@ -13,15 +14,17 @@ export interface LaunchRequest {
 
 export type Launch =
   /** `path` is relative to the working directory. */
-  | { readonly type: 'module'; readonly path: string; readonly args: readonly string[] }
+  | {
+      readonly type: 'module';
+      readonly path: string;
+      readonly args: readonly string[];
+      readonly execArgv: readonly string[];
+    }
   /** A name or a path. It can be a script of the image or a tool. */
   | { readonly type: 'command'; readonly argv: readonly string[] }
-  | { readonly type: 'refused'; readonly message: string };
+  | Refusal;
 
 const modulePath = /\.[cm]?js$/;
-/** Options of Node.js that are ignored, because they have no effect on the program or on worker threads. */
-const idleOptions =
-  /^--(?:enable-source-maps|no-warnings|no-deprecation|trace-[a-z-]+|experimental-[a-z-]+|max-old-space-size=\d+|unhandled-rejections=[a-z-]+)$/;
 const nodeNames = new Set(['node', 'nodejs']);
 /** The entry point of the official Node.js images. It only runs its arguments. */
 const passingScript = 'docker-entrypoint.sh';
@@ -43,13 +46,8 @@ export function launchOf(argv: readonly string[]): Launch {
   const [name, ...args] = argv;
   if (name === undefined) return refused('the image names no program, and the pod no command');
   if (baseName(name) === passingScript && args.length > 0 && isOfNode(args[0] ?? '')) return launchOf(args);
-  if (modulePath.test(name)) return { type: 'module', path: name, args };
-  if (!nodeNames.has(baseName(name))) return { type: 'command', argv };
-  const at = args.findIndex((arg) => !idleOptions.test(arg));
-  const file = args[at];
-  if (file === undefined) return refused('"node" is given no module to run');
-  if (file.startsWith('-')) return refused(`the option ${file} of "node" is not supported`);
-  return { type: 'module', path: file, args: args.slice(at + 1) };
+  if (modulePath.test(name)) return { type: 'module', path: name, args, execArgv: [] };
+  return isNode(name) ? splitNodeArguments(args) : { type: 'command', argv };
 }
 
 /**
@@ -60,7 +58,7 @@ export function launchOfScript(firstLine: string, path: string, args: readonly s
   const words = /^#!\s*(.+)$/.exec(firstLine.trimEnd())?.[1]?.split(/\s+/) ?? [];
   const [first = '', ...rest] = words;
   const interpreter = baseName(baseName(first) === 'env' ? (rest.find((word) => !word.startsWith('-')) ?? '') : first);
-  if (nodeNames.has(interpreter)) return { type: 'module', path, args };
+  if (nodeNames.has(interpreter)) return { type: 'module', path, args, execArgv: [] };
   if (interpreter === 'sh' || interpreter === 'bash' || interpreter === 'ash') {
     return { type: 'command', argv: ['sh', path, ...args] };
   }
@@ -72,14 +70,14 @@ export function noBinaries(name: string): string {
   return `exec: "${name}": the runtime "worker" runs JavaScript modules (node FILE, or FILE.js) and tools of its own shell; it cannot run Linux binaries`;
 }
 
+export function isNode(name: string): boolean {
+  return nodeNames.has(baseName(name));
+}
+
 function isOfNode(name: string): boolean {
-  return nodeNames.has(baseName(name)) || modulePath.test(name);
+  return isNode(name) || modulePath.test(name);
 }
 
-function baseName(path: string): string {
+export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
-}
-
-function refused(message: string): Launch {
-  return { type: 'refused', message };
 }

@@ -28,6 +28,16 @@ export interface InternalChildProcess extends ChildProcess {
   spawn(options: { readonly envPairs?: readonly string[]; readonly detached: boolean }): number;
 }
 
+export interface InternalModule {
+  _resolveFilename(
+    request: string,
+    parent?: { readonly filename?: string | null } | null,
+    isMain?: boolean,
+    options?: { readonly paths?: readonly string[] },
+  ): string;
+  _nodeModulePaths(folder: string): string[];
+}
+
 export interface HttpParser {
   readonly socket: InternalSocket | null;
   readonly incoming: { readonly complete: boolean } | null;
@@ -103,6 +113,11 @@ export const internals = {
     neededFor: 'the child processes of worker pods',
     names: ['spawn'],
     sample: () => Object.create(builtIn('node:child_process').ChildProcess.prototype),
+  },
+  'module loaders': {
+    neededFor: 'the modules of pods',
+    names: ['_resolveFilename', '_nodeModulePaths'],
+    sample: () => Object.create(builtIn('node:module')),
   },
   'DNS channels': {
     neededFor: 'the name lookups of worker pods',

@@ -1,6 +1,7 @@
 /** The rules by which the module of a container is a process, on a thread and in simulation. */
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { parseEnv } from 'node:util';
 
 /** By default, these do not end Node.js. */
 const ignoredSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH']);
@@ -43,6 +44,13 @@ export function mainFunctionOf(
   if (typeof main !== 'function' || 'listen' in main || /^class\b/.test(String(main))) return undefined;
   const takesContainer = main.length <= 1 || main.name === 'main' || /^[^(]*\(\s*container\b/.test(String(main));
   return takesContainer && !hasMainGuard(url) ? (main as (container: never) => unknown) : undefined;
+}
+
+/** Returns `process.loadEnvFile` for the files of a container. The real one reads those of the machine. */
+export function envFileLoader(files: { readonly readFileSync: typeof readFileSync }): typeof process.loadEnvFile {
+  return (path = '.env') => {
+    for (const [name, value] of Object.entries(parseEnv(files.readFileSync(path, 'utf8')))) process.env[name] ??= value;
+  };
 }
 
 function hasMainGuard(url: string): boolean {

@@ -14,12 +14,14 @@ import {
 import type { Station } from '../../node/network/simulated/network.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { ConnectionProgram } from '../io/programs/connection-program.ts';
+import { placeProject, startOfProject } from '../io/programs/image-project.ts';
 import { findImage } from '../io/programs/images.ts';
 import { probeNetwork } from '../io/programs/network-probe.ts';
 import { ContainerProcess } from '../nodejs/simulated-pods/container-process.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
-import { ContainerFiles, putFile } from '../nodejs/simulated-pods/files/container-files.ts';
-import { makeFolders, partsOf } from '../nodejs/simulated-pods/files/project-files.ts';
+import { ContainerFiles } from '../nodejs/simulated-pods/files/container-files.ts';
+import { putFile } from '../nodejs/simulated-pods/files/project-files.ts';
+import { checkNodeFlags } from '../nodejs/simulated-pods/node-flags.ts';
 import { notSimulated } from '../nodejs/simulated-pods/not-simulated.ts';
 import { NodeRoutes } from './node-routes.ts';
 import type { PodWorld } from './pod-world.ts';
@@ -208,13 +210,15 @@ export class NodePrograms {
     const station = this.#stationOf(spec);
     const note = (type: 'log' | 'sync' | 'start' | 'exit', text: string): void =>
       kernel.defer(() => announcer.note(station, type, text));
-    files.showProject(fileURLToPath(url));
+    const place = placeProject(url, spec.workingDirectory, files.mountPaths);
+    files.showProject(place);
     files.isRootReadOnly = spec.isRootReadOnly;
-    files.workingDirectory = spec.workingDirectory || process.cwd();
-    makeFolders(files.root, partsOf(files.workingDirectory));
+    const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
+    checkNodeFlags(start.flags);
     const started = new ContainerProcess({
       spec,
-      url,
+      start,
+      place,
       files,
       ...this.#loopOptions(station),
       synced: (path) => note('sync', path),

@@ -1,7 +1,7 @@
 /** The volumes of all simulated pods. Those on a disk outlive the crash of their node, as far as they were synced. */
 import type { Random } from '../../base/random.ts';
 import type { VolumeContent } from '../../kubernetes/ports/programs-port.ts';
-import { putFile } from '../nodejs/simulated-pods/files/container-files.ts';
+import { projectFiles } from '../nodejs/simulated-pods/files/projected-files.ts';
 import { Volume } from '../nodejs/simulated-pods/files/volume.ts';
 
 export class PodVolumes {
@@ -24,9 +24,7 @@ export class PodVolumes {
     if (key !== false) this.#lasting.set(key, volume);
     this.#ofPods.set(podUid, own.set(name, volume));
     this.#users.set(volume, { node, podUid, isMemory: content.type === 'empty' && content.isMemory });
-    if (content.type !== 'files') return;
-    volume.root.children.clear();
-    for (const { path, bytes, mode } of content.files) putFile(volume.root, path, bytes, this.#wallMs(), mode);
+    if (content.type === 'files') projectFiles(volume.root, content.files, this.#wallMs());
   }
 
   get(podUid: string, name: string): Volume | undefined {

@@ -4,7 +4,7 @@ import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
-import type { ContainerStartup, FromContainer } from '../../kubernetes/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer, NodeStartup } from '../../kubernetes/ports/container-thread.ts';
 import { mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
@@ -17,12 +17,13 @@ import { missingTool, runTool } from './run-tool.ts';
 const containerNiceness = 5;
 
 /** Resolves with the exports of the user's module at a URL. */
-type ImportProgram = (url: string) => Promise<{ readonly default?: unknown }>;
+type ImportProgram = (url: string, node: NodeStartup) => Promise<{ readonly default?: unknown }>;
 
 /** Runs the program of this thread. */
 export function runContainer(load: ImportProgram): void {
   yieldToMasters();
   const startup = workerData as ContainerStartup;
+  if (startup.node?.variable !== undefined) process.env['NODE_OPTIONS'] = startup.node.variable;
   const env = process.env as Readonly<Record<string, string>>;
   const port = must(parentPort, 'a container runs in a worker thread');
   const container = new Container(startup, { ...env }, port);
@@ -42,7 +43,7 @@ function yieldToMasters(): void {
 }
 
 async function start(
-  { start: how }: ContainerStartup,
+  { start: how, node }: ContainerStartup,
   container: Container,
   port: MessagePort,
   faults: ContainerFaults,
@@ -52,7 +53,11 @@ async function start(
     container.started(how.type === 'tool' ? missingTool(container) : null);
     faults.blockWhilePaused();
     const main =
-      how.type === 'module' ? await mainOf(how.url, load) : how.type === 'tool' ? runTool : builtIns[how.name];
+      how.type === 'module'
+        ? await mainOf(how.url, must(node, 'a module has options'), load)
+        : how.type === 'tool'
+          ? runTool
+          : builtIns[how.name];
     setImmediate(() => port.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
@@ -63,8 +68,10 @@ async function start(
 }
 
 /** Imports a module. If it has no default export, the import itself is the whole program. */
-async function mainOf(url: string, load: ImportProgram): Promise<ContainerMain | undefined> {
+async function mainOf(url: string, node: NodeStartup, load: ImportProgram): Promise<ContainerMain | undefined> {
   // Command line programs expect their own path here.
   if (url.startsWith('file:')) process.argv[1] = fileURLToPath(url);
-  return mainFunctionOf(await load(url), url) as ContainerMain | undefined;
+  process.execArgv = [...node.execArgv];
+  const exports = await load(url, node);
+  return node.callsMain ? (mainFunctionOf(exports, url) as ContainerMain | undefined) : undefined;
 }

@@ -56,6 +56,8 @@ export interface StaticImport extends Link {
   readonly names: readonly string[];
   /** Whether the statement is `export * from`. */
   readonly exportsAll: boolean;
+  /** Set if the machine has no such module. The volume of a container can still have it. */
+  readonly problem?: { readonly message: string; readonly code: string | undefined };
 }
 
 export interface ImportedModule {

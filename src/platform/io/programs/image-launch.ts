@@ -15,6 +15,8 @@ import { throughLinks } from './root-files.ts';
 export interface ImageStart {
   readonly start: ContainerStartup['start'];
   readonly argv: readonly string[];
+  /** The options of Node.js for a module. */
+  readonly execArgv?: readonly string[];
   /** The error message if the shell has no such tool. */
   readonly startError: string;
 }
@@ -74,7 +76,8 @@ export function startOfImage(root: string, config: ImageConfig, asked: ImageComm
   if (statSync(host, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new Error(`exec: "node": cannot find module '${path}' in the container`);
   }
-  return { start: { type: 'module', url: pathToFileURL(host).href }, argv: launch.args, startError: '' };
+  const { args: argv, execArgv } = launch;
+  return { start: { type: 'module', url: pathToFileURL(host).href }, argv, execArgv, startError: '' };
 }
 
 /** Returns how to start a script: with the interpreter in its first line. */

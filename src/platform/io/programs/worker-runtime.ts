@@ -19,6 +19,7 @@ import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
 import { WorkerChildren } from './worker-children.ts';
 import { WorkerProgram } from './worker-program.ts';
+import { inProject, inPulledImage, type WorkerStart } from './worker-start.ts';
 
 export class WorkerRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
@@ -83,29 +84,16 @@ export class WorkerRuntime implements ProgramRuntime {
   }
 
   start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
-    const { container, podUid, command, args, hostname, address, stdin, tty, user } = spec;
+    const { container, podUid, hostname, address, stdin, tty, user } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
     const image = this.#imageOf.get(container);
     const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
     const workingDirectory = asked === '' ? '/' : asked;
-    const env = environmentOf(spec, imagePath, '/root', image?.config.env);
     const root = folders.root(container);
-    const path = env['PATH'] ?? '';
     const isExec = spec.image === null;
     const config = image?.config ?? this.#nodeImageOf(spec);
-    const started =
-      config === null
-        ? { start: this.#startOf(spec, root), argv: [...command, ...args], startError: '' }
-        : startOfImage(root, config, {
-            isExec,
-            command,
-            args,
-            workingDirectory,
-            path,
-            mounts: folders.mounts(container),
-          });
-    const { start, argv, startError } = started;
+    const { start, argv, startError, env, node } = this.#programOf(spec, config, workingDirectory);
     if (!isExec && image === undefined) {
       // Tools in the same container find the command line of the program in this file.
       const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
@@ -120,6 +108,7 @@ export class WorkerRuntime implements ProgramRuntime {
         mounts: withImageVolumes(root, config, folders.mounts(container)).map(withPathAsText),
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
+        ...(node === undefined ? {} : { node }),
         argv,
         workingDirectory,
         hostname,
@@ -172,6 +161,20 @@ export class WorkerRuntime implements ProgramRuntime {
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {
     return image !== null && findImage(image, this.#node.settings.images).type === 'node' ? nodeImage : null;
+  }
+
+  #programOf(spec: ProgramSpec, config: ImageConfig | null, workingDirectory: string): WorkerStart {
+    const { container, command, args } = spec;
+    const root = this.#node.folders.root(container);
+    const mounts = this.#node.folders.mounts(container);
+    const env = environmentOf(spec, imagePath, '/root', config?.env);
+    if (config !== null) {
+      const asked = { isExec: spec.image === null, command, args, workingDirectory, path: env['PATH'] ?? '', mounts };
+      return inPulledImage(startOfImage(root, config, asked), env, { root, mounts, workingDirectory });
+    }
+    const start = this.#startOf(spec, root);
+    if (start.type === 'module') return inProject(start.url, spec, mounts);
+    return { start, argv: [...command, ...args], startError: '', env };
   }
 
   /** Returns what a worker starts: the program of the image, or a built-in tool that the command names. */

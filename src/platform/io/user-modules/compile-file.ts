@@ -30,30 +30,51 @@ export function areCurrent(versions: Versions): boolean {
 export function* compileFile(url: string): Transforming<FileCompilation> {
   const path = pathOf(url);
   const { transformed, versions } = yield* transformIfChanged(url, path);
+  return { file: linkedFile(url, transformed, () => sourceOf(url)), versions };
+}
+
+/** Compiles a file that the machine does not have. */
+export function* compileSource(url: string, source: string): Transforming<CompiledFile> {
+  const path = pathOf(url);
+  return plainFile(url, () => source) ?? linkedFile(url, yield* transform(path, source), () => source);
+}
+
+/** Throws an error that names the line of the first import which leads nowhere. */
+export function checkImports({ imports }: CompiledFile): void {
+  const problem = imports.find((link) => link.problem !== undefined)?.problem;
+  if (problem !== undefined) throw Object.assign(new Error(problem.message), { code: problem.code });
+}
+
+function linkedFile(url: string, transformed: Transformed, source: () => string): CompiledFile {
+  const path = pathOf(url);
   const { format, code, syntax } = transformed;
   const hasCommonJsImports = !isEsModule(path);
   const map = JSON.parse(transformed.sourceMap);
   // The first line belongs to the wrapper.
   const sourceMap = JSON.stringify({ version: 3, sources: [url], names: map.names, mappings: `;${map.mappings}` });
-  const file: CompiledFile = {
+  const kind = hasCommonJsImports ? 'import as require' : 'import';
+  return {
     url,
     name: `${path}.compiled-${fnv1a(code + sourceMap)}`,
     format,
     hasCommonJsImports,
     code,
     sourceMap,
-    imports: syntax.imports.map((each) => linkImport(each, url, hasCommonJsImports ? 'import as require' : 'import')),
+    imports: syntax.imports.map((each) => linkImport(each, url, kind, source)),
     dynamicImports: resolvable(syntax.dynamicImports, url, 'import'),
     requires: resolvable(syntax.requires, url, 'require'),
   };
-  return { file, versions };
 }
 
 /** Most files of packages are CommonJS, and run as they are. */
 export function* compilePackageFile(url: string): Transforming<CompiledFile> {
+  return plainFile(url, () => sourceOf(url)) ?? (yield* compileFile(url)).file;
+}
+
+function plainFile(url: string, source: () => string): CompiledFile | null {
   const path = pathOf(url);
-  const code = /\.c?js$/.test(path) && !isEsModule(path) ? asPlainCommonJs(sourceOf(url)) : null;
-  if (code === null) return (yield* compileFile(url)).file;
+  const code = /\.c?js$/.test(path) && !isEsModule(path) ? asPlainCommonJs(source()) : null;
+  if (code === null) return null;
   const links = { imports: [], dynamicImports: [], requires: [] };
   return { url, name: path, format: 'commonjs', hasCommonJsImports: true, code, sourceMap: '', ...links };
 }
@@ -65,10 +86,14 @@ function* transformIfChanged(
   const known = transformations.get(path);
   if (known !== undefined && areCurrent(known.versions)) return known;
   const versions = new Map([path, ...settingsOf(path)].map((each) => [each, versionOf(each)]));
+  const transformation = { transformed: yield* transform(path, sourceOf(url)), versions };
+  transformations.set(path, transformation);
+  return transformation;
+}
+
+function* transform(path: string, source: string): Transforming<Transformed> {
   try {
-    const transformation = { transformed: yield* transformFile(path, sourceOf(url)), versions };
-    transformations.set(path, transformation);
-    return transformation;
+    return yield* transformFile(path, source);
   } catch (failure) {
     const [first] = (failure as Partial<TransformFailure>).errors ?? [];
     if (first === undefined) throw failure;
@@ -76,18 +101,23 @@ function* transformIfChanged(
   }
 }
 
-function linkImport({ specifier, bindings, exportsAll }: ImportStatement, url: string, kind: ImportKind): StaticImport {
+function linkImport(
+  { specifier, bindings, exportsAll }: ImportStatement,
+  url: string,
+  kind: ImportKind,
+  source: () => string,
+): StaticImport {
+  const names = [...bindings.values()];
   try {
-    return { names: [...bindings.values()], exportsAll, ...resolveLink(specifier, url, kind) };
+    return { names, exportsAll, ...resolveLink(specifier, url, kind) };
   } catch (cause) {
     const path = pathOf(url);
     const { code, message } = cause as NodeJS.ErrnoException;
-    const lines = sourceOf(url).split('\n');
+    const lines = source().split('\n');
     const line = lines.findIndex((text) => text.replaceAll("'", '"').includes(`"${specifier}"`)) + 1 || 1;
     const reason = code?.endsWith('MODULE_NOT_FOUND') ? '' : `: ${message}`;
-    throw Object.assign(new Error(`${relative('', path)}:${line}: Could not resolve "${specifier}"${reason}`), {
-      code,
-    });
+    const problem = { message: `${relative('', path)}:${line}: Could not resolve "${specifier}"${reason}`, code };
+    return { names, exportsAll, specifier, loader: 'require', url: '', problem };
   }
 }
 

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fnv1a } from '../../../base/hash.ts';
 import type { CompiledFile, CompiledModule, Link, ModuleScript } from '../../../runtime/ports/modules-port.ts';
-import { areCurrent, compileFile, type Versions } from './compile-file.ts';
+import { areCurrent, checkImports, compileFile, type Versions } from './compile-file.ts';
 import { transformAsync } from './esbuild.ts';
 import { resolveLink } from './resolve.ts';
 import { coveredFile } from './vitest/covered-file.ts';
@@ -26,16 +26,20 @@ const underway = new Map<string, Promise<Compilation>>();
 
 /**
  * Compiles a path, a URL or the name of a package, unless its files are the same as at the last call. Rejects with an
- * error that names the line which cannot be compiled.
+ * error that names the line which cannot be compiled. With `toleratesMissing`, an import that leads nowhere fails only
+ * when its file is loaded.
  */
-export async function compileModule(specifier: string): Promise<CompiledModule> {
+export async function compileModule(specifier: string, { toleratesMissing = false } = {}): Promise<CompiledModule> {
   const isPath = specifier.startsWith('.') || (/^(?!file:).*\.[cm]?[jt]sx?$/.test(specifier) && existsSync(specifier));
   const url = isPath ? pathToFileURL(specifier).href : specifier;
-  const known = compilations.get(url);
+  const key = `${toleratesMissing} ${url}`;
+  const known = compilations.get(key);
   if (known !== undefined && areCurrent(known.versions)) return known.module;
-  const compiling = underway.get(url) ?? compile(url).finally(() => underway.delete(url));
-  underway.set(url, compiling);
-  return (await compiling).module;
+  const compiling = underway.get(key) ?? compile(url, toleratesMissing).finally(() => underway.delete(key));
+  underway.set(key, compiling);
+  const compilation = await compiling;
+  if (compilation.module.script?.files.every(hasAllImports)) compilations.set(key, compilation);
+  return compilation.module;
 }
 
 /** Resolves the URL of a module, or the name of a package in the working directory. */
@@ -47,13 +51,18 @@ export function resolveEntry(url: string): Link {
   }
 }
 
-async function compile(url: string): Promise<Compilation> {
+function hasAllImports({ imports }: CompiledFile): boolean {
+  return imports.every(({ problem }) => problem === undefined);
+}
+
+async function compile(url: string, toleratesMissing: boolean): Promise<Compilation> {
   const entry = resolveEntry(url);
   const files = new Map<string, CompiledFile>();
   const versions = new Map<string, string>();
   const add = async ({ loader, url: next }: Link): Promise<void> => {
     if (loader !== 'own' || files.has(next)) return;
     const compiled = await transformAsync(compileFile(next));
+    if (!toleratesMissing) checkImports(compiled.file);
     files.set(next, compiled.file);
     for (const [path, version] of compiled.versions) versions.set(path, version);
     for (const link of compiled.file.imports) await add(link);
@@ -63,12 +72,10 @@ async function compile(url: string): Promise<Compilation> {
   for (const file of files.values())
     for (const link of [...file.requires, ...file.dynamicImports]) await add(link).catch(() => {});
   const script = { entry, ...(await withCoverage([...files.values()])) };
-  const compilation = {
+  return {
     module: { url, script: { name: `${url} ${fnv1a(JSON.stringify(script))}`, ...script } },
     versions,
   };
-  compilations.set(url, compilation);
-  return compilation;
 }
 
 async function withCoverage(files: readonly CompiledFile[]): Promise<Pick<ModuleScript, 'files' | 'coverageChannel'>> {

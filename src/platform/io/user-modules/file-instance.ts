@@ -2,7 +2,7 @@
 import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-port.ts';
 import { evaluate, evaluateAsync } from './evaluation.ts';
 import { type FileScope, type Importer, scopeOf } from './file-scope.ts';
-import { asNamespace, asNodeNamespace, asRequired, type Exports, exportAll } from './interop.ts';
+import { asNamespace, asNodeNamespace, asRequired, asRequiredByNode, type Exports, exportAll } from './interop.ts';
 import { type FileFunction, functionOf } from './module-files.ts';
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>;
@@ -17,10 +17,15 @@ export class FileInstance implements Evaluation {
   readonly #scope: FileScope;
   readonly #imports: Record<string, Exports> = {};
   readonly #steps: Steps | undefined;
+  /** Whether Node.js itself would load this file, and not tsx. */
+  readonly #followsNode: boolean;
   #nodeNamespace: Exports | undefined;
+  #required: unknown;
 
   constructor(file: CompiledFile, importer: Importer) {
     this.file = file;
+    this.#followsNode =
+      (importer.isOfPackages || importer.container !== undefined) && !/\.[cm]?tsx?(\?|$)/.test(file.url);
     this.#scope = scopeOf(file, importer);
     if (file.format === 'commonjs') return;
     this.#steps = (functionOf(file)(...this.#scope.values, this.#imports) as () => Steps)();
@@ -33,7 +38,16 @@ export class FileInstance implements Evaluation {
 
   /** What `require` returns for this file. */
   get required(): unknown {
-    return this.file.format === 'commonjs' ? this.#scope.module.exports : asRequired(this.#scope.host.exports);
+    const { module, host } = this.#scope;
+    if (this.file.format === 'commonjs') return module.exports;
+    if (!this.#followsNode) return asRequired(host.exports);
+    this.#required ??= asRequiredByNode(host.exports);
+    return this.#required;
+  }
+
+  /** What its code knows as `module`. */
+  get module(): object {
+    return this.#scope.module;
   }
 
   /** Returns what `import` gives for this file. */

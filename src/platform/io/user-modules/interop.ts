@@ -25,9 +25,24 @@ export function asDynamicNamespace(namespace: Exports): Exports {
   return typeof value === 'object' && isMarked(value) ? (value as Exports) : namespace;
 }
 
-/** Marks the namespace of an ES module, so that compiled `import` statements find its default export. */
+/** Follows tsx: marks the namespace of an ES module, so that compiled `import` statements find its default export. */
 export function asRequired(namespace: Exports): Exports {
   return '__esModule' in namespace ? namespace : Object.defineProperty(namespace, '__esModule', { value: true });
+}
+
+/** Follows Node.js, "Loading ECMAScript modules using require()". */
+export function asRequiredByNode(namespace: Exports): unknown {
+  if ('module.exports' in namespace) return namespace['module.exports'];
+  if (!('default' in namespace) || '__esModule' in namespace) return namespace;
+  const facade = {
+    __proto__: null,
+    __esModule: true,
+    get default() {
+      return namespace['default'];
+    },
+  };
+  exportAll(facade, namespace);
+  return facade;
 }
 
 /** Does what `export * from` does. */

@@ -36,12 +36,7 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   if (/^(?!file:)[a-z][\w+.-]+:/i.test(specifier)) return { specifier, loader: 'import', url: specifier };
   const [, name = specifier, query = ''] = /^(.+?)(\?.*)?$/.exec(specifier) ?? [];
   const found = find(name, pathOf(parent), kind);
-  if (found === undefined) {
-    const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
-    throw Object.assign(new Error(`Cannot find module '${specifier}' imported from ${pathOf(parent)}`), {
-      code,
-    });
-  }
+  if (found === undefined) throw notFound(specifier, parent, kind);
   const path = realpathSync(found.path);
   const url = pathToFileURL(path).href + query;
   if (path.endsWith('.node')) return { specifier, loader: 'require', url };
@@ -55,6 +50,11 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   return isAmong(sharedPackagesOf(importer), name, path)
     ? { ...link, isShared: true, isPerPod: true }
     : { ...link, isPerSimulation: true };
+}
+
+export function notFound(specifier: string, parent: string, kind: ImportKind): Error {
+  const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+  return Object.assign(new Error(`Cannot find module '${specifier}' imported from ${pathOf(parent)}`), { code });
 }
 
 function isAmong(packages: readonly string[], name: string, path: string): boolean {

@@ -1,8 +1,12 @@
 /** The built-in modules that a simulated container has for itself, because they would reach the real machine. */
 import { Console } from 'node:console';
+import type fs from 'node:fs';
 import os from 'node:os';
+import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';
-import { signalName } from '../pod-process.ts';
+import { pathToFileURL } from 'node:url';
+import type { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
+import { envFileLoader, signalName } from '../pod-process.ts';
 import { type ContainerFiles } from './files/container-files.ts';
 import { Descriptors, type FileListener } from './files/descriptors.ts';
 import { FsCalls } from './files/fs-calls.ts';
@@ -12,11 +16,14 @@ import { systemError } from './net/handles.ts';
 import { dnsModule } from './net/names.ts';
 import type { ProcessNetwork } from './net/process-network.ts';
 import { notSimulated } from './not-simulated.ts';
+import { threadStreamClass } from './thread-stream.ts';
 
 export interface ContainerParts extends FileListener, FsTiming {
   readonly hostname: string;
   readonly address: string;
   readonly argv: string[];
+  readonly execArgv: string[];
+  readonly modules: ContainerModules;
   readonly files: ContainerFiles;
   readonly network: ProcessNetwork;
   /** Sends a signal to the process itself. */
@@ -29,10 +36,12 @@ const realProcess = process;
 const mebibyte = 1024 * 1024;
 const spawning = ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
 const inAnotherPod = 'run that code in another container, or leave out the option simulated';
+const replacedPackage = /\/node_modules\/(thread-stream|real-require)\/(?:src\/)?index\.js$/;
 
 const modules: Readonly<Record<string, Create>> = {
   'node:process': processOf,
   'node:os': osOf,
+  'node:module': (parts) => parts.modules.module.class,
   'node:console'(parts) {
     const { stdout, stderr } = builtInOf(parts, 'node:process') as NodeJS.Process;
     return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
@@ -54,16 +63,22 @@ const modules: Readonly<Record<string, Create>> = {
     parentPort: null,
     workerData: null,
   }),
+  'thread-stream': ({ modules: own, output }) =>
+    threadStreamClass({
+      importModule: (specifier) => own.import(specifier),
+      rescue: (text) => text !== '' && output('stderr', Buffer.from(text)),
+    }),
+  // With this package, pino loads several transports. Its `import` is hidden from compilers.
+  'real-require': ({ modules: own }) => ({
+    realImport: (specifier: string) => own.import(specifier),
+    realRequire: (specifier: string) => own.module.class._load(specifier, null),
+  }),
 };
 
 /** Returns undefined if the real module will do. */
 export function builtInOf(parts: ContainerParts, url: string): object | undefined {
-  if (url.endsWith('.node'))
-    throw notSimulated(
-      'native add-ons',
-      'use a package in JavaScript or WebAssembly, or leave out the option simulated',
-    );
-  const create = modules[url];
+  if (url.endsWith('.node')) return parts.modules.addOns.load(url);
+  const create = modules[replacedPackage.exec(url)?.[1] ?? url];
   return create && parts.network.singleton(url, () => create(parts));
 }
 
@@ -78,7 +93,7 @@ function refusing(url: string, names: readonly string[], what: string, instead: 
 
 /** It inherits the members that all simulated code has for itself, such as `env` and `on`. */
 function processOf(parts: ContainerParts): object {
-  const { argv, files, output, raise } = parts;
+  const { argv, execArgv, files, output, raise } = parts;
   const startMs = performance.now();
   const memory = {
     rss: 64 * mebibyte,
@@ -94,9 +109,10 @@ function processOf(parts: ContainerParts): object {
     };
     return Object.assign(new Writable({ write }), { fd });
   };
+  const ownFiles = (): typeof fs => builtInOf(parts, 'node:fs') as typeof fs;
   const own = {
     argv,
-    execArgv: [],
+    execArgv,
     pid: 1,
     ppid: 0,
     title: 'node',
@@ -106,7 +122,14 @@ function processOf(parts: ContainerParts): object {
     stdout: stream('stdout', 1),
     stderr: stream('stderr', 2),
     cwd: () => files.workingDirectory,
-    chdir: (path: string) => void (files.workingDirectory = files.find(path).path),
+    chdir(path: string): void {
+      ownFiles().opendirSync(path);
+      files.workingDirectory = resolve(files.workingDirectory, path);
+    },
+    loadEnvFile: (path?: string) => envFileLoader(ownFiles())(path),
+    get mainModule() {
+      return parts.modules.main;
+    },
     umask: () => 0o022,
     uptime: () => (performance.now() - startMs) / 1_000,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
@@ -120,7 +143,9 @@ function processOf(parts: ContainerParts): object {
       if (name !== null) raise(name);
       return true;
     },
-    dlopen: () => builtInOf(parts, '.node'),
+    dlopen(module: { exports: unknown }, path: string): void {
+      module.exports = parts.modules.addOns.load(pathToFileURL(path).href);
+    },
     getBuiltinModule: (name: string) =>
       builtInOf(parts, name.replace(/^(node:)?/, 'node:')) ?? realProcess.getBuiltinModule(name),
   };

@@ -5,10 +5,10 @@ import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { notSimulated } from './not-simulated.ts';
 
 /** Must be called in the container's process. */
-export function containerObject({ command, args, hostname, user, tty, ...spec }: ProgramSpec, address: string): object {
+export function containerObject({ args, hostname, user, tty, ...spec }: ProgramSpec, address: string): object {
   let onSignal: (() => void) | null = null;
   return {
-    args: [...command, ...args],
+    args: [...args],
     env: process.env,
     hostname,
     user,

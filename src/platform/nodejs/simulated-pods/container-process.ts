@@ -1,11 +1,11 @@
 /** The process of a simulated container, from the loading of its main module to its exit code. */
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
-import { environmentOf, imagePath } from '../../io/programs/environment.ts';
-import { compileModule } from '../../io/user-modules/compile.ts';
-import { instantiateModule } from '../../io/user-modules/instantiate.ts';
+import type { ProjectStart } from '../../io/programs/image-project.ts';
+import { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
 import { deliverSignal, isFatal, mainFunctionOf } from '../pod-process.ts';
 import { globalViewOf } from '../scopes/process-globals.ts';
 import { asEnvironment } from '../scopes/process-object.ts';
@@ -15,14 +15,16 @@ import { SimulatedProcess } from '../scopes/simulated-process.ts';
 import { builtInOf, type ContainerParts } from './built-ins.ts';
 import { containerObject } from './container-object.ts';
 import { EventLoop, type LoopOptions } from './event-loop.ts';
+import { diskOf } from './files/container-disk.ts';
 import type { ContainerFiles } from './files/container-files.ts';
 import type { FileListener } from './files/descriptors.ts';
 import { NoFinalization } from './net/fetch.ts';
+import { notSimulated } from './not-simulated.ts';
 
 export interface ContainerOptions extends LoopOptions, FileListener {
   readonly spec: ProgramSpec;
-  /** The URL of its main module. */
-  readonly url: string;
+  readonly start: ProjectStart;
+  readonly place: ProjectPlace;
   readonly files: ContainerFiles;
   readonly exited: (exitCode: number) => void;
 }
@@ -39,9 +41,9 @@ export class ContainerProcess {
   #isLoaded = false;
 
   constructor(options: ContainerOptions) {
-    const { spec, url, files, station, random, output, synced } = options;
+    const { spec, start, place, files, station, random, output, synced } = options;
     this.#options = options;
-    this.#process.env = asEnvironment(environmentOf(spec, imagePath, '/root'));
+    this.#process.env = asEnvironment(start.env);
     this.loop = new EventLoop(options, {
       process: this.#process,
       readFile: (path) => files.text(path),
@@ -62,7 +64,14 @@ export class ContainerProcess {
       hostname: spec.hostname,
       address: station.address,
       network: this.loop.network,
-      argv: ['node', fileURLToPath(url), ...spec.command, ...spec.args],
+      argv: ['node', fileURLToPath(start.url), ...start.args],
+      execArgv: [...start.execArgv],
+      modules: new ContainerModules({
+        process: this.#process,
+        disk: diskOf(files, place),
+        url: start.url,
+        refusal: (what, instead) => notSimulated(what, `${instead}, or leave out the option simulated`),
+      }),
       output: (stream, bytes) => isAlive() && output(stream, bytes),
       raise: (signal) => {
         this.signal(signal);
@@ -89,16 +98,16 @@ export class ContainerProcess {
   }
 
   #load(): void {
-    const { url, spec, station } = this.#options;
+    const { start, spec, station } = this.#options;
     const global = globalViewOf(this.#process);
     Object.assign(global, {
       process: this.#process.builtIn('node:process'),
       console: this.#process.builtIn('node:console'),
       FinalizationRegistry: NoFinalization,
     });
-    const container = containerObject(spec, station.address);
+    const container = containerObject({ ...spec, args: start.args }, station.address);
     Object.assign(global, { container });
-    const compiled = unscoped(() => compileModule(url));
+    const compiled = unscoped(() => this.#parts.modules.compile());
     deliverAfter(this.loop.simulated, compiled, () => {
       // The end of this immediate makes the loop look whether the module has started anything.
       setImmediate(() => {});
@@ -106,9 +115,10 @@ export class ContainerProcess {
     });
   }
 
-  async #run(compiled: Promise<CompiledModule>, container: object): Promise<void> {
-    const { exports, url } = await instantiateModule(await compiled, true).finally(() => (this.#isLoaded = true));
-    const code = await unscoped(() => mainFunctionOf(exports, url))?.(container as never);
+  async #run(compiled: Promise<CompiledModule | null>, container: object): Promise<void> {
+    const { url, preloads, isMapped } = this.#options.start;
+    const exports = await this.#parts.modules.run(await compiled, preloads).finally(() => (this.#isLoaded = true));
+    const code = await unscoped(() => (isMapped ? mainFunctionOf(exports, url) : undefined))?.(container as never);
     if (typeof code === 'number') process.exit(code);
   }
 

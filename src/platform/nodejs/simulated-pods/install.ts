@@ -1,9 +1,10 @@
 /** The patches that only a simulation with pods needs. All else reaches a pod through the modules that it is given. */
 import { requireInternals } from '../internals.ts';
 import type { Restore } from '../patch.ts';
-import { unscoped } from '../scopes/scope.ts';
-import { patch } from '../scopes/scoped-patch.ts';
+import { currentSimulation, unscoped } from '../scopes/scope.ts';
+import { patch, route } from '../scopes/scoped-patch.ts';
 import { addPatches, enterSimulation } from '../scopes/simulated-globals.ts';
+import { TimeZones } from '../time-zone.ts';
 import { simulateFetch } from './net/fetch.ts';
 import { adaptHttpServer, simulateHttp } from './net/http.ts';
 import { simulateLookups } from './net/names.ts';
@@ -22,7 +23,30 @@ const patches = [
       (simulated, _, real) =>
         (simulated.process?.builtIn('node:process') as NodeJS.Process | undefined)?.cwd() ?? real(),
     ),
+  // So does `util.parseArgs`.
+  () => (['argv', 'execArgv'] as const).map((name) => route(process, name, (real) => podProcess()?.[name] ?? real)),
+  separateTimeZones,
 ];
+
+function podProcess(): NodeJS.Process | undefined {
+  return currentSimulation()?.process?.builtIn('node:process') as NodeJS.Process | undefined;
+}
+
+function separateTimeZones(): readonly Restore[] {
+  const environmentOfPod = (): NodeJS.ProcessEnv | undefined => {
+    const own = currentSimulation()?.process;
+    return own?.isPod ? own.env : undefined;
+  };
+  const timeZones = new TimeZones(environmentOfPod);
+  let ofPods: DateConstructor | undefined;
+  const dateClass = (simulated: DateConstructor): DateConstructor =>
+    environmentOfPod() === undefined ? simulated : (ofPods ??= timeZones.dateClass(simulated));
+  return [
+    ...timeZones.install(),
+    route(globalThis, 'Date', dateClass),
+    route(Date.prototype, 'constructor', dateClass),
+  ];
+}
 
 /** Must be called before a pod runs, and the result afterwards. */
 export function enterPodSimulation(): Restore {

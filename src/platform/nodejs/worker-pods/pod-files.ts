@@ -1,18 +1,15 @@
 /**
  * Shows a module the volumes of its pod through `node:fs`, so that it and its packages find the token of the service
- * account, ConfigMaps and data at their mount paths. All other paths are those of the machine. This is not a security
- * boundary: native code, threads and processes that a module starts use the original calls.
+ * account, ConfigMaps and data at their mount paths, and relative paths begin at its working directory. All other
+ * paths are those of the machine. This is not a security boundary: native code, threads and processes that a module
+ * starts use the original calls.
  */
 import fs from 'node:fs';
-import { dirname, posix, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
-import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
+import type { MountedPath, PodPaths } from './pod-paths.ts';
 
 type Call = (...args: unknown[]) => unknown;
-type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
 
 /** What a call does with each of its leading arguments. With `opens`, the flags decide. */
 type Use = 'reads' | 'writes' | 'opens' | 'none';
@@ -37,9 +34,7 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 const returnsPath: ReadonlySet<string> = new Set(['realpath', 'readlink', 'mkdtemp', 'mkdir']);
 
 /** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
-export function mountVolumes(startup: ContainerStartup, moduleUrl: string): void {
-  if (startup.mounts.length === 0) return;
-  const volumes = new Volumes(startup, moduleUrl);
+export function mountVolumes(volumes: PodPaths): void {
   const redirectMember = (holder: object, key: string, name: string, style: Style): void => {
     const own = Reflect.get(holder, key) as (Call & { readonly native?: Call }) | undefined;
     if (own === undefined) return;
@@ -58,12 +53,14 @@ export function mountVolumes(startup: ContainerStartup, moduleUrl: string): void
 
 type Style = 'sync' | 'callback' | 'promise';
 
-function redirect(own: Call, name: string, style: Style, volumes: Volumes): Call {
+function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Call {
   return function (this: unknown, ...args): unknown {
-    const found = (uses[name] ?? []).map((_, index) => volumes.find(args[index]));
+    // The target of a link and a pattern are not relative to the working directory.
+    const isVerbatim = (index: number): boolean => index === 0 && (name === 'symlink' || name === 'glob');
+    const found = (uses[name] ?? []).map((_, index) => volumes.find(args[index], !isVerbatim(index)));
     if (found.every((each) => each === null)) return own.apply(this, args);
     const callback = args.at(-1) as Call;
-    const refused = found.find((each, index) => each?.mount.isReadOnly && isWrite(name, index, args, each));
+    const refused = found.find((each, index) => each?.isReadOnly && isWrite(name, index, args, each));
     if (refused) {
       const error = readOnlyError(name, refused.given);
       if (style === 'sync') throw error;
@@ -94,65 +91,4 @@ function stringOr(value: unknown): string {
 function readOnlyError(syscall: string, path: string): Error {
   const error = new Error(`EROFS: read-only file system, ${syscall} '${path}'`);
   return Object.assign(error, { errno: errorNumber('EROFS'), code: 'EROFS', syscall, path });
-}
-
-interface MountedPath {
-  readonly given: string;
-  readonly host: string;
-  readonly mount: Mount;
-}
-
-class Volumes {
-  readonly #mounts: readonly Mount[];
-  /**
-   * The folders of the machine that a mount around them does not hide, such as one at /tmp: the code of the program,
-   * and the volumes themselves, whose paths Node.js passes from one of its functions to the next.
-   */
-  readonly #kept: readonly ContainerPath[];
-  /** The folders of the volumes on the machine, also without symbolic links. */
-  readonly #sources: readonly (readonly [string, Mount])[];
-
-  constructor({ mounts, root }: ContainerStartup, moduleUrl: string) {
-    this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));
-    const real = (path: string): string => (fs.existsSync(path) ? fs.realpathSync(path) : path);
-    this.#sources = this.#mounts.flatMap((mount) =>
-      [mount.source, real(mount.source)].map((at) => [at, mount] as const),
-    );
-    const code = moduleUrl.startsWith('file:') ? [dirname(fileURLToPath(moduleUrl))] : [];
-    this.#kept = [root, ...code, ...this.#sources.map(([source]) => source)].flatMap((each) => absolute(each) ?? []);
-  }
-
-  /** Returns where an argument of a call leads, or null if it is no path in a volume. */
-  find(argument: unknown): MountedPath | null {
-    const given = textOf(argument);
-    const path = absolute(given);
-    const mount = path === null ? undefined : mountAt(path, this.#mounts);
-    if (path === null || mount === undefined) return null;
-    const { containerPath, source } = mount;
-    const isKept = (folder: ContainerPath): boolean =>
-      path.isWithin(folder) && folder.parts.length >= containerPath.parts.length;
-    const packages = given.split(/(?<=node_modules)[\\/]/)[0] ?? '';
-    if (this.#kept.some(isKept) || (packages !== given && fs.existsSync(packages))) return null;
-    // The prefix of `mkdtemp` can end with a slash.
-    const end = /[\\/]$/.test(given) ? sep : '';
-    return { given, host: path.from(containerPath).below(source) + end, mount };
-  }
-
-  /** Returns a path of the machine as the program knows it. */
-  show(path: unknown): unknown {
-    if (typeof path !== 'string') return path;
-    const [source, mount] = this.#sources.find(([each]) => `${path}${sep}`.startsWith(`${each}${sep}`)) ?? [];
-    return mount?.containerPath.join(path.slice(source?.length).replaceAll(sep, posix.sep)).text ?? path;
-  }
-}
-
-function textOf(argument: unknown): string {
-  if (argument instanceof URL) return argument.protocol === 'file:' ? decodeURIComponent(argument.pathname) : '';
-  return Buffer.isBuffer(argument) ? argument.toString() : stringOr(argument);
-}
-
-/** Returns null for a relative path. On Windows, `node:path` gives the paths of a pod backslashes and a drive. */
-function absolute(text: string): ContainerPath | null {
-  const path = sep === posix.sep ? text : text.replaceAll(sep, posix.sep).replace(/^\/?[a-z]:(?=\/)/i, '');
-  return path.startsWith('/') ? ContainerPath.of(path) : null;
 }

@@ -8,12 +8,16 @@ import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
 import { PortTable } from '../../system/port-table.ts';
 import { publishPatches, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
+import { keepOwnTimeZone } from '../time-zone.ts';
 import { enforceKeepAlive } from './keep-alive.ts';
 import { becomeProcess } from './own-process.ts';
 import { mountVolumes } from './pod-files.ts';
+import { loadFromVolumes } from './pod-loader.ts';
 import { confineToPod } from './pod-network.ts';
+import { PodPaths } from './pod-paths.ts';
 import { resolveAsPod } from './pod-resolver.ts';
 import { leadToServices } from './service-connections.ts';
+import { enterWorkingDirectory } from './working-directory.ts';
 
 export function becomePod(
   startup: ContainerStartup,
@@ -36,9 +40,13 @@ export function becomePod(
 
 /** Gives a module and its packages the process, the volumes and the host name of the pod. */
 function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort): void {
+  const paths = new PodPaths(startup, moduleUrl);
   becomeProcess(startup, port);
+  enterWorkingDirectory(paths);
   enforceKeepAlive(startup.networkChannel);
-  mountVolumes(startup, moduleUrl);
+  mountVolumes(paths);
+  loadFromVolumes(paths);
+  keepOwnTimeZone();
   replace(os, 'hostname', () => startup.hostname);
   publishPatches();
 }

@@ -1,15 +1,16 @@
 /** The files of one simulated container: its root with its mounts, and the system calls that change their names. */
-import { isAbsolute } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
+import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
 import {
-  addFile,
+  addLink,
   holds,
-  type MemoryFile,
   type MemoryFolder,
   type MemoryNode,
   memoryFolder,
-  writeAt,
 } from '../../../../programs/shell/memory-tree.ts';
+import { foldersAround, withoutAlias } from '../../project-paths.ts';
 import { makeFolders, ProjectFiles, partsOf } from './project-files.ts';
+import { currentFolderOf } from './projected-files.ts';
 import { Volume } from './volume.ts';
 
 interface Mounted {
@@ -40,7 +41,10 @@ export class ContainerFiles {
   readonly #root: Volume;
   /** By path. */
   readonly #mounts = new Map<string, Mounted & { readonly node: MemoryNode }>();
+  /** By path. A volume around the project, such as one at /tmp, does not hide it. */
+  readonly #wayToProject = new Map<string, MemoryNode>();
   #project: ProjectFiles | undefined;
+  #place: ProjectPlace | undefined;
 
   constructor(wallMs: () => number) {
     this.wallMs = wallMs;
@@ -53,21 +57,74 @@ export class ContainerFiles {
     return this.#root.root;
   }
 
-  showProject(module: string): void {
-    this.#project = new ProjectFiles(this.root, module);
+  get mountPaths(): readonly string[] {
+    return [...this.#mounts.keys()];
+  }
+
+  /** Shows the project, and enters the working directory. A volume below the alias is mounted in the project. */
+  showProject(place: ProjectPlace): void {
+    const { folder, alias, workingDirectory } = place;
+    const mounts = [...this.#mounts];
+    this.#mounts.clear();
+    if (alias !== null) {
+      const parts = partsOf(alias);
+      const name = parts.pop() ?? '';
+      const parent = makeFolders(this.root, parts);
+      parent.children.delete(name);
+      addLink(parent, name, 0, folder);
+    }
+    for (const [path, mounted] of mounts) this.#attach(withoutAlias(resolve(path), place), mounted);
+    this.#project = new ProjectFiles(this.root, folder);
+    this.#place = place;
+    for (const path of foldersAround(folder))
+      this.#wayToProject.set(keyOf(path), makeFolders(this.root, partsOf(path)));
+    this.workingDirectory = workingDirectory;
+    this.#makeWorkingDirectory(withoutAlias(workingDirectory, place));
   }
 
   mount(path: string, volume: Volume, subPath: string, isReadOnly: boolean): void {
     const inner = partsOf(subPath);
-    const node =
-      makeFolders(volume.root, inner.slice(0, -1)).children.get(inner.at(-1) ?? '') ?? makeFolders(volume.root, inner);
-    makeFolders(this.root, partsOf(path));
-    this.#mounts.set(`/${partsOf(path).join('/')}`, { node, volume, isReadOnly });
+    const top = inner.length === 0 ? volume.root : currentFolderOf(volume.root);
+    const node = makeFolders(top, inner.slice(0, -1)).children.get(inner.at(-1) ?? '') ?? makeFolders(top, inner);
+    this.#attach(path, { node, volume, isReadOnly });
+  }
+
+  /** Returns the paths of the volumes that contain a path. */
+  mountsAround(path: string): readonly string[] {
+    const key = `${keyOf(path)}/`;
+    return this.mountPaths.filter((mount) => key.startsWith(`${mount}/`)).map((mount) => resolve(mount));
+  }
+
+  /** Shows a file of the machine outside of the project, or its whole package. */
+  reveal(path: string, isOfPackage: boolean): void {
+    this.#project?.reveal(path, isOfPackage);
+  }
+
+  /** Returns whether a file is an unchanged copy of one on the machine. */
+  isOfMachine(node: MemoryNode): boolean {
+    return this.#project?.isUnchanged(node) === true;
   }
 
   /** With `follows` false, a link at the end of the path is not followed. */
   locate(path: string, follows = true): Located {
     if (path === '') throw new Errno('ENOENT');
+    if (isAbsolute(path)) return this.#walk(path, follows);
+    const { formerDirectory = null, workingDirectory } = this.#place ?? {};
+    const own = `${this.workingDirectory}/${path}`;
+    const hasFormer = formerDirectory !== null && workingDirectory === this.workingDirectory;
+    const former = hasFormer && !this.#exists(own) ? join(formerDirectory, path) : null;
+    return this.#walk(former !== null && this.#exists(former) ? former : own, follows);
+  }
+
+  #exists(path: string): boolean {
+    try {
+      return this.#walk(path, false).node !== undefined;
+    } catch {
+      return false;
+    }
+  }
+
+  #walk(path: string, follows: boolean): Located {
     this.#project?.expect(path);
     const { root: node } = this;
     const top: Located = {
@@ -78,7 +135,7 @@ export class ContainerFiles {
       volume: this.#root,
       isReadOnly: this.isRootReadOnly,
     };
-    const names = partsOf(isAbsolute(path) ? path : `${this.workingDirectory}/${path}`);
+    const names = partsOf(path);
     const trail: Located[] = [];
     for (let links = 0, name = names.shift(); name !== undefined; name = names.shift()) {
       const next = this.#child(trail.at(-1) ?? top, name);
@@ -101,11 +158,15 @@ export class ContainerFiles {
 
   /** Returns the content of a file, or an empty string if there is none. */
   text(path: string): string {
+    return this.textIfFile(path) ?? '';
+  }
+
+  textIfFile(path: string): string | null {
     try {
       const { node } = this.find(path);
-      return node.type === 'file' ? Buffer.from(node.bytes.subarray(0, node.size)).toString() : '';
+      return node.type === 'file' ? Buffer.from(node.bytes.subarray(0, node.size)).toString() : null;
     } catch {
-      return '';
+      return null;
     }
   }
 
@@ -143,6 +204,21 @@ export class ContainerFiles {
     ]);
   }
 
+  #attach(path: string, mounted: Mounted & { readonly node: MemoryNode }): void {
+    const parts = partsOf(path);
+    if (mounted.node.type === 'folder') makeFolders(this.root, parts);
+    else makeFolders(this.root, parts.slice(0, -1)).children.set(parts.at(-1) ?? '', mounted.node);
+    this.#mounts.set(keyOf(path), mounted);
+  }
+
+  /** Creates what is missing of it, also in a volume. */
+  #makeWorkingDirectory(path: string): void {
+    for (const folder of foldersAround(path).toReversed()) {
+      const at = this.#walk(folder, true);
+      if (at.node === undefined) makeFolders(at.folder, [at.name]);
+    }
+  }
+
   #checkReplaceable({ node, path }: Located, isFolder: boolean): void {
     if (node === undefined) return;
     if ((node.type === 'folder') !== isFolder) throw new Errno(isFolder ? 'ENOTDIR' : 'EISDIR');
@@ -153,13 +229,15 @@ export class ContainerFiles {
   #child({ node: folder, path: parent, volume, isReadOnly }: Located, name: string): Located {
     if (folder?.type !== 'folder') throw new Errno(folder === undefined ? 'ENOENT' : 'ENOTDIR');
     const path = `${parent}/${name}`;
+    const node = folder.children.get(name);
+    const way = node === undefined && volume !== this.#root ? this.#wayToProject.get(path) : undefined;
     const child = {
       path,
       folder,
       name,
-      node: folder.children.get(name),
-      volume,
-      isReadOnly,
+      node: node ?? way,
+      volume: way === undefined ? volume : this.#root,
+      isReadOnly: way === undefined ? isReadOnly : this.isRootReadOnly,
       ...this.#mounts.get(path),
     };
     if (child.node !== undefined) this.#project?.load(child.node);
@@ -167,14 +245,11 @@ export class ContainerFiles {
   }
 }
 
+function keyOf(path: string): string {
+  return `/${partsOf(path).join('/')}`;
+}
+
 export function writable({ volume, isReadOnly }: Mounted): Volume {
   if (isReadOnly) throw new Errno('EROFS');
   return volume;
-}
-
-/** Writes a file of the kubelet, which is durable at once. */
-export function putFile(root: MemoryFolder, path: string, bytes: Uint8Array, nowMs: number, mode?: number): void {
-  const parts = partsOf(path);
-  const name = parts.pop() ?? '';
-  writeAt(addFile(makeFolders(root, parts), name, nowMs, mode) as MemoryFile, 0, bytes, nowMs);
 }

@@ -49,22 +49,30 @@ export function watchFunctions(own: typeof fs): object {
   const versionOf = ({ ino, size, mtimeMs }: Partial<fs.Stats>): string => [ino, size, mtimeMs].join();
   const optionsIn = ([first]: unknown[]): WatchOptions => (typeof first === 'object' ? { ...first } : {});
 
+  /** As with inotify, a watch stays with the file or folder that its path first led to, and ends with that. */
   function watch(given: unknown, ...rest: unknown[]): Watcher {
-    const path = pathOf(given);
     const { recursive = false, ...options } = optionsIn(rest);
-    const isFolder = own.statSync(path).isDirectory();
-    const scan = (): ReadonlyMap<string, string> => {
-      if (!own.existsSync(path)) return new Map();
-      const names = isFolder ? own.readdirSync(path, { recursive, encoding: 'utf8' }) : [''];
-      return new Map(names.map((name) => [name || basename(path), versionOf(statsOf(join(path, name)))]));
+    const watched = own.statSync(pathOf(given));
+    const path = own.realpathSync(pathOf(given));
+    const title = basename(pathOf(given));
+    const scan = (): ReadonlyMap<string, Partial<fs.Stats>> => {
+      const names = watched.isDirectory() ? own.readdirSync(path, { recursive, encoding: 'utf8' }) : [''];
+      return new Map(names.map((name) => [name || title, own.lstatSync(join(path, name))]));
     };
     let last = scan();
+    let isGone = false;
     const poll = (): void => {
+      if (isGone) return;
       const before = last;
-      last = scan();
-      for (const name of new Set([...before.keys(), ...last.keys()]))
-        if (before.get(name) !== last.get(name))
-          watcher.emit('change', before.has(name) && last.has(name) ? 'change' : 'rename', name);
+      isGone = statsOf(path).ino !== watched.ino;
+      last = isGone ? new Map() : scan();
+      if (isGone && !watched.isDirectory()) watcher.emit('change', 'change', title);
+      for (const name of new Set([...before.keys(), ...last.keys()])) {
+        const former = before.get(name) ?? {};
+        const current = last.get(name) ?? {};
+        if (versionOf(former) !== versionOf(current))
+          watcher.emit('change', former.ino === current.ino ? 'change' : 'rename', name);
+      }
     };
     const watcher = new Watcher(poll, { ...options, interval: watchIntervalMs }, rest.at(-1));
     return watcher;

@@ -4,28 +4,43 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, dirname, join, resolve, sep } from 'node:path';
+import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
 import {
   addFile,
   addFolder,
+  type MemoryFile,
   type MemoryFolder,
   type MemoryNode,
   writeAt,
 } from '../../../../programs/shell/memory-tree.ts';
+import { isWithin, packageFolderOf } from '../../project-paths.ts';
 import { unscoped } from '../../scopes/scope.ts';
 
 export class ProjectFiles {
   readonly #root: MemoryFolder;
   readonly #project: string;
   readonly #unread = new WeakMap<MemoryNode, string>();
+  readonly #copies = new WeakSet<MemoryNode>();
   readonly #shown = new Set<string>();
 
-  /** The project is the folder of the nearest `package.json`, or else that of the module. */
-  constructor(root: MemoryFolder, module: string) {
-    const folder = dirname(realpathSync(module));
+  constructor(root: MemoryFolder, project: string) {
     this.#root = root;
-    this.#project = packageFolderOf(folder) ?? folder;
-    this.#show(this.#project);
+    this.#project = project;
+    this.#show(project);
+  }
+
+  /** Shows a file that the loader has found outside of the project, or its package, such as one of a workspace. */
+  reveal(path: string, isOfPackage: boolean): void {
+    if (isWithin(path, this.#project) || [...this.#shown].some((shown) => isWithin(path, shown))) return;
+    const folder = isOfPackage ? packageFolderOf(dirname(path)) : undefined;
+    if (folder !== undefined) return this.#show(folder);
+    const parent = makeFolders(this.#root, partsOf(dirname(path)));
+    const file = parent.children.has(basename(path)) ? undefined : addFile(parent, basename(path), 0);
+    if (file !== undefined) this.#copy(file, path);
+  }
+
+  isUnchanged(node: MemoryNode): boolean {
+    return this.#copies.has(node) && node.modifiedAtMs === 0;
   }
 
   /** Must be called with each path before it is resolved. Packages can be installed outside of the project. */
@@ -49,20 +64,30 @@ export class ProjectFiles {
     if (existsSync(path)) this.#unread.set(makeFolders(this.#root, partsOf(path)), path);
   }
 
+  #copy(node: MemoryNode, path: string): void {
+    this.#unread.set(node, path);
+    this.#copies.add(node);
+  }
+
   #list(folder: MemoryFolder, parent: string): void {
     const kubeconfigs = new Set((process.env['KUBECONFIG'] ?? '').split(delimiter).map((path) => resolve(path)));
     const isHome = existsSync(homedir()) && parent === realpathSync(homedir());
     for (const entry of readdirSync(parent, { withFileTypes: true })) {
       const { name } = entry;
       const listed = join(parent, name);
-      if (folder.children.has(name) || (entry.isSymbolicLink() && !existsSync(listed))) continue;
+      const known = folder.children.get(name);
+      // A folder on the way to a mount is there before its files.
+      const isPlaceholder = known?.type === 'folder' && !this.#copies.has(known);
+      if ((known !== undefined && !isPlaceholder) || (entry.isSymbolicLink() && !existsSync(listed))) continue;
       const path = entry.isSymbolicLink() ? realpathSync(listed) : listed;
       const isOutside = !isWithin(path, this.#project) && !isWithin(path, parent) && !listed.includes('node_modules');
       if (isOutside || path.split(sep).includes('.kube') || kubeconfigs.has(path) || (isHome && name.startsWith('.')))
         continue;
       const type = entry.isSymbolicLink() ? statSync(path) : entry;
-      const node = type.isDirectory() ? addFolder(folder, name, 0) : type.isFile() && addFile(folder, name, 0);
-      if (node) this.#unread.set(node, path);
+      const node = type.isDirectory()
+        ? (known ?? addFolder(folder, name, 0))
+        : !known && type.isFile() && addFile(folder, name, 0);
+      if (node) this.#copy(node, path);
     }
   }
 }
@@ -81,11 +106,9 @@ export function makeFolders(root: MemoryFolder, parts: readonly string[]): Memor
   }, root);
 }
 
-function packageFolderOf(folder: string): string | undefined {
-  if (dirname(folder) === folder) return undefined;
-  return existsSync(join(folder, 'package.json')) ? folder : packageFolderOf(dirname(folder));
-}
-
-function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(folder + sep);
+/** Writes a file of the kubelet, which is durable at once. */
+export function putFile(root: MemoryFolder, path: string, bytes: Uint8Array, nowMs: number, mode?: number): void {
+  const parts = partsOf(path);
+  const name = parts.pop() ?? '';
+  writeAt(addFile(makeFolders(root, parts), name, nowMs, mode) as MemoryFile, 0, bytes, nowMs);
 }

@@ -1,0 +1,79 @@
+/**
+ * The native add-ons of a simulated container. Many packages have a fallback in JavaScript, so an add-on first fails to
+ * load. If that makes its package fail, the package is loaded again, and gets a stub that fails at its first call.
+ */
+
+/** Returns the error for a use of the add-on at a URL. */
+export type Refuse = (url: string) => Error;
+
+export class AddOns {
+  /** Whether a package is being loaded, which can be done again. */
+  isInAttempt = false;
+  readonly #refuse: Refuse;
+  readonly #stubs = new Map<string, object>();
+  #lastRefused: string | null = null;
+
+  constructor(refuse: Refuse) {
+    this.#refuse = refuse;
+  }
+
+  load(url: string): object {
+    if (this.#stubs.has(url) || !this.isInAttempt) return this.#stubAt(url);
+    this.#lastRefused = url;
+    throw this.#refuse(url);
+  }
+
+  /** Calls `attempt` until it succeeds, or fails without having asked for a further add-on. */
+  *retrying<Yield, Result, Next>(
+    attempt: () => Generator<Yield, Result, Next>,
+    forgetFailed: () => void,
+  ): Generator<Yield, Result, Next> {
+    for (;;) {
+      this.#lastRefused = null;
+      try {
+        return yield* this.during(true, attempt());
+      } catch (error) {
+        if (this.#lastRefused === null) throw error;
+        this.#stubAt(this.#lastRefused);
+        forgetFailed();
+      }
+    }
+  }
+
+  *during<Yield, Result, Next>(
+    isInAttempt: boolean,
+    work: Generator<Yield, Result, Next>,
+  ): Generator<Yield, Result, Next> {
+    const former = this.isInAttempt;
+    this.isInAttempt = isInAttempt;
+    try {
+      return yield* work;
+    } finally {
+      this.isInAttempt = former;
+    }
+  }
+
+  #stubAt(url: string): object {
+    const stub = this.#stubs.get(url) ?? stubOf(() => this.#refuse(url));
+    this.#stubs.set(url, stub);
+    return stub;
+  }
+}
+
+/** Has every member, so that a package can export, extend and wrap them. */
+function stubOf(refusal: () => Error): object {
+  function refuse(): never {
+    throw refusal();
+  }
+  const isMissing = (name: PropertyKey): boolean =>
+    typeof name === 'symbol' || ['then', '__esModule', 'default', 'toJSON'].includes(String(name));
+  const members = new Map<PropertyKey, object>();
+  return new Proxy(refuse, {
+    has: (target, name) => name in target || !isMissing(name),
+    get(target, name) {
+      if (name in target || isMissing(name)) return Reflect.get(target, name);
+      if (!members.has(name)) members.set(name, stubOf(refusal));
+      return members.get(name);
+    },
+  });
+}

@@ -1,0 +1,25 @@
+/** The paths at which a container sees its project, on a thread and in simulation. */
+import { existsSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import type { ProjectPlace } from '../../kubernetes/ports/container-thread.ts';
+
+/** Returns the path on the machine for an absolute path below the alias, such as /app. Others stay as they are. */
+export function withoutAlias(path: string, { alias, folder }: ProjectPlace): string {
+  return alias !== null && isWithin(path, alias) && !isWithin(path, folder) ? folder + path.slice(alias.length) : path;
+}
+
+export function isWithin(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep);
+}
+
+/** Returns a folder and all those that contain it, from the inside. */
+export function foldersAround(folder: string): readonly string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...foldersAround(dirname(folder))];
+}
+
+/** Returns the nearest folder with a package.json. That at the root of the machine would show all its files. */
+export function packageFolderOf(folder: string): string | undefined {
+  return foldersAround(folder)
+    .slice(0, -1)
+    .find((each) => existsSync(join(each, 'package.json')));
+}

@@ -1,0 +1,56 @@
+/** Lets `require` and `import` in the thread of a container find the same files as `node:fs`. */
+import Module from 'node:module';
+import { dirname, isAbsolute, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type InternalModule, requireInternals } from '../internals.ts';
+import { replace } from '../patch.ts';
+import type { PodPaths } from './pod-paths.ts';
+
+interface ResolveContext {
+  readonly conditions: Iterable<string>;
+  readonly parentURL: string | undefined;
+}
+
+type Resolve = (specifier: string, context: ResolveContext) => unknown;
+
+interface WithHooks {
+  registerHooks?(hooks: { resolve(specifier: string, context: ResolveContext, next: Resolve): unknown }): void;
+}
+
+const relativeForm = /^\.\.?(?:[/\\]|$)/;
+
+export function loadFromVolumes(paths: PodPaths): void {
+  if (!paths.canMoveModules) return;
+  const internal = requireInternals('module loaders') as InternalModule;
+  const { _resolveFilename: resolveFilename } = internal;
+  replace(Module as unknown as InternalModule, '_resolveFilename', (request, parent, isMain, options) => {
+    const from = options?.paths?.[0] ?? (parent?.filename ? dirname(paths.show(parent.filename)) : '.');
+    const isPath = isAbsolute(request) || relativeForm.test(request);
+    const host = isPath ? paths.find(resolve(from, request))?.host : undefined;
+    const folders = options?.paths?.map((folder) => paths.find(folder)?.host ?? folder);
+    return resolveFilename.call(
+      Module,
+      host ?? request,
+      parent,
+      isMain,
+      folders ? { ...options, paths: folders } : options,
+    );
+  });
+  // Before Node.js 22.15, hooks for `import` need a further thread for each container.
+  (Module as WithHooks).registerHooks?.({
+    resolve(specifier, context, next) {
+      if ([...context.conditions].includes('require') || !context.parentURL?.startsWith('file:'))
+        return next(specifier, context);
+      const parentURL = moved(new URL(context.parentURL), (path) => paths.show(path));
+      if (!/^(?:\.{0,2}\/|file:)/.test(specifier)) return next(specifier, { ...context, parentURL });
+      const url = moved(new URL(specifier, parentURL), (path) => paths.find(path)?.host ?? path);
+      return next(url, context);
+    },
+  });
+}
+
+function moved(url: URL, move: (path: string) => string): string {
+  const path = fileURLToPath(url);
+  const other = move(path);
+  return other === path ? url.href : pathToFileURL(other).href + url.search + url.hash;
+}
