@@ -68,7 +68,7 @@ describe('the container command', () => {
     workingDirectory: '/',
     diffIds: [],
   });
-  const module = (path: string, ...args: string[]): object => ({ type: 'module', path, args });
+  const module = (path: string, ...args: string[]): object => ({ type: 'module', path, args, execArgv: [] });
 
   test.each([
     ['the image alone', config(['node', 'a.js'], ['x']), [], [], module('a.js', 'x')],
@@ -81,7 +81,7 @@ describe('the container command', () => {
       config(['node', '--enable-source-maps', 'a.js', '-v']),
       [],
       [],
-      module('a.js', '-v'),
+      { ...module('a.js', '-v'), execArgv: ['--enable-source-maps'] },
     ],
     ['the script of official images', config(['docker-entrypoint.sh'], ['node', 'a.js']), [], [], module('a.js')],
     ['a tool', config(['sh', '-c'], ['echo']), [], [], { type: 'command', argv: ['sh', '-c', 'echo'] }],
@@ -94,7 +94,7 @@ describe('the container command', () => {
     [['node'], 'no module'],
     [['node', '--enable-source-maps'], 'no module'],
     [['node', '-e', '1'], 'the option -e'],
-    [['node', '--require', 'x', 'a.js'], 'the option --require'],
+    [['node', '--watch', 'a.js'], 'the option --watch'],
   ])('reports a command that cannot start: %j', (argv, message) => {
     expect(launchOf(argv)).toMatchObject({ type: 'refused', message: expect.stringContaining(message) });
   });

@@ -4,7 +4,7 @@ import { dirname, isAbsolute, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
-import { withoutAlias } from '../project-paths.ts';
+import { foldersAround, withoutAlias } from '../project-paths.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
 
@@ -45,7 +45,10 @@ export class PodPaths {
       [mount.source, real(mount.source)].map((at) => [at, mount] as const),
     );
     const code = moduleUrl.startsWith('file:') ? [dirname(fileURLToPath(moduleUrl))] : [];
-    const kept = [root, ...code, this.#project?.folder ?? '', ...this.#sources.map(([source]) => source)];
+    const isBelowMount = (folder: string): boolean =>
+      this.#mounts.some(({ containerPath }) => absolute(folder)?.parent.equals(containerPath));
+    const workspace = this.#project === null ? [] : foldersAround(this.#project.folder).filter(isBelowMount);
+    const kept = [root, ...code, ...workspace, ...this.#sources.map(([source]) => source)];
     this.#kept = kept.flatMap((each) => absolute(each) ?? []);
   }
 

@@ -101,11 +101,14 @@ function synchronous(calls: FsCalls, name: string, { assertAlive }: FsTiming): C
 /** A call takes effect at its end, so a kill before that leaves nothing of it. */
 function asynchronous(now: Callback, name: string, { wait }: FsTiming): AsyncCall {
   return async (target, ...args) => {
-    await wait(name.endsWith('sync'));
+    // A logger leaves this write to libuv, which has done it by the time the process exits.
+    const isLog = name === 'write' && (target === 1 || target === 2);
+    if (!isLog) await wait(name.endsWith('sync'));
     if (name === 'readFile') optionsOf(args[0]).signal?.throwIfAborted();
     if (name === 'read' && !ArrayBuffer.isView(args[0]))
       args.unshift((args[0] as { readonly buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(16_384));
     const result = now(target, ...args);
+    if (isLog) await wait(false);
     const [count, buffer = ''] = transfers[name] ?? [];
     return count === undefined ? result : { [count]: result, [buffer]: args[0] };
   };
