@@ -70,7 +70,7 @@ export class ContainerProcess {
         process: this.#process,
         disk: diskOf(files, place),
         url: start.url,
-        refusal: (what, instead) => notSimulated(what, `${instead}, or leave out the option simulated`),
+        refuseAddOn,
       }),
       output: (stream, bytes) => isAlive() && output(stream, bytes),
       raise: (signal) => {
@@ -153,4 +153,9 @@ export class ContainerProcess {
     this.loop.end();
     this.#options.exited(exitCode);
   }
+}
+
+function refuseAddOn(url: string): Error {
+  const instead = 'use a package in JavaScript or WebAssembly, or leave out the option simulated';
+  return notSimulated(`the native add-on ${fileURLToPath(url)}`, instead);
 }

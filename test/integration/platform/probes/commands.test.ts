@@ -64,6 +64,7 @@ const cases: Readonly<Record<string, Case>> = {
   'the project at /app': { container: { ...node('/app/files.cjs'), workingDir: '/app' }, node: ['files.cjs'] },
   'modules in volumes': { container: node('volume.cjs') },
   'hooks of Module': { container: node('hooks.cjs') },
+  'a compiler in a preload': { container: node('-r', './compiler.cjs', 'compiled.js') },
   'require of ES modules': { container: node('interop.cjs') },
   TZ: { container: node('zone.cjs'), env: { TZ: 'America/New_York' } },
 };

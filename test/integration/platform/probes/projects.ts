@@ -51,6 +51,13 @@ const app = {
     print(require('outer'), require('@config/default'), require('./loud.up'), seen, module instanceof Module);
     require.cache[require.resolve('./first.cjs')] = { exports: 'mock', loaded: true };
     print(require('./first.cjs'), require('outer/user')() === require('./config/default.json'));`,
+  'compiler.cjs': `const load = require.extensions['.js'];
+    require.extensions['.js'] = (own, file) => {
+      const { _compile } = own;
+      if (!file.includes('node_modules')) own._compile = (text) => _compile.call(own, text.replace('OLD', 'new'), file);
+      load(own, file);
+    };`,
+  'compiled.js': `${print} print('OLD', require.main === module, require('outer'), require('modern/named.mjs'));`,
   'loud.up': 'MODULE.EXPORTS = "QUIET"',
   'interop.cjs': `${print} const plain = require('modern/plain.mjs'), full = require('modern/full.mjs');
     print(require('modern/named.mjs'), plain.__esModule, full.__esModule, Object.keys(full).sort());`,

@@ -7,11 +7,12 @@ import type { SimulatedProcess } from '../../../nodejs/scopes/simulated-process.
 import { compileModule } from '../compile.ts';
 import { FileInstance } from '../file-instance.ts';
 import type { Importer } from '../file-scope.ts';
-import type { Exports } from '../interop.ts';
+import { asNamespace, type Exports } from '../interop.ts';
 import { type FileFunction, filesOfModule, functionOf, type Parent, packageFiles } from '../module-files.ts';
 import { ModuleGraph } from '../module-graph.ts';
 import { pathOf } from '../module-url.ts';
-import { AddOns } from './add-ons.ts';
+import { isEsModule } from '../project.ts';
+import { AddOns, type Refuse } from './add-ons.ts';
 import { type ContainerDisk, ContainerSources, compiledSource } from './container-sources.ts';
 import { type CommonJsModule, type Loading, OwnModule } from './module-class.ts';
 
@@ -20,8 +21,7 @@ export interface ContainerLoader {
   readonly disk: ContainerDisk;
   /** The URL of the main module. */
   readonly url: string;
-  /** Returns the error for something that is not simulated. */
-  readonly refusal: (what: string, instead: string) => Error;
+  readonly refuseAddOn: Refuse;
 }
 
 interface Place {
@@ -44,12 +44,10 @@ export class ContainerModules {
   #requirer: object | null | undefined;
 
   constructor(options: ContainerLoader) {
-    const { disk, url, refusal } = options;
+    const { disk, url, refuseAddOn } = options;
     this.#options = options;
     this.sources = new ContainerSources(disk);
-    this.addOns = new AddOns((addOn) =>
-      refusal(`the native add-on ${pathOf(addOn)}`, 'use a package in JavaScript or WebAssembly'),
-    );
+    this.addOns = new AddOns(refuseAddOn);
     this.module = new OwnModule(this.#loading());
     this.#ownMain = this.sources.ownLink(url, fileURLToPath(url))?.url;
   }
@@ -71,6 +69,12 @@ export class ContainerModules {
     for (const { type, specifier } of preloads) {
       if (type === 'import') await this.import(specifier);
       else this.module.class.prototype.require.call(new this.module.class('internal/preload'), specifier);
+    }
+    const path = pathOf(entry.url);
+    if (this.module.isCompiledByHook(path) && !isEsModule(path)) {
+      const main = new this.module.class('.', null);
+      this.main = main;
+      return asNamespace(this.module.loadByHook(main, path));
     }
     return (await (graph.graphOf(entry) ?? packages).load(entry.url)).namespace(true);
   }
@@ -133,9 +137,7 @@ export class ContainerModules {
       read: (filename) => this.#options.disk.read(filename),
       evaluate: (module, source, filename) => this.#evaluate(module, source, filename),
       main: () => this.main,
-      refuse: (what) => {
-        throw this.#options.refusal(what, 'instrument CommonJS modules with --require');
-      },
+      warn: (message) => (this.#options.process.builtIn('node:process') as NodeJS.Process).emitWarning(message),
     };
   }
 

@@ -45,7 +45,7 @@ export interface Loading {
   read(filename: string): string;
   evaluate(module: CommonJsModule, source: string, filename: string): void;
   main(): object | undefined;
-  refuse(what: string): never;
+  warn(message: string): void;
 }
 
 export class OwnModule {
@@ -65,6 +65,24 @@ export class OwnModule {
     const { _load, _resolveFilename, require } = this.#original;
     const own = this.class;
     return own._load !== _load || own._resolveFilename !== _resolveFilename || own.prototype.require !== require;
+  }
+
+  /** Returns whether the container has its own entry of `_extensions` for a file. */
+  isCompiledByHook(filename: string): boolean {
+    const extension = extensionOf(this.class, filename);
+    return this.class._extensions[extension] !== this.#original._extensions[extension];
+  }
+
+  /** Loads such a file, and returns its exports. */
+  loadByHook(module: CommonJsModule, filename: string): unknown {
+    const { _cache } = this.class;
+    _cache[filename] = module;
+    try {
+      module.load(filename);
+    } finally {
+      if (!module.loaded) delete _cache[filename];
+    }
+    return module.exports;
   }
 
   /** Returns what the file of a module knows as `require`. */
@@ -87,11 +105,21 @@ export class OwnModule {
       Object.assign(this, { id, path: dirname(id), exports: {}, filename: null, loaded: false, children: [], parent });
     }
     const Module = construct as unknown as ModuleClass;
-    const compile: Extension = (module, filename) => module._compile(loading.read(filename), filename);
+    const compile: Extension = (module, filename) => {
+      // A hook passes on the files that it does not care about.
+      const isPassedOn = module._compile === methods._compile && Module._cache[filename] === module;
+      if (isPassedOn && module !== loading.main()) link(module, filename);
+      else module._compile(loading.read(filename), filename);
+    };
     const parse: Extension = (module, filename) => void (module.exports = JSON.parse(loading.read(filename)));
-    const link: Extension = (module, filename) => void (module.exports = loading.require(filename, module));
-    const hooks = (): never => loading.refuse('the hooks of module.register and module.registerHooks');
-    Object.assign(Module.prototype, methodsOf(Module, loading));
+    const link: Extension = (module, filename) =>
+      void (module.exports = loading.require(filename, module.parent as Requirer));
+    const ignoreHooks = (): object => {
+      loading.warn('a simulated pod ignores the hooks of module.register and module.registerHooks');
+      return { deregister() {} };
+    };
+    const methods = methodsOf(Module, loading);
+    Object.assign(Module.prototype, methods);
     Object.defineProperty(Module.prototype, 'paths', lazyPaths);
     return Object.assign(Module, RealModule, {
       Module,
@@ -102,8 +130,9 @@ export class OwnModule {
       _resolveFilename: (request: string, parent: Requirer, _?: boolean, options?: ResolveOptions) =>
         options?.paths === undefined ? loading.resolve(request, parent) : this.#resolveIn(options.paths, request),
       createRequire: (location: string | URL) => this.requireOf(this.#moduleAt(location)),
-      register: hooks,
-      ...('registerHooks' in RealModule && { registerHooks: hooks }),
+      runMain: (path = process.argv[1] ?? '') => this.#load(resolvePath(path), null),
+      register: ignoreHooks,
+      ...('registerHooks' in RealModule && { registerHooks: ignoreHooks }),
       // The real one would write to the machine. 3 means that it is disabled.
       ...('enableCompileCache' in RealModule && { enableCompileCache: () => ({ status: 3 }) }),
     });
@@ -131,21 +160,12 @@ export class OwnModule {
     if (cached !== undefined && cached.loaded !== false) return cached.exports;
     const isLoaded = this.#loading.isLoaded(filename);
     if (cached !== undefined && !isLoaded) return cached.exports;
-    const extension = extensionOf(Module, filename);
-    const isCompiledByHook = Module._extensions[extension] !== this.#original._extensions[extension];
-    if (isLoaded || !isCompiledByHook || RealModule.isBuiltin(filename))
+    if (isLoaded || !this.isCompiledByHook(filename) || RealModule.isBuiltin(filename))
       return this.#loading.require(
         Module._resolveFilename === this.#original._resolveFilename ? request : filename,
         parent,
       );
-    const module = new Module(filename, parent);
-    Module._cache[filename] = module;
-    try {
-      module.load(filename);
-    } finally {
-      if (!module.loaded) delete Module._cache[filename];
-    }
-    return module.exports;
+    return this.loadByHook(new Module(filename, parent), filename);
   }
 }
 
