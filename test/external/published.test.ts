@@ -21,11 +21,12 @@ const installed = process.env['PUBLISHED'];
 const files = {
   'package.json': JSON.stringify({ scripts: { start: 'json-server --host 0.0.0.0 --port $PORT db.json' } }),
   'db.json': '{ "lamps": [{ "id": 7 }] }',
-  'server.js': "require('express')().get('/lamps', (_, response) => response.send('on')).listen(8080);",
-  'tracing.js': `const { NodeSDK, tracing } = require('@opentelemetry/sdk-node');
+  'server.js': `const app = require('express')().get('/lamps', (_, response) => response.send('on'));
+    const tracer = require('@opentelemetry/api').trace.getTracer('server');
+    require('node:http').createServer((...all) => tracer.startActiveSpan('request', () => app(...all))).listen(8080);`,
+  'tracing.js': `const { NodeSDK } = require('@opentelemetry/sdk-node');
     const { ExpressInstrumentation } = require('@opentelemetry/instrumentation-express');
-    const spanProcessors = [new tracing.SimpleSpanProcessor(new tracing.ConsoleSpanExporter())];
-    new NodeSDK({ spanProcessors, instrumentations: [new ExpressInstrumentation()] }).start();`,
+    new NodeSDK({ instrumentations: [new ExpressInstrumentation()] }).start();`,
 };
 
 const configuration = {
@@ -58,7 +59,13 @@ const servers: Readonly<Record<string, Server>> = {
   },
   'Express, traced by OpenTelemetry': {
     container: {
-      env: env({ NODE_OPTIONS: '--require ./tracing.js', OTEL_METRICS_EXPORTER: 'none', OTEL_LOGS_EXPORTER: 'none' }),
+      env: env({
+        NODE_OPTIONS: '--require ./tracing.js',
+        OTEL_TRACES_EXPORTER: 'console',
+        OTEL_BSP_SCHEDULE_DELAY: '100',
+        OTEL_METRICS_EXPORTER: 'none',
+        OTEL_LOGS_EXPORTER: 'none',
+      }),
     },
     path: '/lamps',
     log: /instrumentation-express/,
@@ -80,7 +87,7 @@ async function serve(project: string, { container, path }: Server, mode: object)
     { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: configuration },
     { apiVersion: 'v1', kind: 'Pod', metadata, spec: { restartPolicy: 'Never', containers, volumes } },
   ]);
-  const isOver = ({ status }) => status.phase === 'Failed' || status.containerStatuses?.[0].ready === true;
+  const isOver = ({ status }) => /Failed|Succeeded/.test(status.phase) || status.containerStatuses?.[0].ready === true;
   const { status } = await cluster.waitFor('pod/server', isOver, { timeoutMs: 90_000 });
   const log = await podLog(cluster, 'server');
   expect(status.phase, log).toBe('Running');

@@ -1,9 +1,10 @@
 /** The built-in modules that a simulated container has for itself, because they would reach the real machine. */
 import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
 import os from 'node:os';
 import { resolve } from 'node:path';
-import { Readable, Writable } from 'node:stream';
+import { PassThrough, Readable, Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import type { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
 import { envFileLoader, signalName } from '../pod-process.ts';
@@ -34,7 +35,7 @@ type Create = (parts: ContainerParts) => object;
 
 const realProcess = process;
 const mebibyte = 1024 * 1024;
-const spawning = ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
+const spawning = ['execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
 const inAnotherPod = 'run that code in another container, or leave out the option simulated';
 const replacedPackage = /\/node_modules\/(thread-stream|real-require)\/(?:src\/)?index\.js$/;
 
@@ -52,7 +53,7 @@ const modules: Readonly<Record<string, Create>> = {
   'node:dns/promises': (parts) => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'promises'),
   'node:dgram': ({ network }) => datagramModule(network),
   'node:tty': () => ({ ...realProcess.getBuiltinModule('node:tty'), isatty: () => false }),
-  'node:child_process': () => refusing('node:child_process', spawning, 'child processes', inAnotherPod),
+  'node:child_process': childProcesses,
   'node:cluster': () => refusing('node:cluster', ['fork'], 'child processes', 'give the Deployment more replicas'),
   'node:sqlite': () =>
     refusing('node:sqlite', ['DatabaseSync'], 'SQLite', 'use sql.js, or leave out the option simulated'),
@@ -89,6 +90,26 @@ function refusing(url: string, names: readonly string[], what: string, instead: 
   }
   const refused = Object.fromEntries(names.map((name) => [name, refuse]));
   return Object.assign(Object.create(Object.getPrototypeOf(real)), real, refused);
+}
+
+/** A callback gets the refusal as it would get ENOENT, because many servers only look whether a tool is installed. */
+function childProcesses(): object {
+  function exec(...args: unknown[]): object {
+    const error = notSimulated('child processes', inAnotherPod);
+    const callback = args.at(-1);
+    if (typeof callback !== 'function') throw error;
+    setImmediate(() => callback(error, '', ''));
+    return Object.assign(new EventEmitter(), {
+      stdin: new PassThrough(),
+      stdout: new PassThrough(),
+      stderr: new PassThrough(),
+      kill: () => false,
+    });
+  }
+  return Object.assign(refusing('node:child_process', spawning, 'child processes', inAnotherPod), {
+    exec,
+    execFile: exec,
+  });
 }
 
 /** It inherits the members that all simulated code has for itself, such as `env` and `on`. */

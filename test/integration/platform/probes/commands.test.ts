@@ -33,6 +33,7 @@ const project = writeWorkspace(folder, {
   'watch.cjs': `const fs = require('node:fs'); const read = () => fs.readFileSync('/settings/port.js', 'utf8');
     fs.watch('/settings/port.js', (type) => type === 'rename' && console.log('file', read()));
     fs.watch('/settings', (_, name) => name === '..data' && console.log('folder', read()));`,
+  'tool.cjs': "require('node:child_process').execFile('npm', ['-v'], ({ code }) => console.log(code));",
   'native.mjs': `import { hash } from 'needs-native'; import pack from 'likes-native';
     console.log(pack());
     try { hash(); } catch ({ code, message }) { console.log(code, /hash\\.node/.test(message)); }`,
@@ -153,6 +154,10 @@ describe.each([
 
   test.runIf(isSimulated)('an add-on fails at its first call, unless its package has a fallback', async () => {
     expect(await run({ container: node('native.mjs') })).toBe('fallback\nERR_NOT_SIMULATED true\n');
+  });
+
+  test.runIf(isSimulated)('the callback of a child process gets the refusal', async () => {
+    expect(await run({ container: node('tool.cjs') })).toBe('ERR_NOT_SIMULATED\n');
   });
 
   test.runIf(isSimulated)('the watch of a file of a ConfigMap sees only its first update', async () => {
