@@ -2,7 +2,6 @@
 import { createRequire, runMain } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Preload } from '../kubernetes/ports/container-thread.ts';
 import { makeConnectionsSafe } from '../platform/nodejs/sockets/safe-connections.ts';
 import { runContainer } from './stand-ins/container-main.ts';
 
@@ -10,12 +9,12 @@ const typeScript = /\.[cm]?tsx?$/;
 
 makeConnectionsSafe();
 runContainer(async (url, { preloads, preloadFolder }) => {
-  for (const each of preloads) await preload(each, join(preloadFolder, 'preload'));
+  for (const { type, specifier } of preloads) await preload(type, specifier, join(preloadFolder, 'preload'));
   // A container has a thread of its own, so its variables are new without a compiler.
   return typeScript.test(url) ? importCompiled(url, true) : importAsMain(url);
 });
 
-async function preload({ type, specifier }: Preload, parent: string): Promise<unknown> {
+async function preload(type: 'require' | 'import', specifier: string, parent: string): Promise<unknown> {
   if (type === 'require' && !typeScript.test(specifier)) return createRequire(parent)(specifier);
   const { resolveLink } = await import('../platform/io/user-modules/resolve.ts');
   const { url } = resolveLink(specifier, pathToFileURL(parent).href, type);

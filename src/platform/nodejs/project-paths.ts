@@ -1,10 +1,14 @@
 /** The paths at which a container sees its project, on a thread and in simulation. */
 import { existsSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import type { ProjectPlace } from '../../kubernetes/ports/container-thread.ts';
+
+interface AliasedFolder {
+  readonly folder: string;
+  readonly alias: string | null;
+}
 
 /** Returns the path on the machine for an absolute path below the alias, such as /app. Others stay as they are. */
-export function withoutAlias(path: string, { alias, folder }: ProjectPlace): string {
+export function withoutAlias(path: string, { alias, folder }: AliasedFolder): string {
   return alias !== null && isWithin(path, alias) && !isWithin(path, folder) ? folder + path.slice(alias.length) : path;
 }
 

@@ -104,7 +104,7 @@ export function moduleAt(path: string, read: ReadFile): string | null {
   return first(path) ?? inFolder() ?? null;
 }
 
-/** Looks at the packages themselves, and at `.bin` only for the rest, because it has links only with some installers. */
+/** Looks at the packages before `.bin`, which has links only with some installers. */
 function binNamed(name: string, project: string, main: string): string | null {
   const own = manifestIn(project, readIfFile);
   const names = [name, ...Object.keys({ ...own?.dependencies, ...own?.devDependencies })];

@@ -1,6 +1,6 @@
 /**
- * `node:module` of one simulated container. As in Node.js, each `require` goes through its `prototype.require`, `_load`,
- * `_resolveFilename`, `_cache` and `_extensions`, which tracers, aliases and compilers replace.
+ * `node:module` of one simulated container. As in Node.js, each `require` goes through its `prototype.require`,
+ * `_load`, `_resolveFilename`, `_cache` and `_extensions`, which tracers, aliases and compilers replace.
  */
 import RealModule from 'node:module';
 import { dirname, extname, join, resolve as resolvePath } from 'node:path';
@@ -123,6 +123,8 @@ export class OwnModule {
     Object.defineProperty(Module.prototype, 'paths', lazyPaths);
     return Object.assign(Module, RealModule, {
       Module,
+      wrap: RealModule.wrap,
+      wrapper: [...Reflect.get(RealModule, 'wrapper')],
       _cache: Object.create(null),
       _pathCache: Object.create(null),
       _extensions: { __proto__: null, '.js': compile, '.json': parse, '.node': link },

@@ -1,6 +1,6 @@
 /**
- * Writes the files of a volume such as a ConfigMap: to a new folder, to which the link `..data` then leads. Each name of
- * the volume is a link through that one. Models kubernetes pkg/volume/util/atomic_writer.go.
+ * Writes the files of a volume such as a ConfigMap: to a new folder, to which the link `..data` then leads. Each name
+ * of the volume is a link through that one. Models kubernetes pkg/volume/util/atomic_writer.go.
  */
 import type { VolumeContent } from '../../../../kubernetes/ports/programs-port.ts';
 import { addLink, type MemoryFolder, type MemoryNode } from '../../../../programs/shell/memory-tree.ts';
