@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import { etcdOnlyAccess } from '../../cluster/etcd-only-access.ts';
+import { etcdOnlyAccess } from '../../cluster/topology/etcd-only-access.ts';
 import type { Backend, MachineParts } from '../../cluster/lifecycle/backend.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';

@@ -1,6 +1,7 @@
 /**
  * Generates the trials for a test with `worker` pods or clients of etcd: rules at their requests, in turns with random
- * incidents. The names of pods depend on the seed, so a run without faults shows them, and the next trials have its seed.
+ * incidents. The names of pods depend on the seed, so a run without faults shows them, and the next trials have
+ * its seed.
  */
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';

@@ -1,4 +1,4 @@
-/** Decodes the header blocks of one direction of an HTTP/2 connection (RFC 7541). Node.js does not export its decoder. */
+/** Decodes the header blocks of one direction of an HTTP/2 connection (RFC 7541). Node.js exports no decoder. */
 
 export type Header = readonly [name: string, value: string];
 

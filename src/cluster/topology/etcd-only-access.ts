@@ -1,10 +1,12 @@
 /** The access to a cluster that serves etcd's API and no other. The other members throw ClusterOptionsError. */
-import type { Access } from './access.ts';
-import { ClusterOptionsError } from './options/options-error.ts';
-import { needsKubernetes } from './options/without-kubernetes.ts';
-import type { ClusterIdentity } from './topology/identity.ts';
+import type { Access } from '../access.ts';
+import { ClusterOptionsError } from '../options/options-error.ts';
+import { assertKubernetes, needsKubernetes } from '../options/without-kubernetes.ts';
+import type { BlueprintOptions } from './blueprint.ts';
+import { etcdUrls } from './etcd-api.ts';
+import type { ClusterIdentity } from './identity.ts';
 
-export const noAddress =
+const noAddress =
   'a simulated cluster has no address or kubeconfig: use cluster.api, or start it without the option simulated';
 
 /** Returns the access to a cluster without Kubernetes. */
@@ -12,11 +14,15 @@ export function etcdOnlyAccess({ certificates, ports }: ClusterIdentity, etcd: A
   return refusingOthers({ etcd, ports, authority: certificates.authority }, needsKubernetes);
 }
 
-/** Returns the access to a simulated cluster, whose clients need no certificates. */
-export function simulatedAccess(endpoints: () => readonly string[]): Access {
+/** Returns the access to a cluster without sockets of the machine. Throws unless it simulates etcd's API. */
+export function simulatedAccess(cluster: Pick<BlueprintOptions, 'options' | 'roster' | 'identity'>): Access {
+  if (!cluster.options.serveEtcd) {
+    assertKubernetes(cluster.options, 'an address or a kubeconfig');
+    throw new ClusterOptionsError(noAddress);
+  }
   const etcd = {
     get endpoints() {
-      return endpoints();
+      return etcdUrls(cluster);
     },
     caFile: '',
     certFile: '',
