@@ -28,6 +28,7 @@ export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, LockHandle } from './cluster/api/coordination.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
+export type { PodLogOptions } from './cluster/api/pod-log.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
 export type { SpawnOptions } from './cluster/api/spawned-actors.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';

@@ -81,6 +81,16 @@ export const clusterCalls = {
   }),
   waitForDeleted: rejects({ reference, options: waiting }),
   why: rejects({ reference, options: options({ namespace: text(), sinceMs: number, timeoutMs: number }) }),
+  podLog: rejects({
+    pod: text('a pod such as "pod/web-0"'),
+    options: options({
+      namespace: text(),
+      container: text(),
+      previous: trueOrFalse,
+      tailLines: wholeNumber(0, Number.MAX_SAFE_INTEGER),
+      timeoutMs: number,
+    }),
+  }),
   settled: rejects({ options: waiting }),
   kubeconfigFor: rejects({ user: text('the name of a user'), groups: optional(listOf(text())) }),
   ready: rejects({ progress: optional(callback) }),

@@ -21,6 +21,7 @@ import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import { acquire, type CoordinationOptions, type LockHandle, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
+import { type PodLogOptions, readPodLog } from './api/pod-log.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { Published, PublishOptions } from './api/published-ports.ts';
 import type { SpawnOptions } from './api/spawned-actors.ts';
@@ -31,7 +32,7 @@ import {
   waitUntilDeleted,
   waitUntilSettled,
 } from './api/waits.ts';
-import type { WhyOptions } from './api/why.ts';
+import { explain, type WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
 import type { Faults } from './fabric/faults.ts';
@@ -168,7 +169,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Waits for an object, such as `deployment/web`. Resolves with the object when its condition, for example
-   * `Available`, is True, or when a predicate returns true. Rejects with WaitTimeoutError.
+   * `Available`, is True, or when a predicate returns true. Rejects with a WaitTimeoutError that has the cause, and
+   * the state and last log lines of the object's pods.
    * @example await cluster.waitFor('deployment/web', 'Available');
    */
   waitFor(reference: string, condition: WaitCondition, options?: WaitOptions): Promise<KubernetesObject>;
@@ -201,7 +203,16 @@ export class Cluster implements AsyncDisposable {
    * @example console.log((await cluster.why('deployment/web')).text);
    */
   async why(reference: string, options: WhyOptions = {}): Promise<Why> {
-    return (await import('./api/why.ts')).explain(this.api, this.#fabric, reference, options);
+    return explain(this.api, this.#fabric, reference, options);
+  }
+
+  /**
+   * Resolves with the log of a container, as `kubectl logs` prints it. Rejects with StatusError if the pod does not
+   * exist, or if the container has not started yet or has no previous instance.
+   * @example console.log(await cluster.podLog('pod/web-0', { previous: true, tailLines: 20 }));
+   */
+  async podLog(pod: string, options: PodLogOptions = {}): Promise<string> {
+    return readPodLog(this.api, this.#fabric, pod, options);
   }
 
   /**

@@ -1,7 +1,7 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
-import type { Clock } from '../runtime/fabric/fabric.ts';
+import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
@@ -28,7 +28,7 @@ import { balancerPath } from './topology/names.ts';
 /** What can be seen of a cluster. Unlike those of `Cluster`, its Observables do not let simulated time pass. */
 export interface ClusterView {
   readonly options: CheckedOptions;
-  readonly clock: Clock;
+  readonly clock: Clock & Pick<FabricClock, 'sleep'>;
   /** Reaches any actor by its path. */
   readonly actors: ActorCalls;
   /** The cluster's own clients, which avoid the masters that have a fault. */

@@ -90,6 +90,9 @@ export const rows: Readonly<Record<string, Row>> = {
     api.retryOnConflict(() => api.get('configmap/kept')),
   ),
   'Cluster.why': api()(({ cluster }, options) => cluster.why('configmap/kept', options), { noMajority: resolves() }),
+  'Cluster.podLog': api()(({ cluster }, options) => cluster.podLog('pod/kept', options), {
+    slowDisk: fails('StatusError', 0, /does not have a host/),
+  }),
 
   'Cluster.waitFor': wait('configmap/absent to be Ready')(
     ({ cluster }, options) => cluster.waitFor('configmap/absent', 'Ready', options),

@@ -41,7 +41,7 @@ async function createObjects(cluster: Cluster): Promise<void> {
   await cluster.apply([
     ...['kept', 'updated', 'deleted'].map((name) => configMap(name)),
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } },
-    { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'evicted' }, spec: { containers } },
+    ...['kept', 'evicted'].map((name) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { containers } })),
     ...['scaled', 'web'].map((name) => ({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec })),
   ]);
 }

@@ -12,6 +12,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import { type ApiClient } from './api-client.ts';
 import { type Reference, remainderOf } from './api-options.ts';
+import { diagnoseObject } from './diagnose.ts';
 import type { ProgramClient } from './program-client.ts';
 import { WaitTimeoutError } from './wait-timeout-error.ts';
 
@@ -54,8 +55,9 @@ export async function waitForObject(
   const ended = firstValueFrom(race(matches$, expiry(fabric, timeoutMs)), { defaultValue: 'stopped' as const });
   const found = await fabric.drive(ended);
   if (found === 'stopped') throw serviceUnavailable(stoppedText(what));
-  if (found === null) throw new WaitTimeoutError(what, timeoutMs, last, absence);
-  return found;
+  if (found !== null) return found;
+  const why = absence ?? (last && (await diagnoseObject(api, fabric, reference, last)));
+  throw new WaitTimeoutError(what, timeoutMs, last, why);
 }
 
 /** Resolves when no object with that name exists. Rejects with WaitTimeoutError. */

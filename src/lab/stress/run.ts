@@ -40,6 +40,7 @@ import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
 import { FirstFault } from './first-fault.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
+import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
 
@@ -288,7 +289,7 @@ export class StressRun {
     this.#subscriptions.add(
       cluster.inspection.events$.subscribe((event) => this.#firstFault.take(event, cluster.nowMs())),
     );
-    await this.#options.setup?.(cluster);
+    await runSetup(cluster, this.#options);
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
     const onViolation = (finding: Finding): void => this.#violated(finding);

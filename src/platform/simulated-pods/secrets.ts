@@ -1,40 +1,19 @@
 /** Keeps the values of Secrets and tokens out of traces, wherever a pod sends or logs them. */
 import { utf8Text } from '../../base/bytes.ts';
+import { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
 import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 
-export const redacted = '<redacted>';
-/** A shorter value would match by chance. */
-const lengthMin = 4;
-const tokens = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g;
+export { redacted } from '../../kubernetes/api/redaction.ts';
 
-interface Secret {
-  readonly data?: Readonly<Record<string, unknown>>;
-  readonly stringData?: Readonly<Record<string, unknown>>;
-}
-
-export class Secrets {
-  readonly #values = new Set<string>();
-
+export class Secrets extends SecretValues {
   /** Must be called with each message. */
   readonly learn = ({ envelope }: SentMessage): void => {
     const request = envelope[0] === operation.ask ? envelope[6].request : null;
     const { resource, body } = (request ?? {}) as Partial<ResourceRequest>;
-    if (resource !== 'secrets' || body?.bytes === undefined) return;
-    const { data, stringData } = (parsed(utf8Text(body.bytes)) ?? {}) as Secret;
-    const plain = [
-      ...Object.values(stringData ?? {}).map(String),
-      ...Object.values(data ?? {}).map((encoded) => Buffer.from(String(encoded), 'base64').toString()),
-    ];
-    for (const value of plain.filter((each) => each.trim().length >= lengthMin))
-      for (const form of formsOf(value)) this.#values.add(form);
+    if (resource === 'secrets' && body?.bytes !== undefined) this.add(parsed(utf8Text(body.bytes)) ?? {});
   };
-
-  redact(text: string): string {
-    const longestFirst = [...this.#values].sort((one, other) => other.length - one.length);
-    return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
-  }
 
   /** Returns a copy of plain data in which each string is redacted. */
   redactWithin(value: unknown): unknown {
@@ -43,18 +22,6 @@ export class Secrets {
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, this.redactWithin(each)]));
   }
-}
-
-function formsOf(value: string): readonly string[] {
-  const bytes = Buffer.from(value);
-  const text = bytes.toString().trim();
-  return [
-    text,
-    bytes.toString('base64'),
-    bytes.toString('latin1'),
-    JSON.stringify(text).slice(1, -1),
-    encodeURIComponent(text),
-  ];
 }
 
 /** Returns the value of JSON, and any other string as it is. */

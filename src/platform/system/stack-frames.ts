@@ -1,7 +1,7 @@
 /** Reads stack traces, and finds the lines of the user in them. */
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isLibraryFile } from './library-files.ts';
+import { isLibraryFile, isThreemasterFile } from './library-files.ts';
 
 export interface Frame {
   readonly file: string;
@@ -46,4 +46,13 @@ export function userFrames(stack: string): readonly Frame[] {
   return framesOf({ stack })
     .filter(isUserFrame)
     .map(({ file, line }) => ({ file: relative('', file), line }));
+}
+
+/** Removes the frames of Node.js and of this package from a stack. */
+export function withoutOwnFrames(stack: string): string {
+  const isOwn = ({ file }: CallFrame): boolean => file.startsWith('node:') || isThreemasterFile(file);
+  return stack
+    .split('\n')
+    .filter((line) => !framesOf({ stack: line }).some(isOwn))
+    .join('\n');
 }
