@@ -1,6 +1,7 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
 import type { Observable } from 'rxjs';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
+import type { ContainerEnd } from '../kubernetes/protocol/container-end.ts';
 import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
@@ -53,6 +54,8 @@ export interface ClusterView {
   readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters' | 'status'>;
   readonly events$: Observable<ClusterEvent>;
   readonly logs$: Observable<LogEntry>;
+  /** Only for containers with real programs. */
+  readonly containerEnds$: Observable<ContainerEnd>;
   readonly marks$: Observable<ReachedMark>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
@@ -120,6 +123,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     status,
     events$: reports.events$,
     logs$: reports.logs$,
+    containerEnds$: reports.containerEnds$,
     marks$: reports.marks$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),

@@ -91,6 +91,7 @@ export type { Finding, NotApplied, SlowMaster, StressVerdict, WorkloadFigures } 
 export type { StressFaults } from './stress/faults.ts';
 export type { KeyAnswer, KeyCall } from './stress/histories.ts';
 export type { StressOptions, StressProgress, WorkloadOptions } from './stress/options.ts';
+export type { PodCrash } from './stress/pod-crashes.ts';
 export { stress } from './stress/stress.ts';
 export type { OwnWorkload, OwnWorkloadContext } from './stress/workloads/own.ts';
 export { type ClientNodeConfig, clientNodeConfig, kubeConfigFor } from './user-code/client-node/kube-config.ts';

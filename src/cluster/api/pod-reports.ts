@@ -67,14 +67,14 @@ export async function readSecretValues(api: ApiClient, deadline: Deadline): Prom
   return values;
 }
 
-/** Returns the last lines of a log, without secrets, control characters, and stack frames that are not the pod's. */
-export function logExcerpt(log: string, secrets: SecretValues): readonly string[] {
-  return secrets
+/** Returns the last or first lines of a log, without secrets, control characters, and stack frames that are not the pod's. */
+export function logExcerpt(log: string, secrets: SecretValues, end: 'first' | 'last' = 'last'): readonly string[] {
+  const lines = secrets
     .redact(log.replace(controls, ''))
     .split('\n')
     .map((line) => (line.length > lineLengthMax ? `${line.slice(0, lineLengthMax)}…` : line.trimEnd()))
-    .filter((line) => line !== '' && !foreignFrame.test(line))
-    .slice(-linesMax);
+    .filter((line) => line !== '' && !foreignFrame.test(line));
+  return end === 'last' ? lines.slice(-linesMax) : lines.slice(0, linesMax);
 }
 
 /** Returns a name as traces have it, such as `pod/web-0` or `pod/web-0 in shop`. */

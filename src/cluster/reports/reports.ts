@@ -1,6 +1,7 @@
 /** Makes the Observables `events$`, `logs$` and `messages$` of a cluster from the events of its threads. */
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
+import { type ContainerEnd, containerEndMessage } from '../../kubernetes/protocol/container-end.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
 import { type ReachedMark } from '../../runtime/host/host-world.ts';
@@ -11,6 +12,7 @@ export class Reports {
   readonly #fabric: Fabric;
   readonly #events$ = new Subject<ClusterEvent>();
   readonly #logs$ = new Subject<LogEntry>();
+  readonly #containerEnds$ = new Subject<ContainerEnd>();
   readonly #marks$ = new Subject<ReachedMark>();
   readonly #messages$ = new Subject<ObservedMessage>();
 
@@ -25,6 +27,10 @@ export class Reports {
 
   get logs$(): Observable<LogEntry> {
     return this.#logs$.asObservable();
+  }
+
+  get containerEnds$(): Observable<ContainerEnd> {
+    return this.#containerEnds$.asObservable();
   }
 
   get marks$(): Observable<ReachedMark> {
@@ -64,7 +70,9 @@ export class Reports {
         this.#logs$.next(faultEntry(wallMs, event.fault));
         return;
       case 'log':
-        this.#logs$.next(event.entry);
+        if (event.entry.message === containerEndMessage && event.entry.actor.endsWith('/runtime'))
+          this.#containerEnds$.next(event.entry.fields as ContainerEnd);
+        else this.#logs$.next(event.entry);
         return;
       case 'mark':
         this.#marks$.next(event);
@@ -86,7 +94,8 @@ export class Reports {
   }
 
   complete(): void {
-    for (const subject of [this.#events$, this.#logs$, this.#marks$, this.#messages$]) subject.complete();
+    for (const subject of [this.#events$, this.#logs$, this.#containerEnds$, this.#marks$, this.#messages$])
+      subject.complete();
   }
 }
 

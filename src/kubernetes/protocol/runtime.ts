@@ -342,7 +342,8 @@ export interface RuntimeProtocol extends Protocol {
      * grace period shortens the time.
      */
     readonly stopContainer: {
-      readonly request: { readonly containerId: string; readonly graceMs: number };
+      /** `isUnhealthy`: it has failed its liveness or startup probe. */
+      readonly request: { readonly containerId: string; readonly graceMs: number; readonly isUnhealthy?: true };
       readonly reply: RuntimeOutcome<Empty>;
     };
     /**

@@ -30,7 +30,7 @@ const faultErrors: ReadonlySet<unknown> = new Set([
 /**
  * Returns the outcome for an error of a cluster. An error that a cluster cannot cause under faults counts as a failure.
  */
-function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
+export function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
   if (error instanceof AskFailedError && isCausedByFault(error)) return error.failure.definite ? 'refused' : 'unclear';
   if (error instanceof StreamEndedError && isCausedByFault(error)) return 'unclear';

@@ -55,3 +55,12 @@ export function networkOutcome(error: unknown): NetworkOutcome | undefined {
 export function isAbort({ name }: Error): boolean {
   return name === 'AbortError' || name === 'CanceledError';
 }
+
+/** Does the same for an error as a program has printed it, with its causes and fields. */
+export function networkOutcomeInLog(printed: string): NetworkOutcome | undefined {
+  if (printed.startsWith('AssertionError')) return undefined;
+  const lines = printed.split('\n').filter((line) => !/^\s+at /.test(line));
+  const texts = lines.flatMap((line) => [line.slice(line.indexOf(': ') + 1).trim(), ...(line.match(/\w+/g) ?? [])]);
+  const [outcome] = signs.find(([, pattern]) => texts.some((text) => pattern.test(text))) ?? [];
+  return outcome;
+}

@@ -2,6 +2,8 @@
 
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
+import { inNextTurn } from '../../platform/nodejs/scopes/real-work.ts';
+import { followScopes } from '../../platform/nodejs/scopes/uncaught.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
 import { controllerSubject } from '../operators/simulated/controller-subject.ts';
 import { bareVerdict, findingOf } from '../stress/core/verdict.ts';
@@ -70,6 +72,8 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     ? Cluster.start(subject.cluster)
     : Cluster.startOn(nodePlatform, { ...subject.cluster, simulated: { seed } }, { inspector }));
   const flooded = new AbortController();
+  // The stop rejects the calls that a test has left behind.
+  const release = followScopes();
   try {
     observer.onCluster?.(cluster);
     const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
@@ -87,7 +91,8 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     return { trace: cluster.traceHash(), ...result, verdict };
   } finally {
     // The threads of a flooded cluster are gone, so its stop would wait for ever.
-    if (!flooded.signal.aborted) await cluster.stop();
+    if (flooded.signal.aborted) release();
+    else await cluster.stop().finally(() => inNextTurn(release));
   }
 }
 

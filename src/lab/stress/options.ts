@@ -27,6 +27,7 @@ import type { KnownWorkload, WorkloadName } from './catalog.ts';
 import { catalog } from './catalog.ts';
 import type { WorkloadFigures } from './core/verdict.ts';
 import type { StressFaults } from './faults.ts';
+import type { PodCrash } from './pod-crashes.ts';
 import { Own, type OwnWorkload } from './workloads/own.ts';
 
 export interface WorkloadOptions {
@@ -59,6 +60,11 @@ export interface StressOptions {
    * passes.
    */
   readonly check?: (cluster: Cluster) => unknown;
+  /**
+   * Says what the crash of a container means. Return `expected` for one that fails on purpose, `violation` to forbid a
+   * crash even during a fault, and undefined for the built-in rule.
+   */
+  readonly classifyCrash?: (crash: PodCrash) => 'expected' | 'violation' | undefined;
   /** How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. */
   readonly settleMs?: number;
   /** How long clients start new operations, in cluster time. Default: 10. */
@@ -122,6 +128,7 @@ const stressFields: Fields<StressOptions> = {
   setup: callback,
   teardown: callback,
   check: callback,
+  classifyCrash: callback,
   settleMs: numberFrom(0),
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
   liveness: trueOrFalse,

@@ -19,7 +19,7 @@ import { leaderClaims$ } from '../checks/invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../checks/invariants/watch-invariants.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import type { Attempt } from '../common/attempt.ts';
-import { attempt, poll } from '../common/attempt.ts';
+import { attempt, kindOf, poll } from '../common/attempt.ts';
 import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
@@ -40,6 +40,7 @@ import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
 import { FirstFault } from './first-fault.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
+import { PodCrashes } from './pod-crashes.ts';
 import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
@@ -85,6 +86,9 @@ export class StressRun {
   #hasFailedToConverge = false;
   readonly #slowMasters: SlowMasters;
   readonly #crashes: ActorCrashes;
+  readonly #podCrashes: PodCrashes;
+  readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
+  #isLoadBegun = false;
   readonly #firstFault = new FirstFault();
   readonly #subscriptions = new Subscription();
   #hasEnded = false;
@@ -98,6 +102,7 @@ export class StressRun {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
     this.#crashes = new ActorCrashes(cluster.inspection, (finding) => this.#violated(finding));
+    this.#podCrashes = new PodCrashes(cluster, options.classifyCrash);
     this.#options = options;
     this.#conduct = conduct;
     this.#checked = checkOptions(options);
@@ -109,7 +114,14 @@ export class StressRun {
     const workloads = this.#workloads;
     const begun = Promise.race([this.#begin(), this.#ended]);
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
-    const report = await working.finally(() =>
+    const judging = working.then(async (result) => {
+      const crashes = await this.#podCrashes.results();
+      // A crash can be the cause of the violation that has ended the run.
+      if (!this.#hasEnded || crashes.some(({ outcome }) => outcome === 'violated')) this.#findings.push(...crashes);
+      this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
+      return result;
+    });
+    const report = await judging.finally(() =>
       this.#options.teardown === undefined ? this.#close() : this.#tearDown(),
     );
     const verdict = verdictOf({
@@ -136,6 +148,15 @@ export class StressRun {
     this.#onEnd();
   }
 
+  /** Takes an error that would end the process of the test, and that belongs to no client. */
+  takeUncaught(error: unknown): void {
+    const isViolation = kindOf(error) === 'failed';
+    if (isViolation) this.#uncaught.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+    else this.#uncaught.doubt ??= `a fault can cause this error, so the test must handle it: ${error}`;
+    // `setup` has no time limit, and may be waiting for the callback that has failed.
+    if (!this.#isLoadBegun || (isViolation && this.#conduct.endsEarly)) this.end();
+  }
+
   /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
   async #work(): Promise<unknown> {
     const cluster = this.#cluster;
@@ -150,6 +171,8 @@ export class StressRun {
     );
     const startMs = cluster.nowMs();
     for (const workload of this.#workloads) workload.gap = new LongestGap(startMs);
+    this.#isLoadBegun = true;
+    this.#podCrashes.noteLoad();
     const progress = this.#tellProgress(startMs);
     this.#subscriptions.add(progress);
     const working = this.#workloads.map((workload, index) => this.#runClients(workload, index, startMs));
@@ -173,6 +196,7 @@ export class StressRun {
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
+    await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
     this.#add(...this.#crashes.findings());
     for (const claim of Object.values(this.#modelClaims)) {
@@ -289,6 +313,7 @@ export class StressRun {
     this.#subscriptions.add(
       cluster.inspection.events$.subscribe((event) => this.#firstFault.take(event, cluster.nowMs())),
     );
+    this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
     await runSetup(cluster, this.#options);
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
@@ -323,6 +348,7 @@ export class StressRun {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
+      this.#podCrashes.noteLoad();
       if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
       // A search only asks whether a run fails.
       if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});

@@ -105,7 +105,7 @@ export abstract class Workload {
   async results(): Promise<readonly CheckResult[]> {
     await this.judge();
     const linearizable = await this.histories.finish(this.name);
-    const gap = this.#whyUntested();
+    const gap = this.whyUntested();
     return [
       ...this.#invariants.flatMap((invariant) => invariant.results()),
       ...(linearizable === null ? [] : [linearizable]),
@@ -113,7 +113,7 @@ export abstract class Workload {
     ];
   }
 
-  #whyUntested(): string | null {
+  protected whyUntested(): string | null {
     if (this.meter.countOf('done') === 0) return 'none of its operations succeeded';
     const isSkipped = this.#invariants.length > 0 && this.#invariants.every(({ isApplied }) => !isApplied);
     return isSkipped ? 'none of its checks was applied' : null;

@@ -93,7 +93,9 @@ export function runWorkloads(
     scope !== undefined ||
     options.setup !== undefined ||
     options.workloads.some((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
-  return hasOwnCode ? runInScope(cluster, { fakeTimers: options.fakeTimers, scope }, work) : work();
+  return hasOwnCode
+    ? runInScope(cluster, { fakeTimers: options.fakeTimers, scope, onError: (error) => run.takeUncaught(error) }, work)
+    : work();
 }
 
 export function clusterOptionsOf(test: TestOptions): ClusterOptions {

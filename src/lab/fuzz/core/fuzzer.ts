@@ -41,8 +41,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
   readonly #checks = new CheckTally();
-  /** Whether any run has tested each workload. */
-  readonly #isTested = new Map<string, boolean>();
+  /** Why the first run has not tested each workload. Null as soon as any run has tested it. */
+  readonly #untested = new Map<string, string | null>();
   readonly #warnings = new Set<string>();
   readonly #escapes = new Set<string>();
   readonly #profiles = new Set<string>();
@@ -75,8 +75,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
     for (const { workload } of verdict.workloads) {
-      const isTested = !verdict.findings.some((finding) => finding.about === workload && isUntested(finding));
-      this.#isTested.set(workload, isTested || this.#isTested.get(workload) === true);
+      const [reason] = verdict.findings.find((each) => each.about === workload && isUntested(each))?.details ?? [];
+      if (reason === undefined || !this.#untested.has(workload)) this.#untested.set(workload, reason ?? null);
     }
     const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
     const newPoints = this.points.size - known;
@@ -88,7 +88,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const { aims, marks = [] } = this.#generator;
     const { all, store, replica } = this.#runsByLayers;
     const spared = this.#generator.isOwn ? [...this.#own].filter((name) => !this.#hit.has(name)).sort() : [];
-    const untested = [...this.#isTested].flatMap(([workload, isTested]) => (isTested ? [] : [workload]));
+    const untested = [...this.#untested].filter(([, reason]) => reason !== null);
     const isMissing = (situation: RareSituation): boolean =>
       !this.rare.has(situation) && this.#generator.matters?.(situation) !== false;
     return {
@@ -102,8 +102,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
         ...this.#escapes,
         ...(this.#hasFaults || !needsFaults ? [] : ['no fault was injected']),
         ...untested.map(
-          (workload) =>
-            `the workload ${workload} made no progress in any run; run the test with stress and without faults to see its errors`,
+          ([workload, reason]) =>
+            `the workload ${workload} made no progress in any run; run the test with stress and without faults to see its errors. In the first run, ${reason}`,
         ),
       ],
     };

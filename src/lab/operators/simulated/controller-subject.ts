@@ -26,6 +26,11 @@ const checkAgainMs = 1_000;
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const options = await completeOptions<CrashOptions>('controller', trial.module, trial.options);
   const points = crashGrammar.faultsOf(trial);
+  const errors: unknown[] = [];
+  let running: ControllerRun | undefined;
+  // A Promise that the controller has left behind can stem from the code that loads its module.
+  const onError = (error: unknown, rejected?: unknown): void =>
+    rejected === undefined || running === undefined ? void errors.push(error) : running.fail(error);
   const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
     const over = new AbortController();
     const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
@@ -34,6 +39,7 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     const controller = new ControllerRun(cluster, options.controller, points, tell);
     await options.prepare?.(cluster);
     await options.setup?.(cluster);
+    running = controller;
     const play = (): Promise<Ending> => runScenario(options, cluster, controller);
     const ending = await whileTakingUncaught((error) => controller.fail(error), play);
     // Must come before the stop of the cluster, which the controller would notice.
@@ -43,12 +49,13 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
     over.abort();
     await failing;
+    if (errors.length > 0) throw errors[0];
     return { verdict, controller: { run, requests } };
   };
   return {
     cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
     run: (cluster, context) =>
-      runInScope(cluster, { ...context, fakeTimers: options.fakeTimers }, () => explore(cluster, context)),
+      runInScope(cluster, { ...context, fakeTimers: options.fakeTimers, onError }, () => explore(cluster, context)),
   };
 }
 

@@ -155,7 +155,8 @@ function textOf(run: Run, outcome: StressVerdict['outcome']): string {
     ...details
       .slice(0, detailsShown)
       .flatMap((detail, index) => [detail, ...conflictLines(conflicts[index])])
-      .map((line) => `            ${line}`),
+      .flatMap((text) => text.split('\n'))
+      .map((line) => `            ${line}`.trimEnd()),
     ...(details.length > detailsShown ? [`            and ${details.length - detailsShown} more`] : []),
   ]);
   return [

@@ -11,6 +11,7 @@ import { StoreRequestError } from '../../../store/client/store-request-error.ts'
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt, hadNoEffect } from '../../common/attempt.ts';
 import { isAbort, networkOutcome } from '../../common/network-errors.ts';
+import { followHttpStatuses } from '../../user-code/http-statuses.ts';
 import { asClient, type Client } from '../../user-code/test-scope.ts';
 import { causesOf, sourceOf } from '../../user-code/user-lines.ts';
 import { resultOf } from '../core/meter.ts';
@@ -56,6 +57,8 @@ export class Own extends Workload {
   readonly #invariant = this.invariant('it throws no error');
   /** The reason in the verdict for each status code. */
   readonly #refusals = new Map<number, string>();
+  /** The number of HTTP replies by status. */
+  readonly #statuses = new Map<number, number>();
   readonly #clients = this.openClients();
   readonly #classify: Classifier | undefined;
   readonly #onOperation: WorkloadContext['onOperation'];
@@ -68,6 +71,7 @@ export class Own extends Workload {
     this.#run = run;
     this.#classify = classify;
     this.#onOperation = context.onOperation;
+    this.subscriptions.add(followHttpStatuses());
   }
 
   async operate(client: number, random: Random): Promise<Attempt<unknown>> {
@@ -82,6 +86,7 @@ export class Own extends Workload {
     const owner: Client = {
       cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
+      onHttpStatus: (status) => this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1),
       onError: (error) =>
         void attempt(() => Promise.reject(error)).then((outcome) => this.#take(this.#judged(outcome))),
     };
@@ -104,6 +109,14 @@ export class Own extends Workload {
   protected override async judge(): Promise<void> {
     if (this.#firstError === null || this.#firstError.atMs >= this.firstFaultMs) return;
     this.#invariant.doubt = `an operation failed before any fault was injected: ${errorText(this.#firstError.error)}. If the service was still starting, wait in setup until it responds`;
+  }
+
+  /** `fetch` resolves whatever the status is, so an operation can succeed although its server never does. */
+  protected override whyUntested(): string | null {
+    const counts = [...this.#statuses];
+    if (counts.length === 0 || counts.some(([status]) => status < 500)) return super.whyUntested();
+    const listed = counts.map(([status, count]) => `${count} with status ${status}`).join(', ');
+    return `every HTTP reply to it was a server error (${listed})`;
   }
 
   #judged<T>(outcome: Attempt<T>): Judged<T> {

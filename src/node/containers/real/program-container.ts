@@ -2,7 +2,9 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
+import { utf8Text } from '../../../base/bytes.ts';
 import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
+import type { ContainerEnd } from '../../../kubernetes/protocol/container-end.ts';
 import type {
   ContainerConfig,
   ContainerState,
@@ -23,6 +25,10 @@ export interface ProgramEnd {
 /** With FallbackToLogsOnError, this number of last log lines becomes the termination message. */
 const fallbackLinesMax = 80;
 const fallbackCharactersMax = 2_048;
+/** The part of the log that the report of an end has. The errors of HTTP clients have hundreds of lines. */
+const lastWordsMs = 1_000;
+const lastLinesMax = 1_000;
+const lastCharactersMax = 65_536;
 
 export class ProgramContainer {
   readonly id: string;
@@ -111,6 +117,22 @@ export class ProgramContainer {
     const { type } = this;
     if (type !== 'containers') return { type, ...shared };
     return { type, ...shared, linux: { sandbox: this.sandboxId, cpuLimitMillis, cpuRequestMillis, privileges } };
+  }
+
+  endReport(type: ContainerEnd['type'], sandbox: SandboxConfig | undefined, wallMs: WallMs): ContainerEnd {
+    const { ring } = this.log;
+    const from = ring.start({ tailLines: lastLinesMax, sinceMs: (wallMs - lastWordsMs) as WallMs });
+    const hasFailed = type === 'unhealthy' || this.#exitCode !== 0;
+    return {
+      namespace: sandbox?.namespace ?? '',
+      pod: sandbox?.name ?? '',
+      container: this.config.name,
+      type,
+      exitCode: this.#state === 'exited' ? this.#exitCode : null,
+      isOutOfMemory: this.#reason === 'OOMKilled',
+      uptimeMs: wallMs - (this.#startedAtMs ?? wallMs),
+      log: hasFailed ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
+    };
   }
 
   started(wallMs: WallMs): void {

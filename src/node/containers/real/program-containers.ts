@@ -9,6 +9,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
+import { type ContainerEnd, containerEndMessage } from '../../../kubernetes/protocol/container-end.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,
@@ -218,13 +219,17 @@ export class ProgramContainers {
   }
 
   /** Sends SIGTERM to a program, and kills it after `graceMs`. Responds when it has ended. */
-  stop(request: number, containerId: string, graceMs: number): void {
+  stop(
+    request: number,
+    { containerId, graceMs, isUnhealthy }: RequestOf<RuntimeProtocol['asks']['stopContainer']>,
+  ): void {
     const container = this.#table.get(containerId);
     if (container?.state !== 'running') return this.#done(request);
     const known = this.#stops.get(containerId);
     const killAtMs = Math.min(this.#context.now().nowMs + graceMs, known?.killAtMs ?? Number.POSITIVE_INFINITY);
     const isEarlier = known === undefined || killAtMs < known.killAtMs;
     this.#stops.set(containerId, { killAtMs, requests: [...(known?.requests ?? []), request] });
+    if (known === undefined) this.#report(container, isUnhealthy ? 'unhealthy' : 'stopping');
     if (graceMs <= 0) return this.kill(containerId);
     const { program } = container;
     if (known === undefined) this.#context.push([toPort({ type: 'signal', program, signal: 'SIGTERM' })]);
@@ -376,6 +381,10 @@ export class ProgramContainers {
 
   #end(container: ProgramContainer, exit: ProgramExit): void {
     container.ended(exit, this.#context.now().wallMs);
+    this.#report(
+      container,
+      this.#onEnd.has(container.id) ? 'killed' : this.#stops.has(container.id) ? 'stopped' : 'exited',
+    );
     this.#context.push([
       { type: 'cancelTimer', key: `${killTimer}${container.id}` },
       ...this.#context.logChanged(container.id),
@@ -384,6 +393,11 @@ export class ProgramContainers {
     for (const request of this.#stops.get(container.id)?.requests ?? []) this.#done(request);
     this.#stops.delete(container.id);
     this.#finish(container.id);
+  }
+
+  #report(container: ProgramContainer, type: ContainerEnd['type']): void {
+    const fields = container.endReport(type, this.sandboxOf(container), this.#context.now().wallMs);
+    this.#context.push([{ type: 'log', level: 'debug', message: containerEndMessage, fields }]);
   }
 
   #finish(containerId: string): void {

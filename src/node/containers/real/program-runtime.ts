@@ -211,7 +211,7 @@ export class ProgramRuntime implements ContainerRuntime {
       case 'startContainer':
         return this.#containers.start(request, ask.request.containerId);
       case 'stopContainer':
-        return this.#containers.stop(request, ask.request.containerId, ask.request.graceMs);
+        return this.#containers.stop(request, ask.request);
       case 'holdPods':
         return this.#push([done(request)]);
       case 'signalPod':

@@ -74,9 +74,10 @@ function requestEnd(
   const operation: Operation = { type: 'stop', killAtMs };
   record.operation = operation;
   const graceMs = Math.max(limits.stopGraceMinMs, killAtMs - pass.nowMs);
+  const isUnhealthy = record.probes.some(({ type, verdict }) => type !== 'readiness' && verdict === 'failure');
   pass.call(
     'stopContainer',
-    { containerId, graceMs },
+    isUnhealthy ? { containerId, graceMs, isUnhealthy } : { containerId, graceMs },
     (_reply, later) => {
       // When the container has ended, the runtime's event has come before this reply and has cleared the operation.
       // Otherwise the stop failed.

@@ -1,8 +1,7 @@
 /** Gives each simulated process its own `process.exit`, environment and listeners, as a worker thread has them. */
 import type { Restore } from '../patch.ts';
-import { currentSimulation, guardedMicrotask, ProcessExit, type Simulated, scopes } from './scope.ts';
+import { currentSimulation, guardedMicrotask, ProcessExit, type Simulated } from './scope.ts';
 import { patch, route } from './scoped-patch.ts';
-import type { Callback } from './timer-functions.ts';
 
 const listenerMethods = [
   'on',
@@ -22,7 +21,6 @@ export function separateProcess(): readonly Restore[] {
   return [
     patch(process, 'exit', exit),
     route(process, 'env', ownEnvironment, replaceEnvironment),
-    route(process, 'emit', emitting),
     ...listenerMethods.map((name) =>
       patch(process, name, ({ process: own }, args, real, self) => {
         if (own === undefined) return real();
@@ -67,21 +65,4 @@ function replaceEnvironment(variables: unknown): boolean {
 /** Returns a copy that holds only strings, like `process.env`. */
 export function asEnvironment(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return new Proxy({ ...variables }, { set: (own, name, value) => Reflect.set(own, name, String(value)) });
-}
-
-/** Passes uncaught errors to their scope. With a listener, that of a test runner would still fail the test. */
-function emitting(emit: Callback): Callback {
-  return function (this: unknown, ...args) {
-    const [event, error, promise] = args;
-    const isFatal = event === 'uncaughtException' || event === 'unhandledRejection';
-    const isAboutError = isFatal || event === 'uncaughtExceptionMonitor';
-    if (isAboutError && error instanceof ProcessExit) return true;
-    const take = isAboutError ? scopes.getStore()?.onUncaught : undefined;
-    if (take === undefined) {
-      const isHeard = currentSimulation()?.process?.events.emit(...(args as [string])) === true;
-      return emit.apply(this, args) === true || isHeard;
-    }
-    if (isFatal) take(error, event === 'unhandledRejection' ? promise : undefined);
-    return true;
-  };
 }

@@ -15,6 +15,8 @@ export interface Scope {
   readonly startOwnTimer?: StartTimer;
   /** Takes uncaught errors and unhandled rejections with their promises. */
   readonly onUncaught?: (error: unknown, rejected?: unknown) => void;
+  /** Takes a call of `process.exit` outside of a simulation, which then throws the error. */
+  readonly onExit?: (error: ProcessExit) => void;
   /** Takes the real resources that the code uses, although it is part of a simulation. */
   readonly onLeak?: (leak: Leak) => void;
   /** The call on whose behalf Node.js works in this scope. */

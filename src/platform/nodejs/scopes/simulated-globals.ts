@@ -10,6 +10,7 @@ import { emptyScope, scopes, unscoped } from './scope.ts';
 import { renewPatches } from './scoped-patch.ts';
 import { simulateChance } from './simulated-chance.ts';
 import { simulateTime } from './simulated-time.ts';
+import { followScopes } from './uncaught.ts';
 import { simulateWebLocks } from './web-locks.ts';
 
 /** The argument takes the patches that it installs later. */
@@ -58,10 +59,6 @@ export function refreshGlobals(): void {
 
 /** Must be called before code runs in a simulated scope, and the result afterwards. */
 export const enterSimulation = whileUsed(() => {
-  const restores = [holdGlobals(), watchResources()];
-  return () => {
-    restoreAll(restores);
-    // Node.js 20 runs promises more slowly while it follows scopes.
-    scopes.disable();
-  };
+  const restores = [followScopes(), holdGlobals(), watchResources()];
+  return () => restoreAll(restores);
 });

@@ -129,6 +129,8 @@ export class StreamHandle extends Handle {
 
   write(bytes: Uint8Array, done: Done): void {
     if (this.#isBroken) return done(systemError('write', 'EPIPE'));
+    // The run is over. An error would make a client reconnect, to the real network.
+    if (!this.isOpen) return done();
     this.bytesWritten += bytes.length;
     this.#unsent = { bytes, done };
     this.#flush();

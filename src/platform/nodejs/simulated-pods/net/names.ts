@@ -20,7 +20,25 @@ export function simulateLookups(): readonly Restore[] {
   return [
     onNetwork(dns, 'lookup', ({ names }, args, real) => lookUp(names, args, real)),
     onNetwork(dns.promises, 'lookup', ({ names }, args, real) => lookUpLater(names, args, real)),
+    ...simulateQueries([dns, dns.Resolver.prototype], (module) => module),
+    ...simulateQueries([dns.promises, dns.promises.Resolver.prototype], ({ promises }) => promises),
   ];
+}
+
+/** A test has the real module, whose queries would leave the simulation. */
+function simulateQueries(
+  holders: readonly object[],
+  partOf: (module: ReturnType<typeof dnsModule>) => object,
+): readonly Restore[] {
+  const names = Object.keys(dns).filter((name) => /^resolve|^reverse$/.test(name));
+  return holders.flatMap((holder) =>
+    names.map((name) =>
+      onNetwork(holder, name, (network, args) => {
+        const module = network.singleton(dnsModule, () => dnsModule(network));
+        return Reflect.apply(Reflect.get(partOf(module), name), undefined, args);
+      }),
+    ),
+  );
 }
 
 /** `read` returns the text of `/etc/hosts` and `/etc/resolv.conf`. */

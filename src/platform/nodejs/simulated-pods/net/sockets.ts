@@ -32,7 +32,7 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
   const sockets = net.Socket.prototype;
   return [
     onNetwork(sockets, 'connect', connect),
-    onNetwork(sockets, '_writeGeneric', write),
+    onNetwork<InternalSocket>(sockets, '_writeGeneric', (_, args, real, socket) => write(args, real, socket)),
     onNetwork<InternalSocket>(sockets, 'resetAndDestroy', (_, _args, real, socket) => {
       if (!(socket._handle instanceof StreamHandle)) return real();
       return socket.connecting ? socket.once('connect', () => socket._reset()) : socket._reset();
@@ -69,6 +69,7 @@ function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, 
   socket._undestroy();
   const handle = socket._handle ?? new StreamHandle(network);
   setHandle(socket, handle);
+  Object.defineProperty(socket, '_writeGeneric', { value: writeInAnyScope, configurable: true, writable: true });
   try {
     return real();
   } catch (error) {
@@ -77,7 +78,12 @@ function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, 
   }
 }
 
-function write(_: ProcessNetwork, args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
+/** A client can write from a callback of the real world, or after its run, when the patches are gone. */
+function writeInAnyScope(this: InternalSocket, ...args: unknown[]): unknown {
+  return write(args, () => Reflect.apply(Reflect.get(net.Socket.prototype, '_writeGeneric'), this, args), this);
+}
+
+function write(args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
   const [isList, data, encoding, done] = args;
   const { _handle: handle } = socket;
   // Node.js waits for the connection, and then calls this again.

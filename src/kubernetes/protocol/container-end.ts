@@ -1,0 +1,21 @@
+/** What a runtime reports about the end of a real program, so that the lab can judge crashes. */
+
+/** The message of the log entry that has the report as its fields. The entry reaches no log, because of `log`. */
+export const containerEndMessage = 'a container ends';
+
+export type ContainerEnd = {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  /**
+   * `stopping` and `unhealthy` come when the kubelet begins to stop it, the latter after a failed probe. `stopped`
+   * follows them, `killed` is the end of its whole pod, and `exited` is an end that nobody has asked for.
+   */
+  readonly type: 'stopping' | 'unhealthy' | 'stopped' | 'killed' | 'exited';
+  /** Null while it runs. */
+  readonly exitCode: number | null;
+  readonly isOutOfMemory: boolean;
+  readonly uptimeMs: number;
+  /** What it has written in its last second. */
+  readonly log: string;
+};

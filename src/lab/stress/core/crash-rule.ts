@@ -1,0 +1,95 @@
+/** Decides which crashes of containers have an explanation: a fault, the start of the test, or another container. */
+import type { ContainerEnd } from '../../../kubernetes/protocol/container-end.ts';
+
+export interface TimedEnd extends ContainerEnd {
+  readonly atMs: number;
+  /** The error with its stack, or the last lines of the log if they have none. */
+  readonly error: string;
+  /** What the error says about a connection, if anything. */
+  readonly network: 'refused' | 'unclear' | undefined;
+  /** What the test says about it. */
+  readonly ruling: 'expected' | 'violation' | undefined;
+}
+
+export interface CrashHistory {
+  /** In order. */
+  readonly ends: readonly TimedEnd[];
+  /** The moments at which a fault began, ended, or was seen in force. */
+  readonly faultsMs: readonly number[];
+  /** When `setup` ended. Infinity until then. */
+  readonly loadMs: number;
+  /** The time that a cluster gets to recover from a fault. */
+  readonly recoveryMs: number;
+}
+
+export interface JudgedCrash {
+  readonly end: TimedEnd;
+  /** Completes "it crashed". Null for a violation. */
+  readonly explanation: string | null;
+}
+
+/** On threads, the event of a fault can arrive after the report of its effect. */
+export const eventSlackMs = 250;
+/** A container that crashes sooner has not come up. */
+export const startupMs = 2_000;
+/** A fault excuses a programming error only if that follows it at once. */
+const reactionMs = 1_000;
+
+const errorHead = /^(?:Uncaught )?[\w$.]*(?:Error|Exception)\b[^\n]*/gm;
+const programmingError = /^(?:Uncaught )?(?:Type|Reference|Range|Syntax|Assertion)Error\b/;
+const lastLinesMax = 3;
+const uncaughtExitCode = 1;
+
+/** Returns the last error of a log with all that follows it, or else its last lines. */
+export function lastErrorIn(log: string): string {
+  const head = [...log.matchAll(errorHead)].at(-1);
+  return (
+    head === undefined ? log.trimEnd().split('\n').slice(-lastLinesMax).join('\n') : log.slice(head.index)
+  ).trim();
+}
+
+/** A program may exit as it likes when it is told to stop, but not of a programming error. */
+export function isCrash(end: Omit<TimedEnd, 'ruling'>): boolean {
+  if (end.type === 'stopped') return end.exitCode === uncaughtExitCode && isProgrammingError(end);
+  return end.type === 'unhealthy' || (end.type === 'exited' && end.exitCode !== 0);
+}
+
+export function keyOf({ namespace, pod, container }: ContainerEnd): string {
+  return `${namespace}/${pod}/${container}`;
+}
+
+export function judgeCrashes(history: CrashHistory): readonly JudgedCrash[] {
+  const judged: JudgedCrash[] = [];
+  /** The ends that are nobody's mistake, and that others can suffer from. */
+  const outages: TimedEnd[] = [];
+  for (const end of history.ends) {
+    const explanation = isCrash(end) ? explanationOf(end, outages, history) : undefined;
+    if (explanation !== undefined) judged.push({ end, explanation });
+    if (explanation !== null && !(end.type === 'exited' && end.exitCode === 0)) outages.push(end);
+  }
+  return judged;
+}
+
+function explanationOf(end: TimedEnd, outages: readonly TimedEnd[], history: CrashHistory): string | null {
+  if (end.ruling !== undefined) return end.ruling === 'expected' ? 'as the test expects' : null;
+  const { faultsMs, loadMs, recoveryMs } = history;
+  const follows = (atMs: number, withinMs: number): boolean =>
+    atMs - eventSlackMs <= end.atMs && end.atMs <= atMs + withinMs;
+  // A broken connection can take minutes to time out.
+  const graceMs = end.network !== undefined ? Infinity : isProgrammingError(end) ? reactionMs : recoveryMs;
+  if (faultsMs.some((atMs) => follows(atMs, graceMs))) return 'during or after a fault';
+  if (isProgrammingError(end)) return null;
+  if (end.network === 'refused' && end.atMs <= loadMs + recoveryMs) return 'while its servers were starting';
+  // A planned stop, as in a rollout, explains only a broken connection. Replicas do not explain each other's bugs.
+  const harms = (other: TimedEnd): boolean =>
+    end.network === undefined ? other.container !== end.container && isCrash(other) : keyOf(other) !== keyOf(end);
+  if (outages.some((other) => harms(other) && follows(other.atMs, recoveryMs))) return 'after another container ended';
+  const own = history.ends.filter((other) => keyOf(other) === keyOf(end));
+  const former = own[own.indexOf(end) - 1];
+  const isLoop = former !== undefined && outages.includes(former) && faultsMs.some((atMs) => follows(atMs, Infinity));
+  return isLoop && end.uptimeMs < startupMs ? 'again at its restart after a fault' : null;
+}
+
+function isProgrammingError({ type, error, network }: Omit<TimedEnd, 'ruling'>): boolean {
+  return type !== 'unhealthy' && network === undefined && programmingError.test(error);
+}

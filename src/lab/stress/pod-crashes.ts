@@ -1,0 +1,180 @@
+/** Judges the crashes of containers with real programs. `core/crash-rule.ts` has the rule. */
+import { Subscription } from 'rxjs';
+import { diagnosisMs, logExcerpt, podName, readSecretValues } from '../../cluster/api/pod-reports.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { hasSimulatedContainers } from '../../cluster/options/default-parts.ts';
+import type { SecretValues } from '../../kubernetes/api/secret-values.ts';
+import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
+import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
+import type { ContainerEnd } from '../../kubernetes/protocol/container-end.ts';
+import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { recoveryOf } from '../checks/core/exemptions.ts';
+import { attempt, poll } from '../common/attempt.ts';
+import { networkOutcomeInLog } from '../common/network-errors.ts';
+import { sourceOf } from '../user-code/user-lines.ts';
+import {
+  eventSlackMs,
+  isCrash,
+  type JudgedCrash,
+  judgeCrashes,
+  keyOf,
+  lastErrorIn,
+  startupMs,
+  type TimedEnd,
+} from './core/crash-rule.ts';
+import type { CheckResult } from './core/verdict.ts';
+import { WorkloadInvariant } from './core/workload-invariant.ts';
+import { FaultTimes } from './fault-times.ts';
+import { maxWaitMs } from './workload.ts';
+
+/** A container that has ended with an error, or that has failed its liveness or startup probe. */
+export interface PodCrash {
+  readonly namespace: string;
+  /** The name of the pod, such as `web-0`. */
+  readonly pod: string;
+  readonly container: string;
+  /** Null after a failed probe. */
+  readonly exitCode: number | null;
+  /** What the container has logged in its last second. */
+  readonly log: string;
+}
+
+type CrashClassifier = (crash: PodCrash) => 'expected' | 'violation' | undefined;
+
+/** The pods of built-in workloads have checks of their own, and some fail on purpose. */
+const builtInPod = /^stress-\d+-\d+/;
+
+export class PodCrashes {
+  readonly #cluster: Cluster;
+  readonly #classify: CrashClassifier | undefined;
+  readonly #faults: FaultTimes;
+  readonly #ends: TimedEnd[] = [];
+  readonly #recoveryMs: number;
+  /** The containers that did not come up again after the faults. */
+  #looping: ReadonlySet<TimedEnd> = new Set();
+  #classifyError: string | null = null;
+  #loadMs = Infinity;
+
+  constructor(cluster: Cluster, classify: CrashClassifier | undefined) {
+    this.#cluster = cluster;
+    this.#classify = classify;
+    this.#faults = new FaultTimes(cluster);
+    this.#recoveryMs = recoveryOf(cluster.inspection.options.timing)({ fromMs: 0, untilMs: 0 });
+  }
+
+  /** Follows the containers until the result is unsubscribed. `onViolation` comes soon after a violation. */
+  watch(onViolation: () => void): Subscription {
+    const { events$, containerEnds$, clock } = this.#cluster.inspection;
+    const watching = new Subscription();
+    const judge = (end: TimedEnd) => (): void => {
+      if (this.#judged().some((each) => each.end === end && each.explanation === null)) onViolation();
+    };
+    const take = (reported: ContainerEnd): void => {
+      const end = this.#timed(reported);
+      this.#faults.look();
+      this.#ends.push(end);
+      if (isCrash(end)) watching.add(clock.after(eventSlackMs, judge(end)));
+    };
+    watching.add(events$.subscribe((event) => this.#faults.take(event)));
+    watching.add(containerEnds$.subscribe((end) => builtInPod.test(end.pod) || take(end)));
+    return watching;
+  }
+
+  /** Must be called when the clients start, and now and then while they work. */
+  noteLoad(): void {
+    this.#loadMs = Math.min(this.#loadMs, this.#cluster.inspection.clock.trueMs());
+    this.#faults.look();
+  }
+
+  /** Waits until the containers that have crashed or were killed stay up. Must be called after the last fault. */
+  async awaitRecovery(isOver: () => boolean): Promise<void> {
+    const isFinal = (down: readonly TimedEnd[]): boolean =>
+      down.length === 0 || isOver() || this.#judged().some(({ explanation }) => explanation === null);
+    const sinceMs = this.#cluster.inspection.clock.trueMs();
+    const down = await poll(this.#cluster, () => this.#stillDown(), isFinal, maxWaitMs);
+    if (!isFinal(down)) this.#looping = new Set(down.filter(({ atMs }) => atMs > sinceMs + this.#recoveryMs));
+  }
+
+  /** Resolves with the violations, and with a count of each kind of crash that has an explanation. */
+  async results(): Promise<readonly CheckResult[]> {
+    const { options, observer, clock } = this.#cluster.inspection;
+    if (this.#ends.length === 0 && hasSimulatedContainers(options)) return [];
+    const invariant = new WorkloadInvariant('pods', 'only faults crash them', () => clock.trueMs());
+    const crashes = this.#judged();
+    if (crashes.length === 0) return invariant.results();
+    const secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
+    invariant.note(this.#classifyError);
+    for (const { end, explanation } of crashes) {
+      const [head, ...stack] = linesOf(end, secrets);
+      const isLooping = this.#looping.has(end);
+      if (explanation !== null && !isLooping) {
+        invariant.skip(
+          `container ${end.container} ${howOf(end)} ${explanation}${head === undefined ? '' : `: ${head}`}`,
+        );
+        continue;
+      }
+      const pod = podName(end.namespace, end.pod);
+      const how = `${isLooping ? 'keeps crashing after the last fault, and ' : ''}${howOf(end)}`;
+      const text = [`${pod}, container ${end.container}, ${how}${head === undefined ? '' : `: ${head}`}`, ...stack];
+      const sight = { atMs: end.atMs, names: [pod, end.container], source: sourceOf({ stack: end.error }) };
+      invariant.note(text.join('\n'), sight);
+    }
+    return invariant.results();
+  }
+
+  #judged(): readonly JudgedCrash[] {
+    const { momentsMs: faultsMs } = this.#faults;
+    return judgeCrashes({ ends: this.#ends, faultsMs, loadMs: this.#loadMs, recoveryMs: this.#recoveryMs });
+  }
+
+  #timed(reported: ContainerEnd): TimedEnd {
+    const error = lastErrorIn(reported.log);
+    const atMs = this.#cluster.inspection.clock.trueMs();
+    const end = { ...reported, atMs, error, network: networkOutcomeInLog(error) };
+    return { ...end, ruling: isCrash(end) ? this.#rulingOn(reported) : undefined };
+  }
+
+  #rulingOn({ namespace, pod, container, exitCode, log }: ContainerEnd): TimedEnd['ruling'] {
+    try {
+      const ruling = this.#classify?.({ namespace, pod, container, exitCode, log });
+      if (ruling === undefined || ruling === 'expected' || ruling === 'violation') return ruling;
+      throw new TypeError(`it must return 'expected', 'violation' or undefined, but returned ${String(ruling)}`);
+    } catch (error) {
+      this.#classifyError ??= `classifyCrash failed: ${String(error)}`;
+      return 'violation';
+    }
+  }
+
+  /** Resolves with the last end of each container that the kubelet restarts, and that has not stayed up yet. */
+  async #stillDown(): Promise<readonly TimedEnd[]> {
+    const { observer, clock } = this.#cluster.inspection;
+    const failures = this.#ends.filter((end) => end.type === 'killed' || isCrash(end));
+    const latest = [...new Map(failures.map((end) => [keyOf(end), end])).values()];
+    const awaited = latest.filter(({ ruling }) => ruling !== 'expected');
+    if (awaited.length === 0) return [];
+    const listed = await attempt(() => observer.api.list<Pod>('pods', { namespace: '' }));
+    if (listed.type !== 'done') return awaited;
+    return awaited.filter((end) => {
+      const { status, spec } =
+        listed.value.find(({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace) ?? {};
+      const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+      const state = statuses.find(({ name }) => name === end.container)?.state;
+      const isOver = isTerminalPhase(status?.phase) || state?.terminated?.exitCode === 0;
+      if (state === undefined || isOver || spec?.restartPolicy === 'Never') return false;
+      // A status lags behind a crash, and its start time is rounded down to a second.
+      const upMs = clock.wallMs() - Date.parse(state.running?.startedAt ?? '') - 1_000;
+      return !(Math.min(upMs, clock.trueMs() - end.atMs) >= startupMs);
+    });
+  }
+}
+
+function howOf({ type, exitCode, isOutOfMemory }: TimedEnd): string {
+  if (type === 'unhealthy') return 'failed its liveness or startup probe';
+  return isOutOfMemory ? 'ran out of memory' : `exited with code ${exitCode}`;
+}
+
+/** The last lines of a container that hangs say nothing about the cause. */
+function linesOf({ type, error }: TimedEnd, secrets: SecretValues): readonly string[] {
+  return type === 'unhealthy' ? [] : logExcerpt(withoutOwnFrames(error), secrets, 'first');
+}

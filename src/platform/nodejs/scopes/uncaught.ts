@@ -1,0 +1,46 @@
+/** Passes uncaught errors, unhandled rejections and calls of `process.exit` to the scope of the code that causes them. */
+import { replace, whileUsed } from '../patch.ts';
+import { currentSimulation, ProcessExit, scopes } from './scope.ts';
+import { route } from './scoped-patch.ts';
+import type { Callback } from './timer-functions.ts';
+
+/** Must be called before code runs in a scope, and the result when that code can no longer fail. */
+export const followScopes = whileUsed(() => {
+  const restore = route(process, 'emit', emitting);
+  return () => {
+    restore();
+    // Node.js 20 runs promises more slowly while it follows scopes.
+    scopes.disable();
+  };
+});
+
+/** Does the same for `process.exit` outside of a simulation, which has its own. */
+export const guardExit = whileUsed(() => {
+  const guarded = new Proxy(process.exit, {
+    apply(real, self, [code]) {
+      const onExit = scopes.getStore()?.onExit;
+      if (onExit === undefined) return Reflect.apply(real, self, code === undefined ? [] : [code]);
+      const error = new ProcessExit(Number(code ?? 0));
+      onExit(error);
+      throw error;
+    },
+  });
+  return replace(process, 'exit', guarded);
+});
+
+/** Passes uncaught errors to their scope. With a listener, that of a test runner would still fail the test. */
+function emitting(emit: Callback): Callback {
+  return function (this: unknown, ...args) {
+    const [event, error, promise] = args;
+    const isFatal = event === 'uncaughtException' || event === 'unhandledRejection';
+    const isAboutError = isFatal || event === 'uncaughtExceptionMonitor';
+    if (isAboutError && error instanceof ProcessExit) return true;
+    const take = isAboutError ? scopes.getStore()?.onUncaught : undefined;
+    if (take === undefined) {
+      const isHeard = currentSimulation()?.process?.events.emit(...(args as [string])) === true;
+      return emit.apply(this, args) === true || isHeard;
+    }
+    if (isFatal) take(error, event === 'unhandledRejection' ? promise : undefined);
+    return true;
+  };
+}
