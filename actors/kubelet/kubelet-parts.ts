@@ -40,7 +40,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
   const labels = { ...description.labels, ...ownLabels(description) };
   const { pods: staticPods, problems } = staticPodsOf(description.staticPods ?? [], name);
   const names = args.resolver === undefined ? {} : { resolver: args.resolver };
-  const { tokenFiles } = args;
+  const { tokenFiles, notSimulated } = args;
   const kubelet = new Kubelet({
     nodeName: name,
     hostIp: address,
@@ -49,6 +49,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
     labels,
     staticPods,
     tokenFiles,
+    notSimulated,
     ...names,
   });
   const api = connect(context, limits);

@@ -110,6 +110,8 @@ export interface ContainerConfig {
    * duration, it ends at once.
    */
   readonly isExpectedToEnd: boolean;
+  /** What counts as successful without being run: the whole container, or the commands of its probes and hooks. */
+  readonly notSimulated?: 'container' | 'exec';
   readonly env: readonly { readonly name: string; readonly value: string }[];
   /** In bytes. 0: no limit. */
   readonly memoryLimitBytes: number;

@@ -27,6 +27,7 @@ import { runClient } from './clients.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
+import { notSimulatedResults } from './core/not-simulated.ts';
 import {
   type CheckResult,
   type Finding,
@@ -118,6 +119,7 @@ export class StressRun {
       const crashes = await this.#podCrashes.results();
       // A crash can be the cause of the violation that has ended the run.
       if (!this.#hasEnded || crashes.some(({ outcome }) => outcome === 'violated')) this.#findings.push(...crashes);
+      this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
       this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
       return result;
     });

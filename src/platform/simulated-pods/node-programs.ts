@@ -185,10 +185,14 @@ export class NodePrograms {
   }
 
   #moduleOf(image: string | null): string {
-    if (image === null) throw this.#refusal('exec', 'use httpGet or tcpSocket for probes and hooks');
+    if (image === null)
+      throw this.#refusal('exec', 'use httpGet or tcpSocket, list the container in notSimulated.exec');
     const found = findImage(image, this.#node.settings.images);
     if (found.type !== 'module')
-      throw this.#refusal(`the image "${image}"`, 'map it to a JavaScript module with the option images');
+      throw this.#refusal(
+        `the image "${image}"`,
+        'map it to a JavaScript module with the option images, list its container in notSimulated.containers',
+      );
     if (!existsSync(fileURLToPath(found.url))) throw new Error(`no module at ${found.url}`);
     return found.url;
   }

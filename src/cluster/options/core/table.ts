@@ -24,6 +24,7 @@ import {
 } from '../../../base/argument-checks.ts';
 import { bugNames } from '../../../base/bugs.ts';
 import { masterGroups, mastersMax } from './control-plane.ts';
+import { notSimulatedRow } from './not-simulated.ts';
 import { readPublishRequest } from './publish-request.ts';
 import type { Rows } from './row.ts';
 import {
@@ -298,6 +299,7 @@ export const clusterOptions = {
     help: 'the ES module of each image, for the runtime `worker`',
     page: 'runtimes.md',
   },
+  notSimulated: notSimulatedRow,
   registry: {
     ...(port as ValueType<number | boolean>),
     check: withSchema({ ...registryFields.schema, type: ['boolean', 'object'] }, (value) =>

@@ -2,6 +2,7 @@
 
 import type { ShortcutSettings } from '../../../base/shortcuts.ts';
 import type { ImageProfiles } from '../../../node/containers/simulated/container-profile.ts';
+import type { NotSimulated } from '../../../node/kubelet/context/pod-context.ts';
 import type { NodeResolver } from '../../../node/kubelet/context/pod-resolver.ts';
 import type { KubeletLimits } from '../../../node/kubelet/limits.ts';
 import type { NodeDescription } from '../../../node/kubelet/node/node-object.ts';
@@ -20,6 +21,7 @@ export interface KubeletArgs extends ShortcutSettings {
   readonly resolver?: NodeResolver;
   /** Further files for the volume with the token of each pod: their texts by their paths. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
+  readonly notSimulated?: NotSimulated;
   /** The stages that simulated pods follow instead of running containers. */
   readonly stages?: StagesArgs;
 }

@@ -57,7 +57,9 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
   const never = checks.filter(({ applied }) => applied === 0).length;
   const skipped = `${checks.length - partial.length} never skipped, ${partial.length - never} partly skipped, ${never} always skipped`;
   const head = `${countText(checks.length, 'check')} (invariants and final checks): ${partial.length === 0 ? 'none was skipped' : skipped}`;
-  const lines = partial.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
+  // Crashes and parts that did not run are always shown.
+  const ordered = partial.toSorted((one, other) => Number(isAboutPods(other)) - Number(isAboutPods(one)));
+  const lines = ordered.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
     const [[reason, count] = ['', 0]] = Object.entries(notApplied).toSorted((one, other) => other[1] - one[1]);
     const cases = countText(count, 'case');
     if (applied === runs) return `  evaluated in every run, but with exemptions: ${claim} (${cases}: ${reason})`;
@@ -65,6 +67,10 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
   });
   const rest = partial.length - checksShown;
   return [head, ...lines, ...(rest > 0 ? [`  and ${rest} more, in the field checks of the report`] : [])];
+}
+
+function isAboutPods({ claim }: AppliedCheck): boolean {
+  return claim.startsWith('pods: ');
 }
 
 /** The claim of linearizability has the number of operations, and that of a controller has its faults. */

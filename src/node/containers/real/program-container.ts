@@ -22,6 +22,8 @@ export interface ProgramEnd {
   readonly message: string;
 }
 
+export const killedExitCode = 137;
+
 /** With FallbackToLogsOnError, this number of last log lines becomes the termination message. */
 const fallbackLinesMax = 80;
 const fallbackCharactersMax = 2_048;
@@ -65,6 +67,11 @@ export class ProgramContainer {
 
   get state(): ContainerState {
     return this.#state;
+  }
+
+  /** False if it has a number at the port, but no program. */
+  get isRun(): boolean {
+    return this.config.notSimulated !== 'container';
   }
 
   status(): RuntimeContainer {

@@ -23,7 +23,7 @@ import type { RequestOf } from '../../../runtime/actor/protocol.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { containerFilesOf } from '../../kubelet/pod/pod-files.ts';
 import { type Completion, type PortCalls, toPort } from './port-calls.ts';
-import { ProgramContainer } from './program-container.ts';
+import { killedExitCode, ProgramContainer } from './program-container.ts';
 import { done, failure, reply } from './replies.ts';
 import { StartQueue } from './start-queue.ts';
 
@@ -128,7 +128,8 @@ export class ProgramContainers {
         else this.#fail(each, 'startFailed', error);
       }
     };
-    const { mounts, imageId, workingDirectory } = config;
+    const { imageId, workingDirectory } = config;
+    const mounts = config.notSimulated === 'container' ? [] : config.mounts;
     const { uid: podUid } = sandbox.config;
     const files = containerFilesOf(sandbox.config, config);
     const program = this.#context.typeOf(sandbox.config.runtimeHandler);
@@ -199,6 +200,11 @@ export class ProgramContainers {
     this.#byProgram.set(container.program, container);
     this.#starting.set(container.program, requests);
     this.#queue.begin(container.program, this.#context.now().nowMs);
+    if (!container.isRun) {
+      this.started(container.program);
+      if (container.config.isExpectedToEnd) this.#signal(container, 'SIGTERM');
+      return;
+    }
     const { image, command, args, stdin, tty, terminationMessagePath } = container.config;
     const spec: ProgramSpec = {
       ...this.#withTarget(container.specOf(command, stdin, tty, this.sandboxOf(container)), container),
@@ -231,8 +237,7 @@ export class ProgramContainers {
     this.#stops.set(containerId, { killAtMs, requests: [...(known?.requests ?? []), request] });
     if (known === undefined) this.#report(container, isUnhealthy ? 'unhealthy' : 'stopping');
     if (graceMs <= 0) return this.kill(containerId);
-    const { program } = container;
-    if (known === undefined) this.#context.push([toPort({ type: 'signal', program, signal: 'SIGTERM' })]);
+    if (known === undefined) this.#signal(container, 'SIGTERM');
     if (isEarlier) this.#context.push([{ type: 'timer', key: `${killTimer}${containerId}`, afterMs: graceMs }]);
     return undefined;
   }
@@ -249,7 +254,7 @@ export class ProgramContainers {
       memoryLimitBytes !== config.memoryLimitBytes ||
       (type === 'containers' &&
         (cpuLimitMillis !== config.cpuLimitMillis || cpuRequestMillis !== (config.cpuRequestMillis ?? 0)));
-    if (isChanged && container.state === 'running') {
+    if (isChanged && container.state === 'running' && container.isRun) {
       if (type === 'worker') {
         const message = 'the memory limit of a worker thread cannot be changed while it runs';
         return this.#fail(request, 'unsupported', message);
@@ -265,7 +270,16 @@ export class ProgramContainers {
   kill(containerId: string): void {
     const container = this.#table.get(containerId);
     if (container === undefined || container.program === 0 || container.state === 'exited') return;
-    this.#context.push([toPort({ type: 'signal', program: container.program, signal: 'SIGKILL' })]);
+    this.#signal(container, 'SIGKILL');
+  }
+
+  /** A container without a program ends like one that obeys the signal. */
+  #signal(container: ProgramContainer, signal: 'SIGTERM' | 'SIGKILL'): void {
+    const { program, id } = container;
+    if (container.isRun) return this.#context.push([toPort({ type: 'signal', program, signal })]);
+    const exitCode = signal === 'SIGTERM' ? 0 : killedExitCode;
+    container.delayedExit ??= { type: 'exited', program, exitCode, isOutOfMemory: false, message: '' };
+    return this.#context.push([{ type: 'timer', key: `${exitTimer}${id}`, afterMs: 0 }]);
   }
 
   remove(request: number, containerId: string): void {
@@ -325,7 +339,7 @@ export class ProgramContainers {
     }
     if (key.startsWith(exitTimer)) {
       const container = this.#table.get(key.slice(exitTimer.length));
-      if (container?.delayedExit) this.#end(container, container.delayedExit);
+      if (container?.delayedExit && container.state === 'running') this.#end(container, container.delayedExit);
       return true;
     }
     if (!key.startsWith(killTimer)) return false;

@@ -1,6 +1,6 @@
 /** Runs commands in containers for exec, hooks and probes, and connects to ports of pods. */
 
-import { concatBytes, ownBytes } from '../../../base/bytes.ts';
+import { concatBytes, emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import type { ProgramSpec, ProgramsEvent } from '../../../kubernetes/ports/programs-port.ts';
 import type {
   AttachRequest,
@@ -13,8 +13,9 @@ import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../runtime/actor/input.ts';
 import type { RequestOf } from '../../../runtime/actor/protocol.ts';
 import { execOutputBytesMax } from '../../kubelet/limits.ts';
+import { successAfterMs } from './exec-shortcuts.ts';
 import { type Completion, type PortCalls, toPort } from './port-calls.ts';
-import type { ProgramContainer } from './program-container.ts';
+import { killedExitCode, type ProgramContainer } from './program-container.ts';
 import type { ProgramSessions } from './program-sessions.ts';
 import { done, failure, reply } from './replies.ts';
 
@@ -45,6 +46,11 @@ const execTimer = 'program:exec:';
 export class ProgramExecs {
   readonly #context: ExecsContext;
   readonly #sync = new Map<number, SyncExec>();
+  /** The commands that need no program, each with the response that is due at its timer. */
+  readonly #waiting = new Map<
+    number,
+    { readonly request: number; readonly containerId: string; readonly effect: Effect }
+  >();
   /**
    * The container or sandbox of each command or connection, by the number of its program. The program is killed when
    * its container or sandbox ends.
@@ -61,6 +67,13 @@ export class ProgramExecs {
     if (container?.state !== 'running')
       return [failure(request, 'notFound', `container ${containerId} is not running`)];
     const program = this.#context.nextProgram();
+    const afterMs = successAfterMs(container, command);
+    if (afterMs !== null) {
+      const timedOut = failure(request, 'timedOut', timedOutText(command));
+      const effect = afterMs > timeoutMs ? timedOut : exitReply(request, 0);
+      this.#waiting.set(program, { request, containerId, effect });
+      return [{ type: 'timer', key: `${execTimer}${program}`, afterMs: Math.min(afterMs, timeoutMs) }];
+    }
     const output = { stdout: [], stderr: [] };
     this.#ownerOf.set(program, containerId);
     this.#sync.set(program, { request, command, output, bytes: 0, isLate: false });
@@ -178,9 +191,14 @@ export class ProgramExecs {
   timedOut(timer: string): readonly Effect[] {
     const program = Number(timer.slice(execTimer.length));
     const sync = timer.startsWith(execTimer) ? this.#sync.get(program) : undefined;
+    const waiting = timer.startsWith(execTimer) ? this.#waiting.get(program) : undefined;
+    if (waiting !== undefined) {
+      this.#waiting.delete(program);
+      return [waiting.effect];
+    }
     if (sync === undefined) return [];
     sync.isLate = true;
-    const message = `command "${sync.command.join(' ')}" timed out`;
+    const message = timedOutText(sync.command);
     return [toPort({ type: 'signal', program, signal: 'SIGKILL' }), failure(sync.request, 'timedOut', message)];
   }
 
@@ -191,8 +209,21 @@ export class ProgramExecs {
 
   /** Kills the commands and connections of a container or sandbox that has ended. */
   ownerEnded(owner: string): readonly Effect[] {
-    return this.programsOf(owner).map((program) => toPort({ type: 'signal', program, signal: 'SIGKILL' }));
+    const waiting = [...this.#waiting].filter(([, { containerId }]) => containerId === owner);
+    for (const [program] of waiting) this.#waiting.delete(program);
+    return [
+      ...waiting.map(([, { request }]) => exitReply(request, killedExitCode)),
+      ...this.programsOf(owner).map((program) => toPort({ type: 'signal', program, signal: 'SIGKILL' })),
+    ];
   }
+}
+
+function exitReply(request: number, exitCode: number): Effect {
+  return reply(request, { type: 'done', exitCode, stdout: emptyBytes, stderr: emptyBytes });
+}
+
+function timedOutText(command: readonly string[]): string {
+  return `command "${command.join(' ')}" timed out`;
 }
 
 function refusal(stream: StreamId, message: string): readonly Effect[] {

@@ -290,6 +290,7 @@ export class ProgramRuntime implements ContainerRuntime {
     const container = this.#containers.get(containerId);
     if (container?.state !== 'running')
       return this.#push([failure(request, 'notFound', `container ${containerId} is not running`)]);
+    if (!container.isRun) return this.#reply(request, { type: 'done', isSuccessful: true, message: '' });
     const address = this.#containers.sandboxOf(container)?.podIp ?? null;
     const onCompletion = (completion: Completion): void => {
       if (completion.type !== 'probed')
@@ -302,7 +303,7 @@ export class ProgramRuntime implements ContainerRuntime {
 
   /** Responds with the usage of all containers and `others`, or with an error if the host cannot measure it. */
   #measure(request: number, others: RuntimeUsage | null): void {
-    const running = this.#containers.running();
+    const running = this.#containers.running().filter(({ isRun }) => isRun);
     const metered = running.map(({ id, podUid, config, program }) => ({
       id,
       podUid,

@@ -13,7 +13,7 @@ import type {
 } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { ContainerConfig, Mount, MountedImage } from '../../../kubernetes/protocol/runtime.ts';
-import type { PodScope } from '../context/pod-context.ts';
+import { notSimulatedPartOf, type PodScope } from '../context/pod-context.ts';
 import type { ContainerRecord } from './container-record.ts';
 import type { EnvFiles } from './env-files.ts';
 import { type Environment, environmentOf, expand } from './environment.ts';
@@ -81,6 +81,7 @@ export function containerConfigOf(
   const privileges = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
   const { targetContainerName = '' }: EphemeralContainer = spec;
+  const notSimulated = notSimulatedPartOf(spec.name, scope);
   const config: ContainerConfig = {
     name: spec.name,
     attempt,
@@ -90,6 +91,7 @@ export function containerConfigOf(
     args: expanded(spec.args),
     workingDirectory: spec.workingDir ?? '',
     isExpectedToEnd: role === 'init' || (role === 'main' && runsOnce(scope.pod)),
+    ...(notSimulated && { notSimulated }),
     env: [...values].map(([name, value]) => ({ name, value })),
     ...limitsOf(spec.resources ?? {}),
     ...(cpuRequestMillis === 0 ? {} : { cpuRequestMillis }),

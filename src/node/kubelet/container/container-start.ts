@@ -8,7 +8,7 @@
 import { assert } from '../../../base/assert.ts';
 import { goDuration } from '../../../base/go-duration.ts';
 import { type MountedImage, pullTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
-import type { PodScope } from '../context/pod-context.ts';
+import { notSimulatedPartOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
 import { containerConfigOf, type FoundParts, formatPod, imageVolumesOf, settingsOf } from './container-config.ts';
 import { runHook } from './container-hook.ts';
@@ -42,7 +42,8 @@ export function advanceStart(record: ContainerRecord, scope: PodScope, pass: Syn
     return;
   }
   if (record.instance?.state === 'created') start(record, record.instance.id, scope, pass);
-  else findImages(record, scope, pass);
+  else if (notSimulatedPartOf(record.spec.name, scope) !== 'container') findImages(record, scope, pass);
+  else readFiles(record, { imageId: '', mounted: new Map() }, scope, pass);
 }
 
 function isBackingOff(record: ContainerRecord, { pod }: PodScope, pass: SyncPass): boolean {

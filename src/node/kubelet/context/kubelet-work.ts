@@ -5,6 +5,7 @@ import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { ObjectNeed } from './object-cache.ts';
+import type { NotSimulated } from './pod-context.ts';
 import type { NodeResolver } from './pod-resolver.ts';
 import type { PodEvent, RuntimeCall } from './sync-pass.ts';
 import type { TokenRequest } from './volume-verdict.ts';
@@ -20,6 +21,7 @@ export interface KubeletOptions {
   readonly resolver?: NodeResolver;
   /** Further files for the volume with the token of each pod: their texts by their paths. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
+  readonly notSimulated?: NotSimulated | undefined;
   /** With defaults filled in; see `staticPodsOf`. */
   readonly staticPods?: readonly Pod[];
 }

@@ -1,12 +1,19 @@
 /** The data about the node and the pod for functions that work on a pod and its containers. */
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
+import type { ContainerConfig, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { PodHost } from './downward.ts';
 import type { ObjectSource } from './object-cache.ts';
 import type { NodeResolver } from './pod-resolver.ts';
 
+/** The names of the containers that do not run, and of those whose commands for probes and hooks do not. */
+export interface NotSimulated {
+  readonly containers?: readonly string[];
+  readonly exec?: readonly string[];
+}
+
 export interface NodeFacts extends PodHost {
+  readonly notSimulated?: NotSimulated | undefined;
   /** Absent: the cluster has no name server. */
   readonly resolver?: NodeResolver;
   /** Further files for the volume with the token of each pod: their texts by their paths. */
@@ -39,6 +46,12 @@ export interface EnvironmentScope {
   readonly pod: Pod;
   readonly facts: PodHost & Pick<NodeFacts, 'objects'>;
   readonly sandbox: Pick<SandboxConfig, 'podIp'>;
+}
+
+/** Returns what of a container does not run. */
+export function notSimulatedPartOf(name: string, { facts }: PodScope): ContainerConfig['notSimulated'] {
+  if (facts.notSimulated?.containers?.includes(name)) return 'container';
+  return facts.notSimulated?.exec?.includes(name) ? 'exec' : undefined;
 }
 
 /** Returns the address of the pod; with the host's network it is the host's. */

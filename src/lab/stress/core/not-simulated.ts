@@ -1,0 +1,13 @@
+/** Lists in a verdict what the option `notSimulated` has left out. */
+import { type NotApplied, notApplied } from './verdict.ts';
+
+type Declared = Readonly<Partial<Record<'containers' | 'exec', readonly string[]>>>;
+
+export function notSimulatedResults({ containers = [], exec = [] }: Declared): readonly NotApplied[] {
+  const parts = [
+    ...containers.map((name) => `container ${name}`),
+    ...exec.map((name) => `the exec probes and hooks of container ${name}`),
+  ];
+  if (parts.length === 0) return [];
+  return [notApplied('pods', 'all their parts run', `not simulated, and taken as successful: ${parts.join(', ')}`)];
+}

@@ -1,0 +1,124 @@
+/** Which crashes of pods are violations, which are counted, and which ends are no crashes. */
+import { expect, test } from 'vitest';
+import type { Cluster } from '../../../../src/index.ts';
+import { stress } from '../../../../src/lab/index.ts';
+import { deploy, server, service, withImages } from './services.ts';
+
+const claim = 'only faults crash them';
+const call = (path = '') => fetch(`http://web/${path}`, { signal: AbortSignal.timeout(300) });
+const killWeb = { steps: [{ at: '500ms', kill: 'pod/web' }] };
+const pauseWeb = (forMs: number) => ({ steps: [{ at: '500ms', pause: 'pod/web', for: `${forMs}ms` }] });
+const typeError = 'setTimeout(() => undefined.total)';
+/** Runs `code` at each start but the first, with the time of the first restart in `since`. */
+const atRestarts = (code: string) =>
+  `if (fs.existsSync('/data/ran')) {
+    if (!fs.existsSync('/data/since')) fs.writeFileSync('/data/since', String(Date.now()));
+    const since = Number(fs.readFileSync('/data/since', 'utf8')); ${code} }
+  fs.writeFileSync('/data/ran', '')`;
+
+async function run(modules: Record<string, string>, options: object = {}) {
+  const verdict = await stress({
+    ...withImages(modules),
+    simulated: { seed: 1 },
+    seconds: 2,
+    setup: (cluster) => deploy(cluster, 'web'),
+    workloads: [{ rate: 5, run: () => call() }],
+    ...options,
+  });
+  const { outcome, details = [], seen = [] } = verdict.findings.find((finding) => finding.claim === claim) ?? {};
+  const counted = verdict.notApplied.filter((each) => each.claim === claim).map(({ reason }) => reason);
+  return { verdict, outcome, details: details.join('\n'), source: seen[0]?.source, counted };
+}
+
+test.each([
+  ['an uncaught error', typeError, /code 1: TypeError: Cannot read .*\n +at .*web\.mjs:5/],
+  ['an unhandled rejection', `Promise.reject(new Error('no lamp'))`, /code 1: Error: no lamp/],
+  ['a failing exit', `console.log('giving up'); process.exit(3)`, /code 3: giving up/],
+])('%s without a fault is a violation', async (_, code, text) => {
+  const { verdict, details } = await run({ web: server(`if (count === 6) { ${code} }`) });
+  expect(verdict.outcome).toBe('violated');
+  expect(details).toMatch(text);
+});
+
+test('a TypeError is counted during a fault, and is a violation long after it', async () => {
+  const faults = { steps: [{ at: '200ms', pause: 'master-0', for: '1s' }] };
+  const crashAt = (count: number) => ({
+    web: server(
+      `if (count === ${count} && !fs.existsSync('/data/x')) { fs.writeFileSync('/data/x', ''); ${typeError} }`,
+    ),
+  });
+  const during = await run(crashAt(4), { faults, seconds: 4 });
+  expect(during.verdict.outcome, during.verdict.text).toBe('ok');
+  expect(during.verdict.text).toMatch(/1 case: container web exited with code 1 during or after a fault: TypeError/);
+  const later = await run(crashAt(16), { faults, seconds: 4 });
+  expect(later).toMatchObject({ outcome: 'violated', source: { line: 5 } });
+  const forbidden = await run(crashAt(4), { faults, seconds: 4, classifyCrash: () => 'violation' });
+  expect(forbidden.outcome).toBe('violated');
+});
+
+test('a kill, a completed Job and an exit code on SIGTERM are no crashes', async () => {
+  const job = { spec: { restartPolicy: 'Never', containers: [{ name: 'job', image: 'job' }] } };
+  const web = server('', `process.on('SIGTERM', () => { console.error(new Error('closing')); process.exit(1); })`);
+  const setup = async (cluster: Cluster) => {
+    await cluster.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'job' }, spec: { template: job } });
+    await deploy(cluster, 'web');
+    await cluster.api.delete('pod/web');
+    await cluster.waitForDeleted('pod/web');
+    await deploy(cluster, 'web');
+  };
+  const result = await run({ web, job: '' }, { setup, faults: killWeb, classifyCrash: () => 'violation' });
+  expect(result, result.verdict.text).toMatchObject({ outcome: 'holds', counted: [] });
+});
+
+test('a TypeError in the handler of SIGTERM is a violation', async () => {
+  const check = (cluster: Cluster) => cluster.api.delete('pod/web').then(() => cluster.waitForDeleted('pod/web'));
+  const { details } = await run({ web: server('', `process.on('SIGTERM', () => undefined.close())`) }, { check });
+  expect(details).toMatch(/TypeError/);
+});
+
+test('a failed liveness probe needs a fault', async () => {
+  const livenessProbe = { httpGet: { port: 80, path: '/live' }, periodSeconds: 1, failureThreshold: 1 };
+  const setup = (cluster: Cluster) =>
+    deploy(cluster, 'web', { livenessProbe: { ...livenessProbe, initialDelaySeconds: 1 } });
+  const hanging = await run({ web: server('if (count > 6) return') }, { setup, seconds: 4 });
+  expect(hanging.details).toMatch(/pod\/web, container web, failed its liveness or startup probe/);
+  const paused = await run({ web: server() }, { setup, seconds: 5, faults: pauseWeb(3_000) });
+  expect(paused).toMatchObject({ outcome: 'holds', counted: [expect.stringMatching(/probe during or after a fault/)] });
+});
+
+test('a crash loop that a fault has begun must end', async () => {
+  const locked = `if (Date.now() < since + 12_000) throw new Error('the lock is held')`;
+  const recovering = await run({ web: server('', atRestarts(locked)) }, { faults: killWeb });
+  expect(recovering.outcome, recovering.verdict.text).toBe('holds');
+  expect(recovering.counted).toContainEqual(expect.stringMatching(/again at its restart.*the lock is held/));
+  const endless = await run(
+    { web: server('', atRestarts(`throw new Error('the lock is held')`)) },
+    { faults: killWeb },
+  );
+  expect(endless.details).toMatch(/keeps crashing after the last fault.*the lock is held/);
+  const damaged = await run({ web: server('', atRestarts(`JSON.parse('{')`)) }, { faults: killWeb });
+  expect(damaged.details).toMatch(/SyntaxError/);
+});
+
+test('a pod may crash while its server is still starting', async () => {
+  const setup = async (cluster: Cluster) => {
+    await cluster.apply([service('db')[0], ...service('web')]);
+    await cluster.sleep(500);
+    await deploy(cluster, 'db');
+    await cluster.waitFor('pod/web', 'Ready');
+    await cluster.sleep(200);
+  };
+  const result = await run({ web: server('', `await fetch('http://db')`), db: server() }, { setup });
+  expect(result.verdict.outcome, result.verdict.text).toBe('ok');
+  expect(result.counted).toEqual([expect.stringMatching(/while its servers were starting: TypeError: fetch failed/)]);
+});
+
+test('classifyCrash lets a pod fail on purpose, and its own mistakes are reported', async () => {
+  const modules = { web: server(), flaky: `console.log('on purpose'); process.exit(2)` };
+  const setup = (cluster: Cluster) => cluster.apply(service('flaky')).then(() => deploy(cluster, 'web'));
+  const seen: unknown[] = [];
+  const classifyCrash = (crash: unknown) => seen.push(crash) && 'expected';
+  expect((await run(modules, { setup, classifyCrash })).verdict.outcome).toBe('ok');
+  expect(seen[0]).toEqual({ namespace: 'default', pod: 'flaky', container: 'flaky', exitCode: 2, log: 'on purpose\n' });
+  expect((await run(modules, { setup, classifyCrash: () => true })).details).toMatch(/classifyCrash failed.*true/);
+});
