@@ -1,7 +1,9 @@
 /** A worker thread of Piscina for simulated trials. It shares its code with the modules of users' tests. */
 import { holdGlobals } from '../platform/nodejs/scopes/simulated-globals.ts';
+import { containTests } from './user-code/stray-errors.ts';
 
 export { runDesign } from './designs/compare-designs.ts';
 export { recordTrial } from './engine/recorded-trial.ts';
 
+containTests();
 holdGlobals();

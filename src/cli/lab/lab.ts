@@ -9,6 +9,7 @@ import type { ComparisonOptions, Setup } from '../../lab/designs/options.ts';
 import type { WorkloadName } from '../../lab/stress/catalog.ts';
 import type { StressProgress } from '../../lab/stress/options.ts';
 import { stress } from '../../lab/stress/stress.ts';
+import { containTests } from '../../lab/user-code/stray-errors.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import type { FailoverRequest, LabRequest, StressRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';
@@ -33,6 +34,8 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
   if (request.type === 'operator') return testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
+  // What a test has left behind can fail at any time until the process ends.
+  containTests();
   if (request.type === 'hunt') return runFuzz(request, terminal).finally(exitSoon);
   if (request.type === 'again') return runReplay(request, terminal).finally(exitSoon);
   return request.type === 'stress' ? runStress(request, terminal).finally(exitSoon) : runFailovers(request, terminal);

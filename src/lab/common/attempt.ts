@@ -1,5 +1,6 @@
 /** The outcome of an operation, for the figures and for the checks. */
 
+import { inspect } from 'node:util';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -58,8 +59,15 @@ export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {
   try {
     return { type: 'done', value: await run() };
   } catch (error) {
-    return { type: kindOf(error), error: error instanceof Error ? error : new Error(String(error)) };
+    return { type: kindOf(error), error: asError(error) };
   }
+}
+
+/** User code can throw any value, even one that `String` refuses. */
+export function asError(thrown: unknown): Error {
+  if (thrown instanceof Error) return thrown;
+  const hasText = typeof thrown !== 'object' || thrown instanceof Object;
+  return new Error(hasText ? String(thrown) : inspect(thrown));
 }
 
 export function hadNoEffect({ type }: Attempt<unknown>): boolean {

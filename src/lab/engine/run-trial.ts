@@ -21,7 +21,7 @@ export interface TrialResult extends SubjectResult {
   readonly trace: string | null;
 }
 
-export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime' | 'onOperation'> {
+export interface TrialObserver extends Pick<SubjectContext, 'onFaultTime' | 'onOperation' | 'moduleErrors$'> {
   /** The delays of an earlier run, which are used again. Default: those of the seed. */
   readonly delays?: RecordedDelays | null;
   /** Returns further options of the test, in place of a module. */
@@ -84,6 +84,7 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
       tell,
       onFaultTime: observer.onFaultTime,
       onOperation: observer.onOperation,
+      moduleErrors$: observer.moduleErrors$,
       changesMessages: messageChanges(trial).length > 0,
     });
     const result = await Promise.race([flood, running]);

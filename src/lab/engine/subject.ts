@@ -1,5 +1,6 @@
 /** The subject of a trial is what it tests: workloads, a controller, a program, or the figures of a cluster. */
 
+import type { Observable } from 'rxjs';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
@@ -16,6 +17,8 @@ export interface TrialSubject {
 }
 
 export interface SubjectContext {
+  /** The uncaught errors of a module that was loaded before the trial, in real time. */
+  readonly moduleErrors$?: Observable<unknown> | undefined;
   /** The faults of the cluster, which begin when the subject does. */
   readonly faults: FaultPlan | null;
   /** True if the trial also has faults of single messages. */

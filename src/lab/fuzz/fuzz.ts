@@ -22,10 +22,12 @@ import { prepareOutputFolder } from '../../platform/io/files/output-file.ts';
 import { performance } from '../../waiting/real-timers.ts';
 import type { Fields } from '../common/argument-checks.ts';
 import { bugs, checkArguments, positive, seed, threads } from '../common/argument-checks.ts';
+import { attempt } from '../common/attempt.ts';
 import { type Trial, withNeededLayers } from '../engine/core/trial.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
+import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import { pathOfModule } from '../user-code/test-module.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
 import { Fuzzer } from './core/fuzzer.ts';
@@ -101,12 +103,13 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
 /** Runs the trials of a generator, and saves their failures. */
 export async function fuzzWith(
   generator: FuzzGenerator,
-  runner: TrialRunner,
+  trials: TrialRunner,
   destination: FailureDestination,
   options: FuzzOptions,
 ): Promise<FuzzReport> {
   const { runs, runsMax = runs, failuresMax = Infinity, signal } = options;
   const { minutesMax = runs === undefined ? 5 : Infinity, minutes = minutesMax } = options;
+  const runner = tolerating(trials, signal);
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
   const findings = new Findings(destination, runner, signal);
@@ -138,6 +141,20 @@ export async function fuzzWith(
   const cutShort = counts.runs < (runs ?? 0) ? [`the search ended after ${counts.runs} of ${runs} runs`] : [];
   const doubts = [...gaps.doubts, ...cutShort];
   return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), { ...gaps, doubts });
+}
+
+/** A test that has worked once and then rejects, as `setup` can with another seed, has an undecided run. */
+function tolerating(runner: TrialRunner, signal: AbortSignal | undefined): TrialRunner {
+  let hasWorked = false;
+  const run: TrialRunner['run'] = async (task) => {
+    const outcome = await attempt(() => runner.run(task));
+    hasWorked ||= outcome.type === 'done';
+    if (outcome.type === 'done') return outcome.value;
+    if (!hasWorked || signal?.aborted === true) throw outcome.error;
+    const finding = unknownFinding('test', 'it can be run', outcome.error.stack ?? outcome.error.message);
+    return { verdict: bareVerdict([finding], task.trial.seed ?? 0, 0), trace: null };
+  };
+  return { threads: runner.threads, run };
 }
 
 /** @deprecated Use {@link FuzzOptions}. */

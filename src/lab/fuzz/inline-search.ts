@@ -65,7 +65,8 @@ async function runSearch({
   const generator = generatorOf(await makeTest(), { module: null, options: {} }, new Random(seed, 'hunt'));
   const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
   const destination = { files: join(folder, String(number)), inline: name };
-  const report = await fuzzWith(generator, runner, destination, { runs, failuresMax: 1 });
+  const report = await fuzzWith(generator, runner, destination, { runs, failuresMax: 1, signal });
+  signal.throwIfAborted();
   const [failure] = [...report.failures, ...report.undecided];
   if (failure !== undefined) {
     const trial = await readFailure(failure.file);

@@ -19,7 +19,7 @@ import { leaderClaims$ } from '../checks/invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../checks/invariants/watch-invariants.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import type { Attempt } from '../common/attempt.ts';
-import { attempt, kindOf, poll } from '../common/attempt.ts';
+import { asError, attempt, kindOf, poll } from '../common/attempt.ts';
 import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
@@ -151,10 +151,11 @@ export class StressRun {
   }
 
   /** Takes an error that would end the process of the test, and that belongs to no client. */
-  takeUncaught(error: unknown): void {
+  takeUncaught(thrown: unknown): void {
+    const error = asError(thrown);
     const isViolation = kindOf(error) === 'failed';
     if (isViolation) this.#uncaught.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
-    else this.#uncaught.doubt ??= `a fault can cause this error, so the test must handle it: ${error}`;
+    else this.#uncaught.doubt ??= `the test must handle errors that a fault can cause, such as ${error}`;
     // `setup` has no time limit, and may be waiting for the callback that has failed.
     if (!this.#isLoadBegun || (isViolation && this.#conduct.endsEarly)) this.end();
   }

@@ -3,6 +3,7 @@ import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
+import { asError } from '../common/attempt.ts';
 import { networkOutcome } from '../common/network-errors.ts';
 import { causesOf } from '../user-code/user-lines.ts';
 import type { StressOptions } from './options.ts';
@@ -11,8 +12,9 @@ import type { StressOptions } from './options.ts';
 export async function runSetup(cluster: Cluster, options: StressOptions): Promise<void> {
   try {
     await options.setup?.(cluster);
-  } catch (error) {
-    if (error instanceof Error) await addCauses(error, cluster);
+  } catch (thrown) {
+    const error = asError(thrown);
+    await addCauses(error, cluster);
     throw error;
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { writeFile } from 'node:fs/promises';
+import { ReplaySubject } from 'rxjs';
 import { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
@@ -19,6 +20,7 @@ import type { SubjectResult } from '../engine/subject.ts';
 import { withoutChecks } from '../reports/core/picture/recording.ts';
 import { stressPage } from '../reports/core/stress-page.ts';
 import { reportHtml } from '../reports/report-html.ts';
+import { runContained } from '../user-code/stray-errors.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
 import { type StressVerdict, withAdvice } from './core/verdict.ts';
 import { hasBuiltInWorkloads } from './layers.ts';
@@ -61,7 +63,9 @@ export async function stress(
       'failureFile (--save) needs a simulated run, because only those can be replayed: add simulated: { seed: 1 } (--simulated)',
     );
   if (failureFile !== undefined) checkSavable(failureFile, given);
-  const complete = await completeTest(module, own);
+  const moduleErrors$ = new ReplaySubject<unknown>();
+  const load = (): Promise<TestOptions> => completeTest(module, own);
+  const complete = await (module === null ? load() : runContained((error) => moduleErrors$.next(error), load));
   const seed = checkAgainstTable(clusterOptionsOf(complete)).simulated?.seed ?? null;
   // A simulated run loads its module again, so that the module and its packages begin in the simulation.
   const test =
@@ -69,7 +73,9 @@ export async function stress(
       ? { module: null, options: { ...complete } }
       : { module: pathOfModule(module), options: own };
   const trial: Trial = { seed, subject: 'workloads', ...test, steps: [] };
-  const { verdict, trace } = await withReport(complete, (observer) => runTrial(trial, observer));
+  const { verdict, trace } = await withReport(complete, (observer) =>
+    runTrial(trial, test.module === null ? { ...observer, moduleErrors$ } : observer),
+  );
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;
   if (failureFile !== undefined) {

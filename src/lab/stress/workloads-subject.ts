@@ -50,7 +50,7 @@ export async function workloadsSubject(trial: Trial): Promise<TrialSubject> {
 function runTest(
   cluster: Cluster,
   test: TestOptions,
-  { faults, signal, onFaultTime, onOperation, changesMessages, scope }: SubjectContext,
+  { faults, signal, onFaultTime, onOperation, changesMessages, scope, moduleErrors$ }: SubjectContext,
 ): Promise<SubjectResult> {
   // A saved failure can have faults that the test has excluded since.
   const allowed = faults && withoutFaults(faults, test.excludeFaults);
@@ -63,6 +63,7 @@ function runTest(
     endsEarly: test.endsEarly ?? false,
   });
   signal.addEventListener('abort', () => run.end());
+  moduleErrors$?.subscribe((error) => run.takeUncaught(error));
   return runWorkloads(cluster, test, run, scope);
 }
 

@@ -2,11 +2,14 @@
 
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
-import { emptyScope, scopes } from '../../platform/nodejs/scopes/scope.ts';
+import { restoreAll } from '../../platform/nodejs/patch.ts';
+import { scopes } from '../../platform/nodejs/scopes/scope.ts';
 import { enterSimulation } from '../../platform/nodejs/scopes/simulated-globals.ts';
+import { containTests, runContained } from './stray-errors.ts';
 
 export interface TestModule {
   /** An ES module whose default export has the options: a path, or a `file:` URL. */
@@ -38,14 +41,18 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
   const path = pathOfModule(module);
   let exported: { readonly default?: unknown };
   // Shared packages keep the globals that they find, so these must be ready for a later simulation.
-  const leave = enterSimulation();
+  const restores = [containTests(), enterSimulation()];
   try {
     const compiled = await compileModule(pathToFileURL(path).href);
-    exported = (await scopes.run(scopes.getStore() ?? emptyScope, instantiateModule, compiled)).exports;
+    const load = () => instantiateModule(compiled);
+    // Without a scope, the module is only inspected. Each run loads it again, and reports its errors.
+    exported = (await (scopes.getStore() === undefined ? runContained(() => {}, load) : load())).exports;
   } catch (cause) {
-    throw new ClusterOptionsError(`${path} cannot be imported: ${(cause as Error).message}`);
+    throw new ClusterOptionsError(
+      `${path} cannot be imported: ${(cause as Error | undefined)?.message ?? inspect(cause)}`,
+    );
   } finally {
-    leave();
+    restoreAll(restores);
   }
   const { default: options } = exported;
   if (typeof options === 'object' && options !== null && needed.some((name) => name in options))

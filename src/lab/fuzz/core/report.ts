@@ -79,7 +79,7 @@ export interface FuzzProgress {
   readonly seconds: number;
   readonly threads: number;
   readonly runs: number;
-  /** The number of runs that timed out. */
+  /** The number of runs that timed out, or that the test has ended with an error. */
   readonly endless: number;
   /** The coverage so far, as in {@link FuzzReport.situations}. */
   readonly situations: number;

@@ -20,6 +20,7 @@ const listenerMethods = [
 export function separateProcess(): readonly Restore[] {
   return [
     patch(process, 'exit', exit),
+    patch(process, 'reallyExit', exitAtOnce),
     route(process, 'env', ownEnvironment, replaceEnvironment),
     ...listenerMethods.map((name) =>
       patch(process, name, ({ process: own }, args, real, self) => {
@@ -47,6 +48,12 @@ function exit(simulated: Simulated, [code]: unknown[]): never {
     simulated.exit(error);
   }
   throw error;
+}
+
+/** Runs no listeners. Packages with exit hooks call it. */
+function exitAtOnce(simulated: Simulated, args: unknown[]): never {
+  if (simulated.process !== undefined) simulated.process.isExiting = true;
+  return exit(simulated, args);
 }
 
 function ownEnvironment(real: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

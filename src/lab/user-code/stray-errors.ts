@@ -1,0 +1,46 @@
+/** Keeps the mistakes of a test from ending the process that has to report them. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import { type Restore, restoreAll } from '../../platform/nodejs/patch.ts';
+import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
+import { followScopes, guardExit } from '../../platform/nodejs/scopes/uncaught.ts';
+import { setTimeout } from '../../waiting/real-timers.ts';
+
+type OnError = NonNullable<Scope['onUncaught']>;
+
+/** Passes uncaught errors and calls of `process.exit` to the scope of their code, until the result is called. */
+export function containTests(): Restore {
+  const restores = [followScopes(), guardExit()];
+  return () => restoreAll(restores);
+}
+
+/** Runs code in real time. What it has started reports to `onError` whenever tests are contained. */
+export function runContained<Result>(
+  onError: OnError,
+  work: () => Promise<Result>,
+  scope: object = {},
+): Promise<Result> {
+  const release = containTests();
+  return scopes.run({ ...scope, onUncaught: onError, onExit: onError }, work).finally(release);
+}
+
+/**
+ * Takes what would end the process otherwise, until the result is called: an error without a scope, such as that of a
+ * subscriber, and an empty event loop. A test runner with a listener of its own keeps these errors.
+ */
+export function takeFatalErrors(cluster: Cluster, onError: OnError): Restore {
+  if (process.listenerCount('uncaughtException') > 0) return () => {};
+  let hasFailed = false;
+  const onUncaught = (error: unknown): void => {
+    hasFailed = true;
+    onError(error);
+  };
+  const onIdle = (): void => onError(new Error('the test awaits a Promise, but nothing is left that could settle it'));
+  const release = (): void => void process.off('uncaughtException', onUncaught);
+  process.on('uncaughtException', onUncaught).once('beforeExit', onIdle);
+  return () => {
+    process.off('beforeExit', onIdle);
+    // A subscriber that has failed does so until the cluster stops, and RxJS throws its errors from a timer.
+    if (hasFailed) cluster.inspection.events$.subscribe({ complete: () => setTimeout(release, 1) });
+    else release();
+  };
+}
