@@ -27,20 +27,16 @@ export function runContained<Result>(
  * Takes what would end the process otherwise, until the result is called: an error without a scope, such as that of a
  * subscriber, and an empty event loop. A test runner with a listener of its own keeps these errors.
  */
-export function takeFatalErrors(cluster: Cluster, onError: OnError): Restore {
+export function takeFatalErrors(cluster: Cluster, onError: OnError, hasFailed: () => boolean): Restore {
   if (process.listenerCount('uncaughtException') > 0) return () => {};
-  let hasFailed = false;
-  const onUncaught = (error: unknown): void => {
-    hasFailed = true;
-    onError(error);
-  };
+  const onUncaught = (error: unknown): void => onError(error);
   const onIdle = (): void => onError(new Error('the test awaits a Promise, but nothing is left that could settle it'));
   const release = (): void => void process.off('uncaughtException', onUncaught);
   process.on('uncaughtException', onUncaught).once('beforeExit', onIdle);
   return () => {
     process.off('beforeExit', onIdle);
     // A subscriber that has failed does so until the cluster stops, and RxJS throws its errors from a timer.
-    if (hasFailed) cluster.inspection.events$.subscribe({ complete: () => setTimeout(release, 1) });
+    if (hasFailed()) cluster.inspection.events$.subscribe({ complete: () => setTimeout(release, 1) });
     else release();
   };
 }
