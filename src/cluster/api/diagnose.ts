@@ -15,7 +15,7 @@ import type { LogClock } from './pod-log.ts';
 import { describePods, diagnosisMs, isTroubled } from './pod-reports.ts';
 import { explain } from './why.ts';
 
-/** Resolves with what `why` knows of an object, and with the state and logs of its pods. Undefined if that is nothing. */
+/** Resolves with what `why` knows of an object and with the state and logs of its pods, or with undefined. */
 export async function diagnoseObject(
   api: ApiClient,
   clock: LogClock,

@@ -67,7 +67,7 @@ export async function readSecretValues(api: ApiClient, deadline: Deadline): Prom
   return values;
 }
 
-/** Returns the last or first lines of a log, without secrets, control characters, and stack frames that are not the pod's. */
+/** Returns one end of a log, without secrets, control characters, and stack frames that are not the pod's. */
 export function logExcerpt(log: string, secrets: SecretValues, end: 'first' | 'last' = 'last'): readonly string[] {
   const lines = secrets
     .redact(log.replace(controls, ''))

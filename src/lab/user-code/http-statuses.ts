@@ -1,6 +1,5 @@
 /** Tells each client of a test the statuses of its HTTP replies, for `fetch`, undici and all that use `node:http`. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { whileUsed } from '../../platform/nodejs/patch.ts';
 import { type Client, currentClient } from './test-scope.ts';
 
 interface Exchange {
@@ -14,7 +13,10 @@ const senders = new WeakMap<object, Client | null>();
 const onRequest = (message: unknown): void => void senders.set((message as Exchange).request, currentClient());
 const onReply = (message: unknown): void => {
   const { request, response } = message as Exchange;
-  if (response.statusCode !== 100) senders.get(request)?.onHttpStatus?.(response.statusCode);
+  if (response.statusCode < 200) return;
+  senders.get(request)?.onHttpStatus?.(response.statusCode);
+  // Each workload has subscribed, but a reply counts once.
+  senders.delete(request);
 };
 const listeners = Object.entries({
   'undici:request:create': onRequest,
@@ -24,9 +26,9 @@ const listeners = Object.entries({
 });
 
 /** Does so until the result is called. */
-export const followHttpStatuses = whileUsed(() => {
+export function followHttpStatuses(): () => void {
   for (const [channel, listener] of listeners) subscribe(channel, listener);
   return () => {
     for (const [channel, listener] of listeners) unsubscribe(channel, listener);
   };
-});
+}

@@ -1,17 +1,12 @@
 /** Keeps the mistakes of a test from ending the process that has to report them. */
 import type { Cluster } from '../../cluster/cluster.ts';
-import { type Restore, restoreAll } from '../../platform/nodejs/patch.ts';
 import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
-import { followScopes, guardExit } from '../../platform/nodejs/scopes/uncaught.ts';
+import { containTests } from '../../platform/nodejs/scopes/uncaught.ts';
 import { setTimeout } from '../../waiting/real-timers.ts';
 
-type OnError = NonNullable<Scope['onUncaught']>;
+export { containTests };
 
-/** Passes uncaught errors and calls of `process.exit` to the scope of their code, until the result is called. */
-export function containTests(): Restore {
-  const restores = [followScopes(), guardExit()];
-  return () => restoreAll(restores);
-}
+type OnError = NonNullable<Scope['onUncaught']>;
 
 /** Runs code in real time. What it has started reports to `onError` whenever tests are contained. */
 export function runContained<Result>(
@@ -27,7 +22,7 @@ export function runContained<Result>(
  * Takes what would end the process otherwise, until the result is called: an error without a scope, such as that of a
  * subscriber, and an empty event loop. A test runner with a listener of its own keeps these errors.
  */
-export function takeFatalErrors(cluster: Cluster, onError: OnError, hasFailed: () => boolean): Restore {
+export function takeFatalErrors(cluster: Cluster, onError: OnError, hasFailed: () => boolean): () => void {
   if (process.listenerCount('uncaughtException') > 0) return () => {};
   const onUncaught = (error: unknown): void => onError(error);
   const onIdle = (): void => onError(new Error('the test awaits a Promise, but nothing is left that could settle it'));

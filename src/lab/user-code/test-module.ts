@@ -6,7 +6,6 @@ import { inspect } from 'node:util';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
-import { restoreAll } from '../../platform/nodejs/patch.ts';
 import { scopes } from '../../platform/nodejs/scopes/scope.ts';
 import { enterSimulation } from '../../platform/nodejs/scopes/simulated-globals.ts';
 import { containTests, runContained } from './stray-errors.ts';
@@ -40,8 +39,9 @@ export async function withModule<Options>(
 export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
   let exported: { readonly default?: unknown };
+  const release = containTests();
   // Shared packages keep the globals that they find, so these must be ready for a later simulation.
-  const restores = [containTests(), enterSimulation()];
+  const leave = enterSimulation();
   try {
     const compiled = await compileModule(pathToFileURL(path).href);
     const load = () => instantiateModule(compiled);
@@ -52,7 +52,8 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
       `${path} cannot be imported: ${(cause as Error | undefined)?.message ?? inspect(cause)}`,
     );
   } finally {
-    restoreAll(restores);
+    leave();
+    release();
   }
   const { default: options } = exported;
   if (typeof options === 'object' && options !== null && needed.some((name) => name in options))

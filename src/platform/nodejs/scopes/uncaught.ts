@@ -1,5 +1,5 @@
-/** Passes uncaught errors, unhandled rejections and calls of `process.exit` to the scope of the code that causes them. */
-import { replace, whileUsed } from '../patch.ts';
+/** Passes uncaught errors, unhandled rejections and calls of `process.exit` to the scope of their code. */
+import { type Restore, replace, restoreAll, whileUsed } from '../patch.ts';
 import { currentSimulation, ProcessExit, scopes } from './scope.ts';
 import { route } from './scoped-patch.ts';
 import type { Callback } from './timer-functions.ts';
@@ -15,7 +15,7 @@ export const followScopes = whileUsed(() => {
 });
 
 /** Does the same for `process.exit` outside of a simulation, which has its own. */
-export const guardExit = whileUsed(() => {
+const guardExit = whileUsed(() => {
   const guarded = new Proxy(process.exit, {
     apply(real, self, [code]) {
       const onExit = scopes.getStore()?.onExit;
@@ -27,6 +27,12 @@ export const guardExit = whileUsed(() => {
   });
   return replace(process, 'exit', guarded);
 });
+
+/** Does both, until the result is called. */
+export function containTests(): Restore {
+  const restores = [followScopes(), guardExit()];
+  return () => restoreAll(restores);
+}
 
 /** Passes uncaught errors to their scope. With a listener, that of a test runner would still fail the test. */
 function emitting(emit: Callback): Callback {
