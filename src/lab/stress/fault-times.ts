@@ -36,7 +36,8 @@ export class FaultTimes {
   /** Must also be called now and then, because `disturb` has no event. */
   look(): void {
     const { faults, roster, clock } = this.#cluster.inspection;
-    const members = [...roster.members(), ...this.#cluster.nodes()];
+    // A fault of a member begins with an event, so a large cluster is not searched without one.
+    const members = this.#wasInForce ? [...roster.members(), ...this.#cluster.nodes()] : [];
     const isInForce =
       this.#planned + this.#paused.size + faults.rules.length > 0 || members.some((name) => faults.isImpaired(name));
     if (isInForce || this.#wasInForce) this.momentsMs.push(clock.trueMs());
