@@ -110,6 +110,8 @@ export interface ContainerConfig {
    * duration, it ends at once.
    */
   readonly isExpectedToEnd: boolean;
+  /** What counts as successful without being run: the whole container, or the commands of its probes and hooks. */
+  readonly notSimulated?: 'container' | 'exec';
   readonly env: readonly { readonly name: string; readonly value: string }[];
   /** In bytes. 0: no limit. */
   readonly memoryLimitBytes: number;
@@ -342,7 +344,8 @@ export interface RuntimeProtocol extends Protocol {
      * grace period shortens the time.
      */
     readonly stopContainer: {
-      readonly request: { readonly containerId: string; readonly graceMs: number };
+      /** `isUnhealthy`: it has failed its liveness or startup probe. */
+      readonly request: { readonly containerId: string; readonly graceMs: number; readonly isUnhealthy?: true };
       readonly reply: RuntimeOutcome<Empty>;
     };
     /**

@@ -1,5 +1,6 @@
 /** The outcome of an operation, for the figures and for the checks. */
 
+import { inspect } from 'node:util';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -30,7 +31,7 @@ const faultErrors: ReadonlySet<unknown> = new Set([
 /**
  * Returns the outcome for an error of a cluster. An error that a cluster cannot cause under faults counts as a failure.
  */
-function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
+export function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   if (error instanceof WaitTimeoutError) return 'late';
   if (error instanceof AskFailedError && isCausedByFault(error)) return error.failure.definite ? 'refused' : 'unclear';
   if (error instanceof StreamEndedError && isCausedByFault(error)) return 'unclear';
@@ -58,8 +59,15 @@ export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {
   try {
     return { type: 'done', value: await run() };
   } catch (error) {
-    return { type: kindOf(error), error: error instanceof Error ? error : new Error(String(error)) };
+    return { type: kindOf(error), error: asError(error) };
   }
+}
+
+/** User code can throw any value, even one that `String` refuses. */
+export function asError(thrown: unknown): Error {
+  if (thrown instanceof Error) return thrown;
+  const hasText = typeof thrown !== 'object' || thrown instanceof Object;
+  return new Error(hasText ? String(thrown) : inspect(thrown));
 }
 
 export function hadNoEffect({ type }: Attempt<unknown>): boolean {
