@@ -25,7 +25,7 @@ export interface ContextServices {
   readonly leads$: (name: string) => Observable<boolean>;
   /**
    * Campaigns in an election while subscribed. Emits a handle while this actor is the leader, and null otherwise.
-   * Writes through the handle's `api`, `put$` and `transaction$` are fenced, so they fail once leadership is lost.
+   * Writes through the handle are fenced, so they fail once leadership is lost.
    * `Cluster.winElection` uses the same elections.
    */
   readonly leadership$: (name: string) => Observable<ActorLockHandle | null>;

@@ -1,6 +1,6 @@
 /**
  * Locks and leader elections for programs: Promises around the `Contender` that actors use, too. A holder that is
- * paused can lose its lease without noticing, so it should write with its `put` and `transaction`, which the store
+ * paused can lose its lease without noticing, so it should write through its handle, whose writes the store
  * refuses after the lease has ended. Jepsen's report on etcd 3.4.3 shows how locks fail without this.
  */
 import {
@@ -24,6 +24,7 @@ import {
 import { utf8Text } from '../../base/bytes.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { ValueChange } from '../../store/client/key-updates.ts';
 import { putTransaction, type StoreClient, type StoreReplyOf } from '../../store/client/store-client.ts';
 import {
   lockLost,
@@ -34,7 +35,7 @@ import {
 import { Contender, type HoldEvent } from '../../store/coordination/contender.ts';
 import { type Contest, electionKey } from '../../store/coordination/contest.ts';
 import type { ContenderContext } from '../../store/coordination/hedged-requests.ts';
-import type { Revision } from '../../store/mvcc/key-value.ts';
+import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import type { Transaction } from '../../store/mvcc/transaction.ts';
 import type { Fence } from '../../store/replica/recipes/election.ts';
 import { contenderContext } from './contender-context.ts';
@@ -60,6 +61,11 @@ export interface LockHandle extends AsyncDisposable {
    * with the code `lockLost`.
    */
   put(key: string, value: string | Uint8Array): Promise<Revision>;
+  /**
+   * Changes the value of a key as `cluster.store.update` does. If the lock or leadership is lost, writes nothing and
+   * rejects with the code `lockLost`.
+   */
+  update(key: string, change: ValueChange): Promise<KeyValue>;
   /**
    * Runs a transaction as `cluster.store.transaction` does. If the lock or leadership is lost, does nothing and rejects
    * with the code `lockLost`.
@@ -208,9 +214,10 @@ class ProgramHold {
     this.#validMs$.complete();
   }
 
-  async #transaction(fence: Fence, wanted: Partial<Transaction>): Promise<StoreReplyOf<'transaction'>> {
+  /** `write` resolves with null if the fence has refused it. */
+  async #fenced<Reply>(write: (store: StoreClient) => Promise<Reply | null>): Promise<Reply> {
     if (!this.#isLost) {
-      const reply = await this.#client.store.fencedTransaction(fence, wanted);
+      const reply = await write(this.#client.store);
       if (reply !== null) return reply;
       this.#end('the store has refused a write', true);
     }
@@ -219,13 +226,16 @@ class ProgramHold {
 
   #handle(fence: Fence): LockHandle {
     const release = (): Promise<void> => this.#release();
+    const transaction: LockHandle['transaction'] = (wanted) =>
+      this.#fenced((store) => store.fencedTransaction(fence, wanted));
     return {
       fence,
       lost$: this.#client.parts.fabric.observable(this.#lost$),
       signal: this.#ending.signal,
       validMs$: this.#validMs$,
-      put: async (key, value) => (await this.#transaction(fence, putTransaction(key, value))).revision,
-      transaction: (wanted) => this.#transaction(fence, wanted),
+      put: async (key, value) => (await transaction(putTransaction(key, value))).revision,
+      update: (key, change) => this.#fenced((store) => store.fencedUpdate(fence, key, change)),
+      transaction,
       release,
       [Symbol.asyncDispose]: release,
     };

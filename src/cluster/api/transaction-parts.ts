@@ -6,8 +6,7 @@ import { type Compare, type Operation, putOperation, rangeQuery } from '../../st
 
 /**
  * Returns a transaction operation that writes a key.
- * @example
- * await cluster.store.transaction({ compares: [], success: [putKey('a', '1'), putKey('b', '2')], failure: [] });
+ * @example await cluster.store.transaction({ compares: [], success: [putKey('a', '1'), putKey('b', '2')] });
  */
 export function putKey(key: string, value: string | Uint8Array, options: { readonly lease?: LeaseId } = {}): Operation {
   return putOperation(key, bytesOf(value), options);
@@ -15,7 +14,7 @@ export function putKey(key: string, value: string | Uint8Array, options: { reado
 
 /**
  * Returns a transaction operation that deletes a key if it exists.
- * @example await cluster.store.transaction({ compares: [], success: [deleteKey('a'), deleteKey('b')], failure: [] });
+ * @example await cluster.store.transaction({ compares: [], success: [deleteKey('a'), deleteKey('b')] });
  */
 export function deleteKey(key: string): Operation {
   return { type: 'deleteRange', range: singleKey(key), previous: false };
@@ -23,7 +22,7 @@ export function deleteKey(key: string): Operation {
 
 /**
  * Returns a transaction operation that reads a key.
- * @example await cluster.store.transaction({ compares: [], success: [readKey('a'), readKey('b')], failure: [] });
+ * @example await cluster.store.transaction({ compares: [], success: [readKey('a'), readKey('b')] });
  */
 export function readKey(key: string): Operation {
   return { type: 'range', query: rangeQuery(singleKey(key)) };
@@ -31,8 +30,7 @@ export function readKey(key: string): Operation {
 
 /**
  * Returns a transaction compare that holds if the key has this value.
- * @example
- * await cluster.store.transaction({ compares: [valueIs('a', '1')], success: [putKey('a', '2')], failure: [] });
+ * @example await cluster.store.transaction({ compares: [valueIs('a', '1')], success: [putKey('a', '2')] });
  */
 export function valueIs(key: string, value: string | Uint8Array): Compare {
   return { type: 'value', range: singleKey(key), operator: '=', operand: bytesOf(value) };
@@ -40,7 +38,7 @@ export function valueIs(key: string, value: string | Uint8Array): Compare {
 
 /**
  * Returns a transaction compare that holds if the key does not exist.
- * @example await cluster.store.transaction({ compares: [isAbsent('a')], success: [putKey('a', '1')], failure: [] });
+ * @example await cluster.store.transaction({ compares: [isAbsent('a')], success: [putKey('a', '1')] });
  */
 export function isAbsent(key: string): Compare {
   return { type: 'createRevision', range: singleKey(key), operator: '=', operand: 0 };

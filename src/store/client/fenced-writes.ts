@@ -1,9 +1,10 @@
 /** The fenced writes of an actor that holds a lock or a leadership: Observables around those of `StoreClient`. */
 import { map, Observable } from 'rxjs';
 import { traced } from '../../runtime/spawned/call-sites.ts';
-import type { Revision } from '../mvcc/key-value.ts';
+import type { KeyValue, Revision } from '../mvcc/key-value.ts';
 import type { OperationResult, Transaction } from '../mvcc/transaction.ts';
 import type { Fence } from '../replica/recipes/election.ts';
+import type { ValueChange } from './key-updates.ts';
 import { putTransaction, type StoreClient } from './store-client.ts';
 import { lockLost, StoreRequestError } from './store-request-error.ts';
 
@@ -17,6 +18,8 @@ interface HeldResult {
 export interface FencedWrites {
   /** Writes a key and emits the revision. Fails like `transaction$`. */
   put$(key: string, value: string | Uint8Array): Observable<Revision>;
+  /** Changes the value of a key as `store.update` does, and emits the key as it was written. Fails like `transaction$`. */
+  update$(key: string, change: ValueChange): Observable<KeyValue>;
   /**
    * Runs a transaction at most once, and emits its result. Fails with a StoreRequestError, which has the code
    * `lockLost` if the lock or leadership is lost. Unless the error is `definite`, the transaction may have run, or may
@@ -32,26 +35,29 @@ class HeldWriteError extends StoreRequestError {
 
 /** `title` names the lock or leadership. `onRefused` is called after a write has failed with `lockLost`. */
 export function fencedWrites(store: StoreClient, fence: Fence, title: string, onRefused: () => void): FencedWrites {
-  const write$ = (transaction: Partial<Transaction>): Observable<HeldResult> =>
+  /** `write` resolves with null if the fence has refused it. */
+  const fenced$ = <Result>(write: (isWanted: () => boolean) => Promise<Result | null>): Observable<Result> =>
     new Observable((subscriber) => {
-      store
-        .fencedTransaction(fence, transaction, () => !subscriber.closed)
-        .then(
-          (reply) => {
-            if (reply === null) {
-              // The writer gets its error first, because the loss usually unsubscribes it.
-              subscriber.error(new HeldWriteError(lockLost(title)));
-              return onRefused();
-            }
-            const { revision, succeeded, results } = reply;
-            subscriber.next({ revision, succeeded, results });
-            subscriber.complete();
-          },
-          (error: unknown) => subscriber.error(error instanceof StoreRequestError ? new HeldWriteError(error) : error),
-        );
+      write(() => !subscriber.closed).then(
+        (result) => {
+          if (result === null) {
+            // The writer gets its error first, because the loss usually unsubscribes it.
+            subscriber.error(new HeldWriteError(lockLost(title)));
+            return onRefused();
+          }
+          subscriber.next(result);
+          subscriber.complete();
+        },
+        (error: unknown) => subscriber.error(error instanceof StoreRequestError ? new HeldWriteError(error) : error),
+      );
     });
+  const write$ = (transaction: Partial<Transaction>): Observable<HeldResult> =>
+    fenced$((isWanted) => store.fencedTransaction(fence, transaction, isWanted)).pipe(
+      map(({ revision, succeeded, results }) => ({ revision, succeeded, results })),
+    );
   return {
     put$: (key, value) => traced(() => write$(putTransaction(key, value)).pipe(map(({ revision }) => revision))),
+    update$: (key, change) => traced(() => fenced$((isWanted) => store.fencedUpdate(fence, key, change, isWanted))),
     transaction$: (transaction) => traced(() => write$(transaction)),
   };
 }

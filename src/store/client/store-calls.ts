@@ -2,6 +2,7 @@
 import {
   anything,
   bytes,
+  callback,
   either,
   exactly,
   fields,
@@ -29,6 +30,7 @@ export const storeCalls = {
     value: either('a string or a Uint8Array', text(), bytes),
     options: options({ lease, ...requestFields }),
   }),
+  update: rejects({ key, change: callback, options: requestOptions }),
   delete: rejects({ key, options: requestOptions }),
   transaction: rejects({ transaction: object(), options: requestOptions }),
   grantLease: rejects({ ttlSeconds: number, options: requestOptions }),

@@ -5,6 +5,7 @@
  */
 
 import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
+import { argumentProblem, callback, text } from '../../base/argument-checks.ts';
 import { assert, must } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
@@ -24,6 +25,7 @@ import type { StoreRef, WatchItem } from '../protocol/store.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../replica/recipes/election.ts';
 import { requestProblem, watchProblem } from '../replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
+import { KeyUpdates, type ValueChange } from './key-updates.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
@@ -48,6 +50,7 @@ export class StoreClient {
   readonly #connection: StoreConnection;
   readonly #clock: StoreClock;
   readonly #running: () => readonly StoreRef[];
+  readonly #updates: KeyUpdates;
   readonly #replicas = new FailoverList<StoreRef>([]);
 
   /** `running` returns the replicas that run at the moment. It never returns an empty list. */
@@ -55,6 +58,7 @@ export class StoreClient {
     this.#connection = connection;
     this.#clock = clock;
     this.#running = running;
+    this.#updates = new KeyUpdates(clock);
   }
 
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
@@ -91,7 +95,7 @@ export class StoreClient {
   }
 
   /**
-   * Writes one key and resolves with the revision of the write.
+   * Writes one key and resolves with the revision of the write. If the value depends on the current one, use `update`.
    * @example await cluster.store.put('lamp', 'bright');
    */
   async put(
@@ -103,22 +107,43 @@ export class StoreClient {
   }
 
   /**
+   * Changes the value of one key atomically, and resolves with the key as it was written. It reads the key, calls
+   * `change`, and writes the result only if the key has not changed since the read. After a conflict it starts again,
+   * until the timeout. The change is applied at most once: if the error is not `definite`, it may have been applied, or
+   * may still be, but only to the state that `change` saw. The key keeps its lease.
+   * @example await cluster.store.update('visits', (found) => String(found ? Number(textOf(found)) + 1 : 1));
+   */
+  async update(key: string, change: ValueChange, options: StoreRequestOptions = {}): Promise<KeyValue> {
+    const written = await this.#updates.run({
+      key,
+      change,
+      timeoutMs: options.timeoutMs ?? requestTimeoutMs,
+      read: (timeoutMs) => this.get(key, { ...options, timeoutMs }),
+      write: (transaction, timeoutMs) => this.transaction(transaction, { ...options, timeoutMs }),
+    });
+    return must(written, 'only a fence refuses an update');
+  }
+
+  /**
    * Deletes one key. Resolves with false if it did not exist.
    * @example const hasExisted = await cluster.store.delete('lamp');
    */
   async delete(key: string, options?: StoreRequestOptions): Promise<boolean> {
     const operation = { type: 'deleteRange', range: singleKey(key), previous: false } as const;
-    const { results } = await this.transaction({ compares: [], success: [operation], failure: [] }, options);
+    const { results } = await this.transaction({ compares: [], success: [operation] }, options);
     return results[0]?.type === 'deleteRange' && results[0].deleted > 0;
   }
 
   /**
-   * Runs an etcd-style transaction atomically: `success` if all compares hold, and `failure` otherwise.
-   * @example
-   * await cluster.store.transaction({ compares: [isAbsent('seat')], success: [putKey('seat', 'ann')], failure: [] });
+   * Runs an etcd-style transaction atomically: `success` if all compares hold, and the optional `failure` otherwise.
+   * @example await cluster.store.transaction({ compares: [isAbsent('seat')], success: [putKey('seat', 'ann')] });
    */
-  transaction(transaction: Transaction, options?: StoreRequestOptions): Promise<StoreReplyOf<'transaction'>> {
-    return this.request({ type: 'transaction', transaction }, 'transaction', options);
+  transaction(
+    transaction: Omit<Transaction, 'failure'> & Partial<Pick<Transaction, 'failure'>>,
+    options?: StoreRequestOptions,
+  ): Promise<StoreReplyOf<'transaction'>> {
+    const { compares, success, failure = [] } = transaction;
+    return this.request({ type: 'transaction', transaction: { compares, success, failure } }, 'transaction', options);
   }
 
   /**
@@ -194,14 +219,30 @@ export class StoreClient {
     fence: Fence,
     transaction: Partial<Transaction>,
     isWanted?: () => boolean,
+    options: StoreRequestOptions = {},
   ): Promise<StoreReplyOf<'transaction'> | null> {
     const request = { type: 'transaction', transaction: whileHeld(fence, transaction) } as const;
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    const sent = traced(() => this.#clock.drive(this.#persist(request, {}, isWanted)));
+    const sent = traced(() => this.#clock.drive(this.#persist(request, options, isWanted)));
     const reply = (await sent) as StoreReplyOf<'transaction'>;
     const result = readWhileHeld(reply);
     return result && { ...reply, ...result };
+  }
+
+  /** Runs `update` only while a fence is valid. See `fencedTransaction`. @internal */
+  fencedUpdate(fence: Fence, key: string, change: ValueChange, isWanted?: () => boolean): Promise<KeyValue | null> {
+    const problem = argumentProblem('key', text('a key'), key) ?? argumentProblem('change', callback, change);
+    if (problem !== null) return Promise.reject(invalidRequest(`update: ${problem}`));
+    return traced(() =>
+      this.#updates.run({
+        key,
+        change,
+        timeoutMs: requestTimeoutMs,
+        read: (timeoutMs) => this.get(key, { timeoutMs }),
+        write: (transaction, timeoutMs) => this.fencedTransaction(fence, transaction, isWanted, { timeoutMs }),
+      }),
+    );
   }
 
   #watchSources(range: KeyRange): WatchSources {

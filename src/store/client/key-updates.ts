@@ -1,0 +1,141 @@
+/**
+ * Read-modify-write of one key, as in kube-apiserver's `GuaranteedUpdate`. A write compares the revision that its value
+ * was computed from, so it has no effect if it arrives after another write. It is followed by another attempt only if
+ * the store has replied that the comparison failed. The value of the key cannot tell whether a write without a reply
+ * was applied, because another client may have written the same value.
+ */
+import { shown } from '../../base/argument-checks.ts';
+import { assert } from '../../base/assert.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { timedOutText } from '../../base/wait-messages.ts';
+import { Deadline } from '../../waiting/deadline.ts';
+import { singleKey } from '../mvcc/key-range.ts';
+import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
+import { putOperation, rangeQuery, type Transaction, type TransactionResult } from '../mvcc/transaction.ts';
+import type { StoreClock } from './store-connection.ts';
+import { invalidRequest, StoreRequestError } from './store-request-error.ts';
+
+/**
+ * Returns the new value of a key. It gets what `get` returns, which is undefined for a missing key. It is called again
+ * after each conflict, so it should have no side effects. If it throws, nothing is written.
+ */
+export type ValueChange = (found: KeyValue | undefined) => string | Uint8Array | Promise<string | Uint8Array>;
+
+type Committed = TransactionResult & { readonly revision: Revision };
+
+export interface KeyUpdate {
+  readonly key: string;
+  readonly change: ValueChange;
+  readonly timeoutMs: number;
+  readonly read: (timeoutMs: number) => Promise<KeyValue | undefined>;
+  /** Runs a transaction at most once. Resolves with null if a fence has refused it. */
+  readonly write: (transaction: Transaction, timeoutMs: number) => Promise<Committed | null>;
+}
+
+type Outcome =
+  | { readonly type: 'done'; readonly written: KeyValue | null }
+  | { readonly type: 'conflict'; readonly found: KeyValue | undefined };
+
+/** The updates of one client. */
+export class KeyUpdates {
+  readonly #clock: StoreClock;
+  /**
+   * For each key, the end of the updates that have had a conflict. They retry one at a time, because n updates that
+   * all retry at once need n² / 2 writes.
+   */
+  readonly #retries = new Map<string, Promise<unknown>>();
+
+  constructor(clock: StoreClock) {
+    this.#clock = clock;
+  }
+
+  /** Resolves with the key as it was written, or with null if a fence has refused the write. */
+  async run(update: KeyUpdate): Promise<KeyValue | null> {
+    const attempts = new Attempts(update, new Deadline(this.#clock, update.timeoutMs));
+    const first = await attempts.write(await attempts.read());
+    if (first.type === 'done') return first.written;
+    return this.#afterOthers(update.key, attempts.deadline, async () => {
+      let outcome = await attempts.write(await attempts.read());
+      while (outcome.type === 'conflict') outcome = await attempts.write(outcome.found);
+      return outcome.written;
+    });
+  }
+
+  /** Calls `run` when the earlier retries of the key have ended, or at the deadline. */
+  #afterOthers<Result>(key: string, deadline: Deadline, run: () => Promise<Result>): Promise<Result> {
+    const ahead = this.#retries.get(key) ?? Promise.resolve();
+    const result = new Promise<void>((resolve) => {
+      const { remainingMs } = deadline;
+      const cancel = remainingMs === Infinity ? null : this.#clock.after(Math.ceil(remainingMs), resolve);
+      void ahead.then(() => resolve(cancel?.()));
+    }).then(run);
+    const end: Promise<void> = Promise.allSettled([ahead, result]).then(() => {
+      if (this.#retries.get(key) === end) this.#retries.delete(key);
+    });
+    this.#retries.set(key, end);
+    return result;
+  }
+}
+
+/** The steps of one update, which share a deadline. */
+class Attempts {
+  readonly deadline: Deadline;
+  readonly #update: KeyUpdate;
+  #conflicts = 0;
+
+  constructor(update: KeyUpdate, deadline: Deadline) {
+    this.#update = update;
+    this.deadline = deadline;
+  }
+
+  async read(): Promise<KeyValue | undefined> {
+    return this.#update.read(this.#remainingMs()).catch((error: unknown) => {
+      if (!(error instanceof StoreRequestError)) throw error;
+      // The store had replied before, so the conflicts have used up the time.
+      if (this.#conflicts > 0 && this.deadline.hasPassed) throw this.#timedOut();
+      // No write of this update is on its way.
+      throw new StoreRequestError({ code: error.code, definite: true, message: error.message });
+    });
+  }
+
+  /** Writes the change of `found`, unless the key has changed since. */
+  async write(found: KeyValue | undefined): Promise<Outcome> {
+    const { key, change, write } = this.#update;
+    const range = singleKey(key);
+    // A missing key has the revision 0. One that was deleted and created again has a higher revision than before.
+    const isUnchanged = { type: 'modRevision', range, operator: '=', operand: found?.modRevision ?? 0 } as const;
+    const value = bytesOf(await change(found));
+    const put = putOperation(key, value, { ignoreLease: found !== undefined });
+    const read = { type: 'range', query: rangeQuery(range) } as const;
+    const reply = await write({ compares: [isUnchanged], success: [put], failure: [read] }, this.#remainingMs());
+    if (reply === null) return { type: 'done', written: null };
+    if (reply.succeeded) {
+      const { createRevision = reply.revision, version = 0, lease = noLease } = found ?? {};
+      const written = { key, value, createRevision, modRevision: reply.revision, version: version + 1, lease };
+      return { type: 'done', written };
+    }
+    const [result] = reply.results;
+    assert(result?.type === 'range', 'a conflict reads the key', { key });
+    this.#conflicts += 1;
+    return { type: 'conflict', found: result.range.keyValues[0] };
+  }
+
+  #remainingMs(): number {
+    if (this.deadline.hasPassed) throw this.#timedOut();
+    return this.deadline.remainingMs;
+  }
+
+  #timedOut(): StoreRequestError {
+    const isContended = this.#conflicts > 0;
+    const cause = isContended ? 'other writes kept changing it' : 'the read and the change took too long';
+    const why = `${cause}. Nothing was written, so you can retry`;
+    const message = timedOutText(this.deadline.timeoutMs, `an update of the key ${shown(this.#update.key)}`, why);
+    return new StoreRequestError({ code: isContended ? 'conflict' : 'timeout', definite: true, message });
+  }
+}
+
+function bytesOf(value: unknown): Uint8Array {
+  if (typeof value === 'string') return utf8(value);
+  if (value instanceof Uint8Array) return new Uint8Array(value);
+  throw invalidRequest(`update: change must return a string or a Uint8Array, not ${shown(value)}`);
+}
