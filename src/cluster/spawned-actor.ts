@@ -2,10 +2,10 @@
 
 import type { Observable } from 'rxjs';
 import type { ActorStatus } from '../runtime/actor/failure.ts';
+import { actorPath } from '../runtime/actor/payloads.ts';
 import { type Messenger, refTo } from '../runtime/spawned/actor-ref.ts';
 import type { ActorStream } from '../runtime/spawned/actor-stream.ts';
 import type { ActorRef, AskOptions } from '../runtime/spawned/define-actor.ts';
-import { actorPath } from '../runtime/spawned/payloads.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import { programMessenger } from './api/program-messenger.ts';
 import type { RunningCluster } from './lifecycle/running-cluster.ts';

@@ -1,7 +1,7 @@
 /** Saves the trace of a failed test that had a cluster of its own. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { decodePayload } from '../../runtime/spawned/payloads.ts';
+import { decodePayload } from '../../runtime/actor/payloads.ts';
 import { MessageInterceptor } from '../engine/core/interceptor.ts';
 import type { RunViolation } from '../engine/core/violation.ts';
 import { countText, errorText } from '../reports/core/format.ts';

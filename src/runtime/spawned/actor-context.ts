@@ -4,6 +4,7 @@ import { number, requireArgument, shown, text } from '../../base/argument-checks
 import type { StreamContext } from '../actor/actor.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { AskRequest } from '../actor/messages.ts';
+import { decodePayload, encodePayload } from '../actor/payloads.ts';
 import { sleep } from './actor-messenger.ts';
 import { type Messenger, refTo } from './actor-ref.ts';
 import { callSiteOf, markCallSite, traced } from './call-sites.ts';
@@ -13,7 +14,6 @@ import type { ActorDefinition, AskOptions } from './define-actor.ts';
 import { askTimeoutMs } from './define-actor.ts';
 import type { Handlers } from './handlers.ts';
 import { checkEffect, checkRequest, isBuiltIn } from './messages.ts';
-import { decodePayload, encodePayload } from './payloads.ts';
 import type { ContextServices, Services } from './services.ts';
 import type { SpawnedArgs } from './spawned-args.ts';
 

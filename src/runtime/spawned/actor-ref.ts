@@ -7,13 +7,13 @@ import { type SpawnedBody, stopRequest } from '../actor/control.ts';
 import { AskFailedError, type SendFailure } from '../actor/failure.ts';
 import type { AskOutcome } from '../actor/flow.ts';
 import type { StreamSource, Watched } from '../actor/interactions.ts';
+import { actorPath, decodePayload, encodePayload } from '../actor/payloads.ts';
 import { reviveError } from '../actor/thrown.ts';
 import { actorStream, type StreamEnd } from './actor-stream.ts';
 import { markCallSite, traced } from './call-sites.ts';
 import { callOptions } from './checked-calls.ts';
 import { type ActorRef, type AskOptions, askTimeoutMs } from './define-actor.ts';
 import { checkSpawned, isBuiltIn } from './messages.ts';
-import { actorPath, decodePayload, encodePayload } from './payloads.ts';
 
 /** How the holder of a reference reaches other actors. */
 export interface Messenger extends Pick<StreamEnd, 'downstream' | 'drive' | 'observable'> {

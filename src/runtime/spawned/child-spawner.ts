@@ -10,10 +10,10 @@ import {
   text,
 } from '../../base/argument-checks.ts';
 import type { Effect } from '../actor/effect.ts';
+import { encodePayload } from '../actor/payloads.ts';
 import { askStart, type Messenger, refTo, startErrorOf } from './actor-ref.ts';
 import type { ActorDefinition, ActorRef } from './define-actor.ts';
 import { addressOf } from './definitions.ts';
-import { encodePayload } from './payloads.ts';
 import { type ChildOptions, nameProblem, policyOf, sharedThreadName, supervisionCheck } from './spawn-options.ts';
 import { type OwnArgs, spawnedRoleName } from './spawned-args.ts';
 

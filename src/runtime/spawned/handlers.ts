@@ -2,12 +2,12 @@
 import { isObservable, Observable, Subscription, take, throwIfEmpty } from 'rxjs';
 import { isSend } from '../actor/control.ts';
 import type { Input, RequestId, StreamId } from '../actor/input.ts';
+import { decodePayload, encodePayload } from '../actor/payloads.ts';
 import { Source } from '../actor/source.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
 import { isPromise, streamed } from './behaviour.ts';
 import type { CustomEffect } from './context-types.ts';
 import type { ActorBehaviour, MessageHandlers } from './define-actor.ts';
-import { decodePayload, encodePayload } from './payloads.ts';
 import { Publication, type Publisher } from './publication.ts';
 
 export type Message = Extract<Input, { type: 'tell' | 'ask' | 'subscribed' }>;

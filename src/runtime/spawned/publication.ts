@@ -9,10 +9,10 @@ import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { StreamEndReason } from '../actor/failure.ts';
 import type { StreamId } from '../actor/input.ts';
+import { encodePayload, payloadBytes } from '../actor/payloads.ts';
 import { describeError } from '../actor/thrown.ts';
 import type { Downstream } from './actor-stream.ts';
 import { isPromise } from './behaviour.ts';
-import { encodePayload, payloadBytes } from './payloads.ts';
 
 /** Items that can wait for one subscriber, and their bytes. */
 const backlogItemsMax = 100_000;

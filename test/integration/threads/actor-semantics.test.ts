@@ -74,11 +74,13 @@ describe.each([
     expect([await a.ask('relay', ['b', 'count']), await b.ask('count')]).toEqual([1, 2]);
   });
 
-  test('each ask has one outcome, and an error arrives with its stack', async () => {
+  test('each ask has one outcome, and an error arrives with its stack and its fields', async () => {
     const [a, b] = [await spawn('a'), await spawn('b')];
     const cause = { name: 'RangeError', message: 'no money left', stack: expect.stringMatching(/probe-actor\.ts:\d+/) };
     await expect(a.ask('fail')).rejects.toMatchObject({ ...failure('answerFailed', false), cause });
     await expect(a.ask('relay', ['b', 'fail'])).rejects.toMatchObject({ cause: { cause } });
+    await expect(a.ask('relay', ['b', 'fail'])).rejects.toMatchObject({ cause: { cause: { balance: 5n } } });
+    await expect(a.ask('reject', { status: 404 })).rejects.toMatchObject({ cause: { status: 404 } });
     await expect(a.ask('empty')).rejects.toMatchObject(failure('answerFailed', false));
     await expect(a.ask('toString')).rejects.toMatchObject(failure('unknownQuestion', true));
     await expect(a.ask('relay', ['nobody', 'count'])).rejects.toThrow('noSuchActor');

@@ -26,7 +26,8 @@ export default defineActor(import.meta.url, async ({ actor, api, args, sleep, sc
       empty: () => EMPTY,
       never: () => NEVER.pipe(finalize(() => (cancelled += 1))),
       cancelled: () => cancelled,
-      fail: () => Promise.reject(new RangeError('no money left')),
+      fail: () => Promise.reject(Object.assign(new RangeError('no money left'), { balance: 5n, retry: () => {} })),
+      reject: (value: unknown) => Promise.reject(value),
       sleep: async (durationMs: number) => {
         const startMs = scheduler.now();
         await sleep(durationMs);

@@ -2,10 +2,10 @@
 import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { decodePayload, encodePayload } from '../../../src/runtime/actor/payloads.ts';
 import { decodeBatch, encodeEnvelope } from '../../../src/runtime/host/delivery/codec.ts';
 import { Copier } from '../../../src/runtime/host/delivery/copier.ts';
 import { type Envelope, operation } from '../../../src/runtime/host/delivery/envelope.ts';
-import { decodePayload, encodePayload } from '../../../src/runtime/spawned/payloads.ts';
 import { cloneable, shapeOf } from './cloneable.ts';
 
 const copier = new Copier();

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { PayloadAbridger } from '../../../../src/lab/replay/core/messages/payload-abridger.ts';
 import { ActorName, readPayload, wholeText } from '../../../../src/lab/replay/core/messages/payload-tree.ts';
-import { actorPath, decodePayload, encodePayload } from '../../../../src/runtime/spawned/payloads.ts';
+import { actorPath, decodePayload, encodePayload } from '../../../../src/runtime/actor/payloads.ts';
 
 const treeOf = (value) =>
   readPayload(decodePayload(encodePayload(value, 'payload'), (path) => new ActorName(path))).tree;
