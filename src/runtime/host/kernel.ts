@@ -16,6 +16,7 @@ import { type InboundLink, noteConsumed } from './delivery/mailbox.ts';
 import type { Offer } from './delivery/outbound-link.ts';
 import { Transport } from './delivery/transport.ts';
 import type { FaultPlane } from './faults/link-faults.ts';
+import { WithheldNotices } from './faults/withheld-notices.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostWorld } from './host-world.ts';
 import { RunQueue } from './run-queue.ts';
@@ -36,6 +37,7 @@ export class Kernel {
   readonly actors = new ActorTable();
   readonly deadLetters = new DeadLetters();
   readonly deadSenders = new DeadSenders();
+  readonly withheld: WithheldNotices;
   readonly metrics = new Map<string, number>();
   readonly waits = new Waits();
   /** See Host.clock. */
@@ -53,6 +55,7 @@ export class Kernel {
     this.world = world;
     this.clock = new HostClock(world);
     this.transport = new Transport(thread, this.deadLetters, faults, world);
+    this.withheld = new WithheldNotices(faults);
     this.runnable = new RunQueue(world);
     this.#stamp = this.clock.now();
   }
@@ -116,6 +119,16 @@ export class Kernel {
       return;
     }
     if (cell.status === 'running') this.runnable.add(cell);
+  }
+
+  /** Tells `cell` of the death of the actor at `path`: after its last messages, and not across a partition. */
+  noticeDeath(path: string, cell: Cell, deliver: () => void): void {
+    this.deadSenders.behind(path, () => this.withheld.whenReachable(path, cell.self.path, deliver));
+  }
+
+  /** Returns whether a partition keeps a spawned actor from learning that no actor is at `path`. */
+  hidesAbsence(path: string, { role, self }: Cell): boolean {
+    return role.isSpawned === true && this.transport.isCut(path, self.path);
   }
 
   /** Link faults do not affect an exempt envelope, but it stays behind those that they delay. */

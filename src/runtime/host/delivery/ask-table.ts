@@ -3,7 +3,7 @@
  * until they respond or the asking actor is gone. Every ask has exactly one outcome.
  */
 
-import { assert } from '../../../base/assert.ts';
+import { assert, must } from '../../../base/assert.ts';
 import type { CancelTimer } from '../../../base/timer-queue.ts';
 import { parentOf } from '../../actor/address.ts';
 import { isStart, isStopRequest } from '../../actor/control.ts';
@@ -24,7 +24,8 @@ interface Outstanding {
   readonly cell: Cell;
   /** The number that the asking actor uses. */
   readonly id: number;
-  readonly peer: string;
+  /** Null if the request was not sent, because no thread has the path. */
+  readonly peer: string | null;
   readonly to: string;
   readonly cancelDeadline: CancelTimer;
 }
@@ -63,6 +64,8 @@ export class AskTable {
   ask(cell: Cell, effect: AskEffect): void {
     assert(effect.timeoutMs >= 0, 'an ask needs a deadline');
     const peer = this.#kernel.routeOf(effect.to);
+    if (peer === undefined && !isStopRequest(effect.body) && this.#kernel.hidesAbsence(effect.to, cell))
+      return this.#refuseAfterHeal(cell, effect);
     if (peer === undefined || this.#isForSupervisor(effect, peer)) return this.#refuse(cell, effect, 'noSuchActor');
     this.#lastAsk += 1;
     const askId = this.#lastAsk;
@@ -162,8 +165,12 @@ export class AskTable {
   /** Handles the loss of a thread: asks to it fail, and asks from it are cancelled. */
   peerGone(peer: string): void {
     for (const [askId, entry] of this.#outstanding)
-      if (entry.peer === peer) this.#kernel.deadSenders.behind(entry.to, () => this.#fail(askId, 'peerFailed'));
-    for (const askId of this.#requestOf.get(peer)?.keys() ?? []) this.receiveCancel(peer, askId);
+      if (entry.peer === peer) this.#kernel.noticeDeath(entry.to, entry.cell, () => this.#fail(askId, 'peerFailed'));
+    for (const request of this.#requestOf.get(peer)?.values() ?? []) {
+      const { from, cell } = must(this.#takeRequest(request), 'a request of the lost thread');
+      const cancel = (): void => this.#kernel.deliver(cell, { type: 'cancelled', request });
+      this.#kernel.withheld.whenReachable(from, cell.self.path, cancel);
+    }
     this.#requestOf.delete(peer);
   }
 
@@ -211,6 +218,21 @@ export class AskTable {
     this.#kernel.deliver(cell, { type: 'askFailed', id: effect.id, failure: sendFailures[code] });
   }
 
+  #refuseAfterHeal(cell: Cell, { id, to, body, timeoutMs }: AskEffect): void {
+    const { path } = cell.self;
+    this.#lastAsk += 1;
+    const askId = this.#lastAsk;
+    this.#kernel.addDeadLetter('noRoute', to, path, body.type);
+    const cancelTimer = this.#kernel.after(timeoutMs, () => this.#fail(askId, 'deadlineExceeded'));
+    const cancelNotice = this.#kernel.withheld.whenReachable(to, path, () => this.#fail(askId, 'noSuchActor'));
+    const cancelDeadline = (): void => {
+      cancelTimer();
+      cancelNotice();
+    };
+    this.#outstanding.set(askId, { cell, id, peer: null, to, cancelDeadline });
+    cell.asks.set(id, askId);
+  }
+
   #fail(askId: number, code: SendFailureCode, cause?: ThrownError): void {
     const entry = this.#forget(askId);
     if (entry === undefined) return;
@@ -220,7 +242,8 @@ export class AskTable {
 
   #cancel(askId: number): void {
     const entry = this.#outstanding.get(askId);
-    if (entry !== undefined) this.#kernel.send(entry.peer, entry.cell.self.path, entry.to, [operation.cancel, askId]);
+    if (entry === undefined || entry.peer === null) return;
+    this.#kernel.send(entry.peer, entry.cell.self.path, entry.to, [operation.cancel, askId]);
   }
 
   #forget(askId: number): Outstanding | undefined {

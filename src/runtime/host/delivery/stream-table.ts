@@ -3,7 +3,7 @@
  * item, its stream ends with `gap`. If a publisher exceeds its credit, the stream ends with `overflow`.
  */
 
-import { assert } from '../../../base/assert.ts';
+import { assert, must } from '../../../base/assert.ts';
 import type { Effect } from '../../actor/effect.ts';
 import type { StreamEndReason } from '../../actor/failure.ts';
 import type { AnyProtocol, Subscribe } from '../../actor/protocol.ts';
@@ -32,6 +32,8 @@ interface Subscription {
 interface Publication {
   readonly cell: Cell;
   readonly peer: string;
+  /** The path of the subscriber. */
+  readonly from: string;
   readonly send: Send;
   readonly subscription: number;
   credit: number;
@@ -62,7 +64,9 @@ export class StreamTable {
     const send = this.#sender(peer ?? '', path, to, isReliable);
     if (peer === undefined || send(isReliable ? [...parts, true] : parts) === 'rejected') {
       this.#kernel.addDeadLetter(peer === undefined ? 'noRoute' : 'mailboxFull', effect.to, path, effect.body.type);
-      this.#kernel.deliver(cell, { type: 'ended', id: effect.id, reason: 'noSuchActor' });
+      const refuse = (): void => this.#kernel.deliver(cell, { type: 'ended', id: effect.id, reason: 'noSuchActor' });
+      if (peer === undefined && this.#kernel.hidesAbsence(to, cell)) this.#kernel.noticeDeath(to, cell, refuse);
+      else refuse();
       return;
     }
     this.#subscriptions.set(subscription, { cell, id: effect.id, peer, to, send, nextSequence: 0 });
@@ -95,7 +99,7 @@ export class StreamTable {
     }
     this.#lastStream += 1;
     const stream = this.#lastStream;
-    this.#publications.set(stream, { cell, peer, send, subscription, credit, nextSequence: 0 });
+    this.#publications.set(stream, { cell, peer, from, send, subscription, credit, nextSequence: 0 });
     const known = this.#streamOf.get(peer) ?? new Map<number, number>();
     this.#streamOf.set(peer, known.set(subscription, stream));
     cell.streams.add(stream);
@@ -173,9 +177,13 @@ export class StreamTable {
   peerGone(peer: string): void {
     for (const [subscription, entry] of this.#subscriptions) {
       if (entry.peer === peer)
-        this.#kernel.deadSenders.behind(entry.to, () => this.#endSubscription(subscription, 'peerFailed'));
+        this.#kernel.noticeDeath(entry.to, entry.cell, () => this.#endSubscription(subscription, 'peerFailed'));
     }
-    for (const subscription of this.#streamOf.get(peer)?.keys() ?? []) this.receiveUnsubscribe(peer, subscription);
+    for (const stream of this.#streamOf.get(peer)?.values() ?? []) {
+      const { from, cell } = must(this.#forgetPublication(stream), 'a stream of the lost thread');
+      const cancel = (): void => this.#kernel.deliver(cell, { type: 'unsubscribed', stream });
+      this.#kernel.withheld.whenReachable(from, cell.self.path, cancel);
+    }
     this.#streamOf.delete(peer);
   }
 

@@ -19,11 +19,25 @@ import { type Envelope, operation, type StatusReport } from '../delivery/envelop
 import type { Kernel } from '../kernel.ts';
 import { RemoteWatchers } from './remote-watchers.ts';
 
+interface Status {
+  readonly incarnation: number;
+  readonly status: ActorStatus;
+}
+
+/** What a watcher learns when its partition heals: the first end that it has missed, and then the latest status. */
+interface Withheld {
+  end: Status | null;
+  latest: Status;
+  readonly cancel: () => void;
+}
+
 interface Interest {
   /** Tells this watch from earlier ones of the same path. */
   readonly id: number;
   readonly path: string;
   readonly watchers: Set<Cell>;
+  /** The watchers that a partition keeps from learning of changes. */
+  readonly cutOff: Map<Cell, Withheld>;
   readonly stopFollowing: () => void;
   /** That of the latest report from `peer`. */
   version: number;
@@ -72,6 +86,7 @@ export class DeathWatches {
       id: this.#lastId,
       path,
       watchers: new Set([cell]),
+      cutOff: new Map(),
       stopFollowing: this.#kernel.followRoute(path, () => this.#routeChanged(interest)),
       version: 0,
       isKnown: false,
@@ -95,6 +110,8 @@ export class DeathWatches {
     const interest = this.#interests.get(path);
     if (interest === undefined) return;
     interest.watchers.delete(cell);
+    interest.cutOff.get(cell)?.cancel();
+    interest.cutOff.delete(cell);
     if (interest.watchers.size > 0) return;
     this.#interests.delete(path);
     if (interest.peer !== null) this.#send(interest.peer, path, [operation.unwatch, path, interest.id]);
@@ -268,7 +285,27 @@ export class DeathWatches {
   #tell(cell: Cell, path: string, interest: Interest): void {
     const { incarnation, status, watchers } = interest;
     this.#kernel.deadSenders.behind(path, () => {
-      if (watchers.has(cell)) this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
+      if (!watchers.has(cell)) return;
+      // Silence is the one thing that can be noticed across a partition.
+      const isCut = status !== 'unresponsive' && this.#kernel.transport.isCut(path, cell.self.path);
+      if (isCut || interest.cutOff.has(cell)) this.#withhold(cell, interest, { incarnation, status });
+      else this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
     });
+  }
+
+  #withhold(cell: Cell, { path, cutOff }: Interest, latest: Status): void {
+    const deliver = (): void => {
+      cutOff.delete(cell);
+      for (const missed of new Set([withheld.end ?? withheld.latest, withheld.latest]))
+        this.#kernel.deliver(cell, { type: 'watched', path, ...missed });
+    };
+    const withheld: Withheld = cutOff.get(cell) ?? {
+      end: null,
+      latest,
+      cancel: this.#kernel.withheld.whenReachable(path, cell.self.path, deliver),
+    };
+    cutOff.set(cell, withheld);
+    withheld.latest = latest;
+    if (latest.status === 'terminated' || latest.status === 'restarting') withheld.end ??= latest;
   }
 }
