@@ -86,3 +86,16 @@ test('an error names the object and its file, and keeps the status', async () =>
     expect(message).toBe(`cannot apply ${kind} culprit of ${file}: ${status.message}`);
   }
 });
+
+test('an object that was exported from one cluster can be applied to another', async () => {
+  await using source = await Cluster.start({ nodes: 0, simulated });
+  await using target = await Cluster.start({ nodes: 0, simulated: { seed: 2 } });
+  await source.apply([workload('Deployment', 0), object('ConfigMap', 'settings', { data: { a: '1' } })]);
+  const items = [await source.api.get('deployment/web'), await source.api.get('configmap/settings')];
+  const applied = await target.apply({ apiVersion: 'v1', kind: 'List', items });
+  expect(applied).toMatchObject([{ change: 'created' }, { change: 'created', object: { data: { a: '1' } } }]);
+
+  // As with kubectl, the version is still a precondition for an object that exists.
+  await source.api.patch('configmap/settings', { data: { a: '2' } });
+  await expect(source.apply(items[1])).rejects.toMatchObject({ status: { reason: 'Conflict' } });
+});

@@ -110,8 +110,8 @@ async function createOrPatch(object: AnyObject, target: ApplyTarget, options: Ap
   const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
   const found = await send('get', { name });
   if (found.status === 404) {
-    // As a patch would, this leaves out the fields that are null.
-    const body = applyMergePatch({}, wanted);
+    // As a patch would, this leaves out the fields that are null. Like kubectl, it drops the version of an export.
+    const body = applyMergePatch(applyMergePatch({}, wanted), { metadata: { resourceVersion: null } });
     return applied(await send('create', { body, parameters, uid: target.newUid() }), null, target);
   }
   const current = objectIn(found);
