@@ -33,8 +33,8 @@ export const openClusterAccess: OpenServices = (context, host) => {
       return access.stored.store;
     },
     leads$: (name) => traced(() => access.leads$(name)),
-    leadership$: (name) => traced(() => access.withApi$(access.stored.locks.leadership$(name))),
-    lock$: (name) => traced(() => access.withApi$(access.stored.locks.lock$(name))),
+    leadership$: (name, options) => traced(() => access.withApi$(access.stored.locks.leadership$(name, options))),
+    lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, options))),
   };
   return { members, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
 };

@@ -4,6 +4,7 @@ import type { Observable } from 'rxjs';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { stopRequest } from '../../runtime/actor/control.ts';
 import { crashesKept, stopGraceMs } from '../../runtime/actor/limits.ts';
+import { encodePayload } from '../../runtime/actor/payloads.ts';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
 import type { Supervision } from '../../runtime/actor/supervision.ts';
 import { reviveError } from '../../runtime/actor/thrown.ts';
@@ -18,7 +19,6 @@ import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
 import { askStart, type Messenger, startErrorOf } from '../../runtime/spawned/actor-ref.ts';
 import { type ActorDefinition, askTimeoutMs } from '../../runtime/spawned/define-actor.ts';
 import { addressOf, type DefinitionAddress } from '../../runtime/spawned/definitions.ts';
-import { encodePayload } from '../../runtime/spawned/payloads.ts';
 import {
   type ChildOptions,
   nameProblem,
@@ -31,7 +31,7 @@ import type { ClusterArgs } from '../actor-api/cluster-access.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Faults } from '../fabric/faults.ts';
-import { ClusterOptionsError } from '../options/options.ts';
+import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
@@ -51,6 +51,7 @@ export interface SpawnedActorsParts {
   readonly launcher: Launcher;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
+  readonly options: Pick<CheckedOptions, 'timing'>;
   readonly faults: Pick<Faults, 'isRunning' | 'isClusterPaused' | 'rules' | 'links' | 'children'>;
   readonly events$: Observable<ClusterEvent>;
 }
@@ -300,7 +301,7 @@ export class SpawnedActors {
   }
 
   #design(name: string, { module, definition, args, supervision, member, thread }: Spawned): ThreadDesign {
-    const { roster, bridge } = this.#parts;
+    const { roster, bridge, options } = this.#parts;
     const spawnedArgs = (): ClusterArgs => ({
       modules: [module],
       definition,
@@ -309,6 +310,7 @@ export class SpawnedActors {
       supervisor: bridge.path,
       apiServers: roster.withPart('apiserver').map(apiServerPath),
       replicas: roster.withPart('store').map(storePath),
+      electionTimeoutMs: options.timing.raft.electionTicks * options.timing.tickMs,
     });
     const actor = { path: name, role: spawnedRoleName, args: spawnedArgs, follows: 'masters', supervision } as const;
     return { name: thread, entry: spawnedEntry, actors: [actor], home: member };

@@ -26,13 +26,15 @@ import {
   takeUntil,
   tap,
 } from 'rxjs';
+import { argumentProblem, options as optionsOf, wholeNumber } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { Contender } from '../coordination/contender.ts';
 import { type Contest, electionContest, lockContest } from '../coordination/contest.ts';
+import { leaseTtlSecondsMax, leaseTtlSecondsMin } from '../replica/limits.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import { type FencedWrites, fencedWrites } from './fenced-writes.ts';
 import type { StoreClient } from './store-client.ts';
-import { throwIfPermanent } from './store-request-error.ts';
+import { invalidRequest, throwIfPermanent } from './store-request-error.ts';
 
 /** A lock or leadership that an actor holds. */
 export interface ActorHold extends FencedWrites {
@@ -42,14 +44,34 @@ export interface ActorHold extends FencedWrites {
   readonly signal: AbortSignal;
 }
 
-const leaseSeconds = 2;
+export interface HoldOptions {
+  /**
+   * The lease TTL: how long an unresponsive holder keeps the lock or leadership. At least 1. Default: ten election
+   * timeouts of the store, but at least 2, and longer while the store is slow.
+   */
+  readonly ttlSeconds?: number;
+}
+
+const holdOptions = optionsOf({ ttlSeconds: wholeNumber(leaseTtlSecondsMin, leaseTtlSecondsMax) });
+
+/**
+ * Returns the default TTL. A holder gives up if no renewal succeeds for two thirds of it, so it must cover a failover
+ * of the store, which takes up to two election timeouts, and as many again after each split vote.
+ */
+function defaultTtlSeconds(electionTimeoutMs: number): number {
+  return Math.max(2, Math.ceil((10 * electionTimeoutMs) / 1_000));
+}
+
+export interface ActorLocksArgs {
+  readonly electionTimeoutMs: number;
+}
 
 export class ActorLocks {
   /** Emits nothing. The actor merges it into its effects. */
   readonly upkeep$: Observable<never>;
   /** Emits when the actor has given up all locks and elections, after it was asked to stop. */
   readonly released$: Observable<unknown>;
-  readonly #context: StreamContext;
+  readonly #context: StreamContext<ActorLocksArgs>;
   readonly #stop$: Observable<unknown>;
   readonly #store: StoreClient;
   /** The number of locks and elections for which the actor has not sent the last request. */
@@ -59,7 +81,7 @@ export class ActorLocks {
   readonly #refused$ = new Subject<object>();
   #isStopping = false;
 
-  constructor(store: StoreClient, context: StreamContext, stop$: Observable<unknown>) {
+  constructor(store: StoreClient, context: StreamContext<ActorLocksArgs>, stop$: Observable<unknown>) {
     this.#context = context;
     this.#stop$ = stop$;
     this.#store = store;
@@ -83,20 +105,22 @@ export class ActorLocks {
   }
 
   /** Emits the leadership while this actor has it, and null while it does not. */
-  leadership$(name: string): Observable<ActorHold | null> {
-    return this.#holds$(electionContest(name, this.#context.self.path));
+  leadership$(name: string, options?: HoldOptions): Observable<ActorHold | null> {
+    return this.#holds$(electionContest(name, this.#context.self.path), options);
   }
 
   /** Emits the lock while this actor has it, and null while it waits. */
-  lock$(name: string): Observable<ActorHold | null> {
-    return this.#holds$(lockContest(name, { waits: true }));
+  lock$(name: string, options?: HoldOptions): Observable<ActorHold | null> {
+    return this.#holds$(lockContest(name, { waits: true }), options);
   }
 
-  #holds$(contest: Contest): Observable<ActorHold | null> {
+  #holds$(contest: Contest, options: HoldOptions | undefined): Observable<ActorHold | null> {
     return defer(() => {
+      const problem = argumentProblem('options', holdOptions, options);
+      if (problem !== null) throw invalidRequest(`${contest.title}: ${problem}`);
       let ending: AbortController | null = null;
       const end = (): void => ending?.abort(new Error(`the ${contest.title} is not held any more`));
-      return this.#fences$(contest).pipe(
+      return this.#fences$(contest, options?.ttlSeconds).pipe(
         map((fence) => {
           end();
           if (fence === null) return null;
@@ -110,8 +134,9 @@ export class ActorLocks {
   }
 
   /** Emits the fence while this actor is the holder, and null while it is not. After a loss, it competes again. */
-  #fences$(contest: Contest): Observable<Fence | null> {
+  #fences$(contest: Contest, fixedTtlSeconds: number | undefined): Observable<Fence | null> {
     const context = this.#context;
+    const ttlSeconds = fixedTtlSeconds ?? defaultTtlSeconds(context.args.electionTimeoutMs);
     const stepDown$ = (held: Fence): Observable<string> =>
       this.#refused$.pipe(
         filter((fence) => fence === held),
@@ -121,8 +146,8 @@ export class ActorLocks {
       // It does not complete, because `repeat` would subscribe again without end.
       if (this.#isStopping) return NEVER.pipe(startWith(null));
       const options = {
-        ttlSeconds: leaseSeconds,
-        isTtlFixed: false,
+        ttlSeconds,
+        isTtlFixed: fixedTtlSeconds !== undefined,
         replicas: this.#store.refreshReplicas(),
         checkFailure: throwIfPermanent,
         stepDown$,
@@ -131,7 +156,7 @@ export class ActorLocks {
       return this.#counted$(
         contender.compete$().pipe(
           map((event) => (event.type === 'held' ? event.fence : null)),
-          finalize(() => this.#releases$.next(contender.release$(leaseSeconds * 1_000))),
+          finalize(() => this.#releases$.next(contender.release$(ttlSeconds * 1_000))),
           takeUntil(this.#stop$),
           endWith(null),
           startWith(null),

@@ -90,3 +90,48 @@ test('a write under a lock fails after 5 s without a majority, and may have had 
   expect(cluster.nowMs() - startMs).toBeGreaterThan(4_900);
   expect(cluster.nowMs() - startMs).toBeLessThan(5_100);
 });
+
+/** An actor that notes when it gets and loses a hold, with the call and the options in its arguments. */
+const observer = `data:text/javascript,${encodeURIComponent(`export default (context) => {
+  const held = [];
+  context[context.args[0]]('job', context.args[1]).subscribe({
+    next: (hold) => held.push(hold !== null),
+    error: ({ message }) => held.push(message),
+  });
+  return context.answers$('held', () => [held]);
+};`)}`;
+
+test('with the kubernetes profile, a leadership outlasts the failovers of the store', async () => {
+  await using cluster = await Cluster.start({
+    masters: 3,
+    kubernetes: false,
+    profile: 'kubernetes',
+    simulated: { seed: 1 },
+  });
+  const actor = await cluster.spawn('leader', observer, { args: ['leadership$'] });
+  await cluster.sleep(3_000);
+  for (let round = 0; round < 24; round += 1) {
+    const fault = ['kill', 'pause', 'isolate'][round % 3];
+    await cluster.faults.run({ steps: [{ [fault]: 'leader', for: '12s' } as never] });
+    await cluster.sleep(5_000 + 137 * round);
+  }
+  expect(await actor.ask('held')).toEqual([false, true]);
+});
+
+test.each(['lock$', 'leadership$'])('the ttlSeconds of %s say how long a paused holder keeps it', async (call) => {
+  await using cluster = await Cluster.start({ kubernetes: false, simulated: { seed: 1 } });
+  const spawn = (name: string, options: unknown) => cluster.spawn(name, observer, { args: [call, options] });
+  const first = await spawn('first', { ttlSeconds: 8 });
+  await cluster.sleep(500);
+  const second = await spawn('second', {});
+  await first.pause();
+  await cluster.sleep(7_000);
+  expect(await second.ask('held')).toEqual([false]);
+  await cluster.sleep(2_000);
+  expect(await second.ask('held')).toEqual([false, true]);
+  for (const wrong of [{ ttlSeconds: 0 }, { ttlSeconds: '5' }, { ttl: 5 }]) {
+    const actor = await spawn('wrong', wrong);
+    expect(await actor.ask('held')).toEqual([expect.stringContaining('ttlSeconds')]);
+    await actor.stop();
+  }
+});
