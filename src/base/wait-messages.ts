@@ -9,3 +9,10 @@ export function stoppedText(what: string): string {
 }
 
 export const majorityAdvice = 'Check that a majority of the masters is running';
+
+/** Returns what to do if the store does not serve. `fullDisks` are the masters whose disks a fault has filled. */
+export function outageAdvice(fullDisks: readonly string[] = []): string {
+  if (fullDisks.length === 0) return majorityAdvice;
+  const disks = fullDisks.length === 1 ? `disk of ${fullDisks[0]} is` : `disks of ${fullDisks.join(', ')} are`;
+  return `The ${disks} full, so writes there wait until the fault fullDisk ends`;
+}

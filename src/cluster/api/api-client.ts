@@ -108,6 +108,8 @@ export interface ApiClientParts {
   readonly fabric: Fabric;
   readonly environment: Environment;
   readonly random: Random;
+  /** See `outageAdvice`. */
+  readonly fullDisks?: () => readonly string[];
 }
 
 export class ApiClient {
@@ -411,6 +413,7 @@ export class ApiClient {
         return limitMs === undefined ? noServerText : null;
       },
       nowMs: () => this.#fabric.monotonicMs(),
+      fullDisks: this.#parts.fullDisks,
     };
     return runFlow(sendWithRetries(request, sender, limitMs), this.#bridge, this.#fabric);
   }

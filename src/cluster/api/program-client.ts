@@ -28,6 +28,8 @@ export interface ProgramClientParts {
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
+  /** See `outageAdvice`. */
+  readonly fullDisks: () => readonly string[];
   readonly settings: Pick<CheckedOptions, 'kubernetes' | 'loadBalancer' | 'apiServer'>;
 }
 
@@ -44,11 +46,11 @@ export class ProgramClient {
   readonly #hasKubernetes: boolean;
 
   constructor(parts: ProgramClientParts, options: ClientOptions) {
-    const { bridge, fabric, environment, random, replicas, apiServers, settings } = parts;
+    const { bridge, fabric, environment, random, replicas, apiServers, fullDisks, settings } = parts;
     this.#bridge = new ClientBridge(bridge, fabric, options);
     this.#fabric = fabric;
     this.#hasKubernetes = settings.kubernetes;
-    this.parts = { bridge: this.#bridge, fabric, environment, random };
+    this.parts = { bridge: this.#bridge, fabric, environment, random, fullDisks };
     const probeMs = options.location?.timeoutMs ?? 0;
     const probeReplica = (to: StoreRef): Promise<unknown> =>
       this.#bridge.ask(to, { type: 'request', request: { type: 'readRevision' } }, probeMs);
@@ -58,7 +60,7 @@ export class ProgramClient {
         { type: 'call', request: buildRequest('get', namespaces, {}, { name: 'default' }) },
         probeMs,
       );
-    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica));
+    this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica), fullDisks);
     const { loadBalancer, apiServer } = settings;
     const kept =
       loadBalancer && new KeptConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);

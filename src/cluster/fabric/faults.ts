@@ -8,6 +8,7 @@ import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
 import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
+import { fullDisksOf } from '../../runtime/host/faults/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
@@ -407,6 +408,11 @@ export class Faults {
   /** True while an API server refuses writes. Its clients take that for a reply, and do not go elsewhere. */
   get refusesWrites(): boolean {
     return [...this.#hostFaults].some(({ refusals = [] }) => refusals.length > 0);
+  }
+
+  /** Returns the masters whose disks are full. */
+  fullDisks(): readonly string[] {
+    return fullDisksOf([...this.#hostFaults].flatMap(({ disks = [] }) => disks));
   }
 
   /** Returns whether the disk of a store is full or fails. */

@@ -294,6 +294,8 @@ export class StatusReader {
         crashLoops: this.#sources.crashLoops(),
         machines: absentMachines(allNodes ?? [], shown),
         refused: this.#sources.refused(),
+        fullDisks: faults.fullDisks(),
+        fullStores: stores.filter(({ isFull }) => isFull),
       }),
       masters: masterStatuses,
       nodes: nodeStatuses,

@@ -2,7 +2,7 @@
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
-import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
+import { outageAdvice, timedOutText } from '../../base/wait-messages.ts';
 import { sendFailures } from '../../runtime/actor/failure.ts';
 import { type AskOutcome, type Flow, sleep } from '../../runtime/actor/flow.ts';
 import { StatusError } from '../api/status.ts';
@@ -36,12 +36,14 @@ export interface Sender {
   /** Returns why the request must not wait for a server if there is none, or null. */
   readonly reasonToGiveUp?: () => string | null;
   readonly nowMs: () => number;
+  /** See `outageAdvice`. */
+  readonly fullDisks?: (() => readonly string[]) | undefined;
 }
 
 /** Returns the response, also if it is an error. Throws a StatusError only if the sender gives up. */
 export function* sendWithRetries(request: ApiRequest, sender: Sender, timeoutMs?: number): Flow<ApiResponse> {
   const { nowMs } = sender;
-  const attempts = new Attempts(request, sender.servers, nowMs(), timeoutMs);
+  const attempts = new Attempts(request, sender, nowMs(), timeoutMs);
   const silenceMs = (): number => attempts.timeoutMs(nowMs());
   for (;;) {
     const server = sender.server();
@@ -63,7 +65,7 @@ export function firstAttemptOf(request: Attempt): ApiRequest {
 class Attempts {
   #request: ApiRequest;
   #first: ApiRequest | undefined;
-  readonly #servers: FailoverList<ApiServerRef>;
+  readonly #sender: Sender;
   readonly #timeoutMs: number;
   readonly #endMs: number;
   /** The parameter `timeout` of the request ends the attempts. */
@@ -78,9 +80,9 @@ class Attempts {
   #refusal: { readonly response: ApiResponse; readonly uid: string } | null = null;
   #pauseMs = retryDelayMs;
 
-  constructor(request: ApiRequest, servers: FailoverList<ApiServerRef>, nowMs: number, timeoutMs = requestTimeoutMs) {
+  constructor(request: ApiRequest, sender: Sender, nowMs: number, timeoutMs = requestTimeoutMs) {
     this.#request = request;
-    this.#servers = servers;
+    this.#sender = sender;
     this.#timeoutMs = timeoutMs;
     const allottedMs = requestedTimeoutMs(request);
     this.#isAllotted = allottedMs <= timeoutMs;
@@ -116,7 +118,7 @@ class Attempts {
     const request = this.#request;
     const end = attemptEnd(request.type === 'resource' ? request.subresource : '', outcome);
     const response = replyOf(outcome);
-    if (end !== 'replied') this.#servers.next(server);
+    if (end !== 'replied') this.#sender.servers.next(server);
     if (end === 'replied') return this.#read(response);
     if (end !== 'notDone' && !isRead(request)) this.#unknown ??= response;
     this.#pauseMs = response.status === 429 ? overloadDelayMs : retryDelayMs;
@@ -129,7 +131,8 @@ class Attempts {
     if (response.contentType !== 'application/json' || response.status < 500) return response;
     if (this.#isAllotted) return responseOf(allottedTimeout());
     const status = JSON.parse(utf8Text(response.bytes)) as { readonly message?: string };
-    const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), `${status.message}. ${majorityAdvice}`);
+    const why = `${status.message}. ${outageAdvice(this.#sender.fullDisks?.())}`;
+    const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), why);
     return { ...response, bytes: utf8(JSON.stringify({ ...status, message })) };
   }
 

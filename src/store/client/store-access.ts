@@ -7,14 +7,14 @@ import { markCallSite } from '../../runtime/spawned/call-sites.ts';
 import type { ServicesHost } from '../../runtime/spawned/services.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import type { StoreReply } from '../replica/store-request.ts';
-import { ActorLocks } from './actor-locks.ts';
+import { ActorLocks, type ActorLocksArgs } from './actor-locks.ts';
 import { StoreClient } from './store-client.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 
 /** How many items of a store watch can be on their way. */
 const watchCredit = 256;
 
-export interface StoreAccessArgs {
+export interface StoreAccessArgs extends ActorLocksArgs {
   readonly replicas: readonly StoreRef[];
 }
 
@@ -42,7 +42,13 @@ export class StoreAccess {
     if (this.#store !== undefined) return this.#store;
     let replicas: readonly StoreRef[] = [];
     this.#host.keep(this.#context.args$.pipe(map((args) => (replicas = args.replicas))));
-    this.#store = new StoreClient(storeConnection(this.#context), storeClock(this.#context), () => replicas);
+    const context = this.#context;
+    this.#store = new StoreClient(
+      storeConnection(context),
+      storeClock(context),
+      () => replicas,
+      context.host?.fullDisks,
+    );
     return this.#store;
   }
 

@@ -10,7 +10,7 @@ import { assert, must } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import { FailoverList } from '../../base/failover-list.ts';
-import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
+import { outageAdvice, timedOutText } from '../../base/wait-messages.ts';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import { actorAt } from '../../runtime/actor/protocol.ts';
 import { traced } from '../../runtime/spawned/call-sites.ts';
@@ -50,14 +50,24 @@ export class StoreClient {
   readonly #connection: StoreConnection;
   readonly #clock: StoreClock;
   readonly #running: () => readonly StoreRef[];
+  readonly #fullDisks: (() => readonly string[]) | undefined;
   readonly #updates: KeyUpdates;
   readonly #replicas = new FailoverList<StoreRef>([]);
 
-  /** `running` returns the replicas that run at the moment. It never returns an empty list. */
-  constructor(connection: StoreConnection, clock: StoreClock, running: () => readonly StoreRef[]) {
+  /**
+   * `running` returns the replicas that run at the moment, which is never an empty list. `fullDisks` returns the
+   * masters whose disks a fault has filled.
+   */
+  constructor(
+    connection: StoreConnection,
+    clock: StoreClock,
+    running: () => readonly StoreRef[],
+    fullDisks?: () => readonly string[],
+  ) {
     this.#connection = connection;
     this.#clock = clock;
     this.#running = running;
+    this.#fullDisks = fullDisks;
     this.#updates = new KeyUpdates(clock);
   }
 
@@ -295,7 +305,7 @@ export class StoreClient {
       if (error.code !== 'deadlineExceeded' && !isTransient(error.code)) throw error;
       const { code, definite } = error;
       const effect = definite || isRead(request) ? '' : ' The request may still take effect.';
-      const why = `${error.message}.${effect} ${majorityAdvice}`;
+      const why = `${error.message}.${effect} ${outageAdvice(this.#fullDisks?.())}`;
       const message = timedOutText(Math.min(timeoutMs, deadline.elapsedMs), awaitedBy(request), why);
       throw new StoreRequestError({ code, definite, message });
     }

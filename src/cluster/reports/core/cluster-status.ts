@@ -100,8 +100,8 @@ export interface ClusterStatus {
    */
   readonly notes?: readonly string[];
   /**
-   * Members and components that are down, paused, partitioned or crash-looping, including through injected faults. The
-   * cluster can be `ready` without them. Absent in the status of earlier versions.
+   * Members and components that are down, paused, partitioned, out of space or crash-looping, including through injected
+   * faults. The cluster can be `ready` without them. Absent in the status of earlier versions.
    */
   readonly problems?: readonly {
     /** What is wrong, such as `node-0 is down`. */

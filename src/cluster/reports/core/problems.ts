@@ -33,12 +33,16 @@ export interface Findings {
   readonly machines: readonly AbsentMachine[];
   /** Masters whose stores a restart does not help. The notes of the status have their remedy. */
   readonly refused: readonly string[];
+  /** Masters whose disks a fault has filled. */
+  readonly fullDisks?: readonly string[];
+  /** Why replicas refuse writes, for lack of space on their disks or in their quota. */
+  readonly fullStores?: readonly { readonly name: string; readonly trouble: string | null }[];
 }
 
 const stateTexts = { down: 'is down', paused: 'is paused', silent: 'is not responding' } as const;
 
 export function problemsOf(findings: Findings): readonly Problem[] {
-  const { members, controllers = [], crashLoops, machines } = findings;
+  const { members, controllers = [], crashLoops, machines, fullDisks = [], fullStores = [] } = findings;
   const byName = new Map(members.map((member) => [member.name, member]));
   const loops = crashLoops.flatMap((loop) => {
     const member = byName.get(memberOf(loop.path));
@@ -49,6 +53,8 @@ export function problemsOf(findings: Findings): readonly Problem[] {
   const looping = new Set(crashLoops.map(({ path }) => path));
   const all = [
     ...loops,
+    ...fullDisks.map(diskProblem),
+    ...fullStores.map(spaceProblem),
     ...members.flatMap((member) => memberProblems(member, findings)),
     ...controllers.map(({ path, state }) =>
       state === 'cutOff' ? cutProblem(`${path} is cut off`) : stateProblem(path, state),
@@ -91,6 +97,24 @@ function stateProblem(target: string, state: keyof typeof stateTexts): Problem {
     description: `${target} ${stateTexts[state]}`,
     remedy: state === 'paused' ? 'Resume it' : 'Restart it',
     commands: [`${state === 'paused' ? 'resume' : 'restart'} ${target}`],
+  };
+}
+
+function diskProblem(master: string): Problem {
+  return {
+    description: `the disk of ${master} is full`,
+    remedy: 'Its writes wait until the fault fullDisk ends',
+    commands: [],
+  };
+}
+
+function spaceProblem({ name, trouble }: NonNullable<Findings['fullStores']>[number]): Problem {
+  // The reason of a replica ends with its remedy.
+  const reason = trouble?.replace(/^.*?refuses writes: /, '') ?? 'free some space';
+  return {
+    description: `${name} refuses writes`,
+    remedy: reason.charAt(0).toUpperCase() + reason.slice(1),
+    commands: [],
   };
 }
 

@@ -4,7 +4,7 @@
  * fail until the disk is opened again.
  */
 import type { Random } from '../../../base/random.ts';
-import { isWithin } from '../../actor/address.ts';
+import { isWithin, memberOf } from '../../actor/address.ts';
 import type { OpenPort, Port } from '../../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../../ports/disk-port.ts';
 
@@ -17,6 +17,11 @@ export interface DiskFault {
   readonly isFull: boolean;
   /** The probability that a write fails, from 0 to 1. */
   readonly failure: number;
+}
+
+/** Returns the members whose disks these faults fill. */
+export function fullDisksOf(faults: readonly DiskFault[]): readonly string[] {
+  return [...new Set(faults.filter(({ isFull }) => isFull).map(({ of }) => memberOf(of)))].sort();
 }
 
 export interface FaultyDiskOptions {
@@ -57,6 +62,11 @@ export class FaultyDisks {
   setFaults(faults: readonly DiskFault[]): void {
     this.#faults = faults;
     for (const disk of this.#open) disk.release();
+  }
+
+  /** Returns the members whose disks are full, on any host. */
+  full(): readonly string[] {
+    return fullDisksOf(this.#faults);
   }
 
   /** Returns a function that opens a disk with these faults. */

@@ -268,6 +268,7 @@ export class Lifecycle {
     return {
       ...kernel.betweenTurns,
       isHeld: () => isPaused() || actorFaults.restMs(path, kernel.clock.now().monotonicMs) > 0,
+      fullDisks: () => this.disks.full(),
       spend: (durationMs) => this.#world.spend?.(durationMs),
       life: this.#world.life,
     };

@@ -76,3 +76,30 @@ test.for(['its remedy', 'time'] as const)(
     expect((await cluster.status()).problems).toEqual([]);
   },
 );
+
+test('full disks are named by the status, and by the writes of programs and actors that time out', async () => {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 1 } });
+  const code = `export default ({ answers$, store }) => answers$('put', () => store.put('a', '1').catch(String));`;
+  const actor = await cluster.spawn('writer', `data:text/javascript,${encodeURIComponent(code)}`);
+  const fault = cluster.faults.run({ steps: [{ fullDisk: ['master-0', 'master-2'], for: '30s' }] });
+  await cluster.sleep(100);
+  const named = 'The disks of master-0, master-2 are full';
+  await expect(cluster.store.put('a', '1')).rejects.toThrow(named);
+  expect(await actor.ask('put', null, { timeoutMs: 10_000 })).toContain(named);
+  const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
+  await expect(cluster.api.create(map, { timeoutMs: 1_000 })).rejects.toThrow(named);
+  const { problems } = await cluster.status();
+  expect(problems).toMatchObject([0, 2].map((index) => ({ description: `the disk of master-${index} is full` })));
+  await fault;
+  await cluster.ready();
+  expect((await cluster.status()).problems).toEqual([]);
+});
+
+test('a store without space is a problem', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, store: { quotaBytes: 2e6 }, simulated: { seed: 1 } });
+  await cluster.store.put('a', 'x'.repeat(950_000));
+  await cluster.store.put('b', 'x'.repeat(950_000));
+  await cluster.sleep(1_000);
+  const remedy = expect.stringMatching(/^The store is full.*raise store.quotaBytes$/);
+  expect((await cluster.status()).problems).toEqual([{ description: 'master-0 refuses writes', remedy, commands: [] }]);
+});
