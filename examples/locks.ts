@@ -2,7 +2,7 @@
  * Four workers share a printer and a count of its pages. They take turns with a lock, even while the leading master
  * dies. They write with their lock, so if a worker had lost it, the store would refuse the write.
  */
-import { Cluster, deleteKey, putKey, valueIs } from 'threemaster';
+import { Cluster, deleteKey, putKey, textOf, valueIs } from 'threemaster';
 
 const cluster = await Cluster.start({ masters: 3, nodes: 0, controllers: [], simulated: { seed: 1 } });
 
@@ -11,6 +11,7 @@ async function print(worker: string, pages: number): Promise<void> {
   try {
     await lock.put('printer/user', worker);
     await cluster.sleep(pages * 100);
+    await lock.update('printer/pages', (count) => String((count ? Number(textOf(count)) : 0) + pages));
     const { succeeded } = await lock.transaction({
       compares: [valueIs('printer/user', worker)],
       success: [putKey('printer/last', `${worker}, ${pages} pages`), deleteKey('printer/user')],

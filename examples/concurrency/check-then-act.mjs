@@ -1,5 +1,5 @@
 // Two clients take turns at a room that holds one guest. Each checks that the room is empty, and then enters it.
-// To mend it, enter with a transaction that compares the key of the room.
+// To fix it, enter with a transaction that compares the key of the room.
 //
 //   npx threemaster lab fuzz examples/concurrency/check-then-act.mjs --failures 1
 import { keys$, never } from 'threemaster/lab';

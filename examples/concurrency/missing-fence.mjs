@@ -1,5 +1,5 @@
 // Clients draw ticket numbers under a lock. A client can lose the lock without noticing, and then writes an old number.
-// To mend it, write with `lock.put`, which the store refuses if the lock is lost.
+// To fix it, use `lock.update`, whose write the store refuses if the lock is lost or the number has changed.
 //
 //   npx threemaster lab fuzz examples/concurrency/missing-fence.mjs --failures 1
 import { textOf } from 'threemaster';
