@@ -46,7 +46,7 @@ export interface ActorHold extends FencedWrites {
 
 export interface HoldOptions {
   /**
-   * The lease TTL: how long an unresponsive holder keeps the lock or leadership. At least 1. Default: ten election
+   * The lease TTL: how long an unresponsive holder keeps the lock or leadership. At least 1. Default: five election
    * timeouts of the store, but at least 2, and longer while the store is slow.
    */
   readonly ttlSeconds?: number;
@@ -56,10 +56,10 @@ const holdOptions = optionsOf({ ttlSeconds: wholeNumber(leaseTtlSecondsMin, leas
 
 /**
  * Returns the default TTL. A holder gives up if no renewal succeeds for two thirds of it, so it must cover a failover
- * of the store, which takes up to two election timeouts, and as many again after each split vote.
+ * of the store, which takes up to two election timeouts.
  */
 function defaultTtlSeconds(electionTimeoutMs: number): number {
-  return Math.max(2, Math.ceil((10 * electionTimeoutMs) / 1_000));
+  return Math.max(2, Math.ceil((5 * electionTimeoutMs) / 1_000));
 }
 
 export interface ActorLocksArgs {
