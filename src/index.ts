@@ -215,7 +215,7 @@ export {
 } from './runtime/spawned/define-actor.ts';
 export { defineActor } from './runtime/spawned/definitions.ts';
 export type { ChildOptions, RestartOptions } from './runtime/spawned/spawn-options.ts';
-export type { HoldOptions } from './store/client/actor-locks.ts';
+export type { ActorLockOptions } from './store/client/actor-locks.ts';
 export type { ValueChange } from './store/client/key-updates.ts';
 export {
   StoreClient,

@@ -160,7 +160,7 @@ const timeAndChance: readonly Ban[] = [
   {
     pattern: /\bnew Date\(|\bDate\.UTC\b/,
     instead: 'src/base/time.ts',
-    allowed: /^src\/(base\/time|runtime\/spawned\/payloads)\.ts$/,
+    allowed: /^src\/(base\/time|runtime\/actor\/payloads)\.ts$/,
   },
   { pattern: /\bMath\.random\b/, instead: 'src/base/random.ts' },
   { pattern: /\brandomUUID\b/, instead: 'src/base/random.ts, or the Entropy port for keys' },
@@ -171,7 +171,9 @@ const timeAndChance: readonly Ban[] = [
 const inputAndOutput: readonly Ban[] = [
   { pattern: /\basync\b(?!Scheduler)|\bawait\b|\bPromise\b/, instead: 'a step or a flow' },
   { pattern: /\bconsole\./, instead: 'a log effect' },
-  { pattern: /\bglobalThis\b|\bprocess\./, instead: 'a port' },
+  // Payloads look up the classes of typed arrays, which depend on the version of Node.js.
+  { pattern: /\bglobalThis\b/, instead: 'a port', allowed: /^src\/runtime\/actor\/payloads\.ts$/ },
+  { pattern: /\bprocess\./, instead: 'a port' },
 ];
 
 function banned({ path, text }: TextFile, bans: readonly Ban[]): string[] {

@@ -1,7 +1,7 @@
 /** The members that a cluster adds to the context of a spawned actor. */
 import type { Observable } from 'rxjs';
 import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
-import type { ActorHold, HoldOptions } from '../../store/client/actor-locks.ts';
+import type { ActorHold, ActorLockOptions } from '../../store/client/actor-locks.ts';
 import type { StoreClient } from '../../store/client/store-client.ts';
 
 /** The handle of a lock or leadership that an actor holds. Its writes are fenced, so they fail once it is lost. */
@@ -28,12 +28,12 @@ export interface ContextServices {
    * Writes through the handle are fenced, so they fail once leadership is lost.
    * `Cluster.winElection` uses the same elections.
    */
-  readonly leadership$: (name: string, options?: HoldOptions) => Observable<ActorLockHandle | null>;
+  readonly leadership$: (name: string, options?: ActorLockOptions) => Observable<ActorLockHandle | null>;
   /**
    * Acquires a lock while subscribed. Emits a handle while this actor holds the lock, and null otherwise. The lock is
    * released when you unsubscribe. `Cluster.acquireLock` uses the same locks.
    */
-  readonly lock$: (name: string, options?: HoldOptions) => Observable<ActorLockHandle | null>;
+  readonly lock$: (name: string, options?: ActorLockOptions) => Observable<ActorLockHandle | null>;
 }
 
 type Members = ContextServices;

@@ -44,7 +44,7 @@ export interface ActorHold extends FencedWrites {
   readonly signal: AbortSignal;
 }
 
-export interface HoldOptions {
+export interface ActorLockOptions {
   /**
    * The lease TTL: how long an unresponsive holder keeps the lock or leadership. At least 1. Default: five election
    * timeouts of the store, but at least 2, and longer while the store is slow.
@@ -52,7 +52,7 @@ export interface HoldOptions {
   readonly ttlSeconds?: number;
 }
 
-const holdOptions = optionsOf({ ttlSeconds: wholeNumber(leaseTtlSecondsMin, leaseTtlSecondsMax) });
+const lockOptions = optionsOf({ ttlSeconds: wholeNumber(leaseTtlSecondsMin, leaseTtlSecondsMax) });
 
 /**
  * Returns the default TTL. A holder gives up if no renewal succeeds for two thirds of it, so it must cover a failover
@@ -105,18 +105,18 @@ export class ActorLocks {
   }
 
   /** Emits the leadership while this actor has it, and null while it does not. */
-  leadership$(name: string, options?: HoldOptions): Observable<ActorHold | null> {
+  leadership$(name: string, options?: ActorLockOptions): Observable<ActorHold | null> {
     return this.#holds$(electionContest(name, this.#context.self.path), options);
   }
 
   /** Emits the lock while this actor has it, and null while it waits. */
-  lock$(name: string, options?: HoldOptions): Observable<ActorHold | null> {
+  lock$(name: string, options?: ActorLockOptions): Observable<ActorHold | null> {
     return this.#holds$(lockContest(name, { waits: true }), options);
   }
 
-  #holds$(contest: Contest, options: HoldOptions | undefined): Observable<ActorHold | null> {
+  #holds$(contest: Contest, options: ActorLockOptions | undefined): Observable<ActorHold | null> {
     return defer(() => {
-      const problem = argumentProblem('options', holdOptions, options);
+      const problem = argumentProblem('options', lockOptions, options);
       if (problem !== null) throw invalidRequest(`${contest.title}: ${problem}`);
       let ending: AbortController | null = null;
       const end = (): void => ending?.abort(new Error(`the ${contest.title} is not held any more`));

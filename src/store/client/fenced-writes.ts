@@ -18,7 +18,7 @@ interface HeldResult {
 export interface FencedWrites {
   /** Writes a key and emits the revision. Fails like `transaction$`. */
   put$(key: string, value: string | Uint8Array): Observable<Revision>;
-  /** Changes the value of a key as `store.update` does, and emits the key as it was written. Fails like `transaction$`. */
+  /** Changes a value as `store.update` does, and emits the key as it was written. Fails like `transaction$`. */
   update$(key: string, change: ValueChange): Observable<KeyValue>;
   /**
    * Runs a transaction at most once, and emits its result. Fails with a StoreRequestError, which has the code

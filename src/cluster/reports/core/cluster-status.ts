@@ -100,7 +100,7 @@ export interface ClusterStatus {
    */
   readonly notes?: readonly string[];
   /**
-   * Members and components that are down, paused, partitioned, out of space or crash-looping, including through injected
+   * Members and components that are down, paused, partitioned, out of space or crash-looping, also through injected
    * faults. The cluster can be `ready` without them. Absent in the status of earlier versions.
    */
   readonly problems?: readonly {
