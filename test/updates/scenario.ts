@@ -42,9 +42,9 @@ export async function runUpdates(cluster: Cluster, run: Run) {
   for (const name of actors) await cluster.spawn(name, new URL('client.ts', import.meta.url), { args: way });
 
   const calls: Call[] = [];
-  let isOver = false;
+  const over = new AbortController();
   const loop = async (pauseMs: number, call: (key: string) => Promise<unknown>): Promise<void> => {
-    while (!isOver) {
+    while (!over.signal.aborted) {
       const done = await call(random.pick(keys));
       if (done) calls.push(done as Call);
       await cluster.sleep(random.integer(1, pauseMs));
@@ -64,7 +64,7 @@ export async function runUpdates(cluster: Cluster, run: Run) {
       ['plain', 'fenced'].map((type) => loop(40, (key) => cluster.actor(name).ask(type, key, { timeoutMs: 60_000 }))),
     ),
   ]);
-  const faults = cluster.faults.run({ seed, steps: drawFaults(random, run) }).finally(() => (isOver = true));
+  const faults = cluster.faults.run({ seed, steps: drawFaults(random, run) }).finally(() => over.abort());
   await Promise.all([clients, faults]);
 
   // Late writes arrive within this time.
