@@ -51,7 +51,7 @@ export const rows: Readonly<Record<string, Row>> = {
     cluster.store.request({ type: 'leaseList' }, 'leases', options),
   ),
   'StoreClient.put': store()(({ cluster }, options) => cluster.store.put('key', 'value', options)),
-  'StoreClient.update': store()(({ cluster }, options) => cluster.store.update('key', () => 'value', options)),
+  'StoreClient.update': store()(({ cluster }, options) => cluster.store.update('updated', () => 'value', options)),
   'StoreClient.delete': store()(({ cluster }, options) => cluster.store.delete('key', options)),
   'StoreClient.transaction': store()(({ cluster }, options) =>
     cluster.store.transaction({ compares: [isAbsent('a')], success: [putKey('a', 'b')], failure: [] }, options),
@@ -129,7 +129,7 @@ export const rows: Readonly<Record<string, Row>> = {
     storeStopped,
   )(({ cluster }, options) => cluster.winElection('c', 'ann', options), { aborted: 'rejects' }),
   'LockHandle.put': store(5_000)(({ locks }) => locks[0].put('key', 'value'), { stopped: lockLost }),
-  'LockHandle.update': store(5_000)(({ locks }) => locks[0].update('key', () => 'value'), { stopped: lockLost }),
+  'LockHandle.update': store(5_000)(({ locks }) => locks[0].update('fenced', () => 'value'), { stopped: lockLost }),
   'LockHandle.transaction': store(5_000)(({ locks }) => locks[0].transaction({ success: [putKey('key', 'value')] }), {
     stopped: lockLost,
   }),

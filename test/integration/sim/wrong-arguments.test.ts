@@ -12,7 +12,7 @@ import { storeCalls } from '../../../src/store/client/store-calls.ts';
 
 /** Errors that say what is wrong, by name. */
 const described = ['StatusError', 'StoreRequestError', 'ClusterOptionsError', 'ArgumentError', 'AskFailedError'];
-const others = ['WaitTimeoutError', 'MembershipError', 'ForkError', 'TextFileError', 'FaultPlanError'];
+const others = ['RecoveryError', 'WaitTimeoutError', 'MembershipError', 'ForkError', 'TextFileError', 'FaultPlanError'];
 /** These have an effect without arguments, wait, or write the file that they are given. */
 const idle = new Set(
   'saveSnapshot settled ready addMaster addNode dashboard fork acquireLock winElection sleep'.split(' '),
