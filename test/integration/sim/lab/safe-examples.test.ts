@@ -55,7 +55,8 @@ test.for(subjects.flatMap((subject) => Object.keys(faults).map((fault) => ({ fau
   async ({ make, request, longMs, fault }) => {
     const step = { when: `any actor sends ${request}`, skip: 2, ...faults[fault](longMs) } as FaultStep;
     const seconds = longMs / 1_000 + 3;
-    const verdict = await stress({ ...make(), seconds, faults: { steps: [step] }, simulated: { seed: 1 } });
+    // With three masters, an actor renews its lease at another one while its write is late.
+    const verdict = await stress({ masters: 3, ...make(), seconds, faults: { steps: [step] }, simulated: { seed: 1 } });
     expect(verdict.outcome, verdict.text).toBe('ok');
     expect(verdict.faults).toMatchObject({ faults: [{ prevented: null }] });
   },
