@@ -10,7 +10,7 @@ import { benchFailover } from './failover.ts';
 import { benchFuzzRate } from './fuzz-rate.ts';
 import { benchIdle } from './idle.ts';
 import { benchLongTurns } from './long-turns.ts';
-import { benchDemoMemory, benchMemory } from './memory.ts';
+import { benchDemoMemory, benchMemory, benchMemoryPlateau } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchIdleNodes, benchPodCost, benchScale } from './scale.ts';
@@ -48,6 +48,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 /** These take so long that they run only if they are named. */
 const onRequest: typeof benchmarks = {
   scale: benchScale,
+  'memory-plateau': benchMemoryPlateau,
   'simulated-pods-memory': benchSimulatedPodsMemory,
   'user-bugs': () => benchUserBugs(names),
 };

@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { type Figure, median } from './statistics.ts';
 
 const program = `
@@ -76,6 +77,24 @@ export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
   const demo = `process.argv.splice(2, 0, 'demo', '--once'); await import('./command.js');`;
   const peakMb = (): number => Number(run(`${atExit} ${demo}`).trim().split('\n').at(-1)) / 1024;
   return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMb)), unit: 'MB' }];
+}
+
+/** Measures the least and the most live memory in each of six simulated hours under load; see steady-load.mjs. */
+export async function benchMemoryPlateau(hours = 6): Promise<Figure[]> {
+  const args = ['benchmarks/steady-load.mjs', pathToFileURL('dist/index.js').href, String(hours * 60)];
+  const lines = execFileSync(process.execPath, ['--expose-gc', ...args], { encoding: 'utf8' })
+    .trim()
+    .split('\n');
+  const samples = lines.map((line) => JSON.parse(line) as { minute: number; heapUsed: number; arrayBuffers: number });
+  return Array.from({ length: hours }, (_, index) => index + 1).flatMap((hour) => {
+    const live = samples
+      .filter(({ minute }) => Math.ceil(minute / 60) === hour)
+      .map(({ heapUsed, arrayBuffers }) => (heapUsed + arrayBuffers) / 1e6);
+    return [
+      { name: `hour ${hour}, at least`, value: Math.min(...live), unit: 'MB' },
+      { name: `hour ${hour}, at most`, value: Math.max(...live), unit: 'MB' },
+    ];
+  });
 }
 
 export async function benchMemory(rounds = 3): Promise<Figure[]> {
