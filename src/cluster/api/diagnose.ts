@@ -12,7 +12,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import type { ApiClient } from './api-client.ts';
 import { remainderOf } from './api-options.ts';
 import type { LogClock } from './pod-log.ts';
-import { describePods, diagnosisMs, isTroubled } from './pod-reports.ts';
+import { describePods, diagnosisMs, isTroubled, readSecretValues } from './pod-reports.ts';
 import { explain } from './why.ts';
 
 /** Resolves with what `why` knows of an object and with the state and logs of its pods, or with undefined. */
@@ -29,7 +29,7 @@ export async function diagnoseObject(
     podsOf(api, object, deadline).catch(() => []),
   ]);
   if (why === null || (why.cause === null && pods.length === 0)) return undefined;
-  return [headlineOf(why), ...(await describePods(api, clock, pods, deadline))].join('\n');
+  return [await headlineOf(why, api, deadline), ...(await describePods(api, clock, pods, deadline))].join('\n');
 }
 
 /** Resolves with lines about the pods that are in trouble. If `orAny` is true, healthy pods stand in for them. */
@@ -41,11 +41,13 @@ export async function diagnosePods(api: ApiClient, clock: LogClock, orAny: boole
   if (first === undefined) return orAny ? describePods(api, clock, pods, deadline) : [];
   const { name, namespace = '' } = first.metadata;
   const why = await explain(api, clock, `pod/${name}`, { namespace, ...remainderOf(deadline) }).catch(() => null);
-  return [...(why === null ? [] : [headlineOf(why)]), ...(await describePods(api, clock, troubled, deadline))];
+  const headline = why === null ? [] : [await headlineOf(why, api, deadline)];
+  return [...headline, ...(await describePods(api, clock, troubled, deadline))];
 }
 
-function headlineOf({ text }: { readonly text: string }): string {
-  return text.slice(0, text.indexOf('\n'));
+/** The status of a container can quote its command, and so the value of a Secret. */
+async function headlineOf({ text }: { readonly text: string }, api: ApiClient, deadline: Deadline): Promise<string> {
+  return (await readSecretValues(api, deadline)).redact(text.slice(0, text.indexOf('\n')));
 }
 
 /** Resolves with the pod itself, or with the pods that a workload or a Service selects. */

@@ -9,9 +9,10 @@ export type ContainerEnd = {
   readonly container: string;
   /**
    * `stopping` and `unhealthy` come when the kubelet begins to stop it, the latter after a failed probe. `stopped`
-   * follows them, `killed` is the end of its whole pod, and `exited` is an end that nobody has asked for.
+   * follows them, `killed` is the end of its whole pod, and `exited` is an end that nobody has asked for. With
+   * `notStarted`, the log has the reason.
    */
-  readonly type: 'stopping' | 'unhealthy' | 'stopped' | 'killed' | 'exited';
+  readonly type: 'stopping' | 'unhealthy' | 'stopped' | 'killed' | 'exited' | 'notStarted';
   /** Null while it runs. */
   readonly exitCode: number | null;
   readonly isOutOfMemory: boolean;

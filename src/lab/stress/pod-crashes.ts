@@ -5,6 +5,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { hasSimulatedContainers } from '../../cluster/options/default-parts.ts';
 import type { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
+import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { ContainerEnd } from '../../kubernetes/protocol/container-end.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
@@ -22,13 +23,14 @@ import {
   lastErrorIn,
   startupMs,
   type TimedEnd,
+  whileServersStart,
 } from './core/crash-rule.ts';
 import type { CheckResult } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { FaultTimes } from './fault-times.ts';
 import { maxWaitMs } from './workload.ts';
 
-/** A container that has ended with an error, or that has failed its liveness or startup probe. */
+/** A container that could not start, has ended with an error, or has failed its liveness or startup probe. */
 export interface PodCrash {
   readonly namespace: string;
   /** The name of the pod, such as `web-0`. */
@@ -93,7 +95,9 @@ export class PodCrashes {
       down.length === 0 || isOver() || this.#judged().some(({ explanation }) => explanation === null);
     const sinceMs = this.#cluster.inspection.clock.trueMs();
     const down = await poll(this.#cluster, () => this.#stillDown(), isFinal, maxWaitMs);
-    if (!isFinal(down)) this.#looping = new Set(down.filter(({ atMs }) => atMs > sinceMs + this.#recoveryMs));
+    if (isFinal(down)) return;
+    const early = this.#earlyCrashes();
+    this.#looping = new Set(down.filter((end) => end.atMs > sinceMs + this.#recoveryMs || early.has(end)));
   }
 
   /** Resolves with the violations, and with a count of each kind of crash that has an explanation. */
@@ -115,7 +119,8 @@ export class PodCrashes {
         continue;
       }
       const pod = podName(end.namespace, end.pod);
-      const how = `${isLooping ? 'keeps crashing after the last fault, and ' : ''}${howOf(end)}`;
+      const since = explanation === whileServersStart ? 'never came up' : 'keeps crashing after the last fault';
+      const how = `${isLooping ? `${since}, and ` : ''}${howOf(end)}`;
       const text = [`${pod}, container ${end.container}, ${how}${head === undefined ? '' : `: ${head}`}`, ...stack];
       const sight = { atMs: end.atMs, names: [pod, end.container], source: sourceOf({ stack: end.error }) };
       invariant.note(text.join('\n'), sight);
@@ -128,8 +133,13 @@ export class PodCrashes {
     return judgeCrashes({ ends: this.#ends, faultsMs, loadMs: this.#loadMs, recoveryMs: this.#recoveryMs });
   }
 
+  /** Returns the crashes that only the order of the starts explains. */
+  #earlyCrashes(): ReadonlySet<TimedEnd> {
+    return new Set(this.#judged().flatMap(({ end, explanation }) => (explanation === whileServersStart ? end : [])));
+  }
+
   #timed(reported: ContainerEnd): TimedEnd {
-    const error = lastErrorIn(reported.log);
+    const error = reported.type === 'notStarted' ? reported.log : lastErrorIn(reported.log);
     const atMs = this.#cluster.inspection.clock.trueMs();
     const end = { ...reported, atMs, error, network: networkOutcomeInLog(error) };
     return { ...end, ruling: isCrash(end) ? this.#rulingOn(reported) : undefined };
@@ -155,21 +165,33 @@ export class PodCrashes {
     if (awaited.length === 0) return [];
     const listed = await attempt(() => observer.api.list<Pod>('pods', { namespace: '' }));
     if (listed.type !== 'done') return awaited;
+    const early = this.#earlyCrashes();
     return awaited.filter((end) => {
       const { status, spec } =
         listed.value.find(({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace) ?? {};
       const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
       const state = statuses.find(({ name }) => name === end.container)?.state;
+      if (status?.phase === 'Failed' && early.has(end)) return !listed.value.some((pod) => succeeds(pod, end));
       const isOver = isTerminalPhase(status?.phase) || state?.terminated?.exitCode === 0;
       if (state === undefined || isOver || spec?.restartPolicy === 'Never') return false;
       // A status lags behind a crash, and its start time is rounded down to a second.
       const upMs = clock.wallMs() - Date.parse(state.running?.startedAt ?? '') - 1_000;
-      return !(Math.min(upMs, clock.trueMs() - end.atMs) >= startupMs);
+      // A container that has crashed several times must outlive its last attempt.
+      const isRepeated = failures.filter((other) => isCrash(other) && keyOf(other) === keyOf(end)).length > 1;
+      return !(Math.min(upMs, clock.trueMs() - end.atMs) >= startupMs + (isRepeated ? end.uptimeMs : 0));
     });
   }
 }
 
+/** Returns whether a pod has taken over from one that has failed, as the next pod of a Job does. */
+function succeeds(pod: Pod, failed: TimedEnd): boolean {
+  const hasContainer = containersOf(pod).some(({ name }) => name === failed.container);
+  const works = pod.status?.phase === 'Running' || pod.status?.phase === 'Succeeded';
+  return pod.metadata.namespace === failed.namespace && hasContainer && works;
+}
+
 function howOf({ type, exitCode, isOutOfMemory }: TimedEnd): string {
+  if (type === 'notStarted') return 'could not start';
   if (type === 'unhealthy') return 'failed its liveness or startup probe';
   return isOutOfMemory ? 'ran out of memory' : `exited with code ${exitCode}`;
 }

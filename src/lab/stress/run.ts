@@ -120,12 +120,12 @@ export class StressRun {
       // A crash can be the cause of the violation that has ended the run.
       if (!this.#hasEnded || crashes.some(({ outcome }) => outcome === 'violated')) this.#findings.push(...crashes);
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
-      this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
       return result;
     });
     const report = await judging.finally(() =>
       this.#options.teardown === undefined ? this.#close() : this.#tearDown(),
     );
+    this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
     const verdict = verdictOf({
       seed: this.#seed,
       profile: this.#cluster.inspection.options.profile,

@@ -35,23 +35,25 @@ export const startupMs = 2_000;
 /** A fault excuses a programming error only if that follows it at once. */
 const reactionMs = 1_000;
 
-const errorHead = /^(?:Uncaught )?[\w$.]*(?:Error|Exception)\b[^\n]*/gm;
-const programmingError = /^(?:Uncaught )?(?:Type|Reference|Range|Syntax|Assertion)Error\b/;
+export const whileServersStart = 'while its servers were starting';
+
+/** Matches a line up to the name of an error, such as a logger's prefix. Causes and stack frames are indented. */
+const beforeError = /^(?!\s)[^\n]*?(?=\b\w*(?:Error|Exception)(?::| \[|\]|$))/gm;
+const programmingError = /^[^\n]*?\b(?:Type|Reference|Range|Syntax|Assertion)Error\b/;
 const lastLinesMax = 3;
 const uncaughtExitCode = 1;
 
 /** Returns the last error of a log with all that follows it, or else its last lines. */
 export function lastErrorIn(log: string): string {
-  const head = [...log.matchAll(errorHead)].at(-1);
-  return (
-    head === undefined ? log.trimEnd().split('\n').slice(-lastLinesMax).join('\n') : log.slice(head.index)
-  ).trim();
+  const prefix = [...log.matchAll(beforeError)].at(-1);
+  if (prefix === undefined) return log.trimEnd().split('\n').slice(-lastLinesMax).join('\n').trim();
+  return log.slice(prefix.index + prefix[0].length).trim();
 }
 
 /** A program may exit as it likes when it is told to stop, but not of a programming error. */
 export function isCrash(end: Omit<TimedEnd, 'ruling'>): boolean {
   if (end.type === 'stopped') return end.exitCode === uncaughtExitCode && isProgrammingError(end);
-  return end.type === 'unhealthy' || (end.type === 'exited' && end.exitCode !== 0);
+  return end.type === 'unhealthy' || end.type === 'notStarted' || (end.type === 'exited' && end.exitCode !== 0);
 }
 
 export function keyOf({ namespace, pod, container }: ContainerEnd): string {
@@ -75,11 +77,12 @@ function explanationOf(end: TimedEnd, outages: readonly TimedEnd[], history: Cra
   const { faultsMs, loadMs, recoveryMs } = history;
   const follows = (atMs: number, withinMs: number): boolean =>
     atMs - eventSlackMs <= end.atMs && end.atMs <= atMs + withinMs;
-  // A broken connection can take minutes to time out.
-  const graceMs = end.network !== undefined ? Infinity : isProgrammingError(end) ? reactionMs : recoveryMs;
-  if (faultsMs.some((atMs) => follows(atMs, graceMs))) return 'during or after a fault';
+  const graceMs = isProgrammingError(end) ? reactionMs : recoveryMs;
+  // A broken connection can take minutes to time out, but only a process that has met the fault can have one.
+  const lifeMs = end.network === undefined ? 0 : end.uptimeMs;
+  if (faultsMs.some((atMs) => follows(atMs, graceMs + lifeMs))) return 'during or after a fault';
   if (isProgrammingError(end)) return null;
-  if (end.network === 'refused' && end.atMs <= loadMs + recoveryMs) return 'while its servers were starting';
+  if (end.network === 'refused' && end.atMs <= loadMs + recoveryMs) return whileServersStart;
   // A planned stop, as in a rollout, explains only a broken connection. Replicas do not explain each other's bugs.
   const harms = (other: TimedEnd): boolean =>
     end.network === undefined ? other.container !== end.container && isCrash(other) : keyOf(other) !== keyOf(end);
@@ -91,5 +94,6 @@ function explanationOf(end: TimedEnd, outages: readonly TimedEnd[], history: Cra
 }
 
 function isProgrammingError({ type, error, network }: Omit<TimedEnd, 'ruling'>): boolean {
+  if (type === 'notStarted') return true;
   return type !== 'unhealthy' && network === undefined && programmingError.test(error);
 }

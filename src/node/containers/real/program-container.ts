@@ -23,6 +23,7 @@ export interface ProgramEnd {
 }
 
 export const killedExitCode = 137;
+export const startErrorExitCode = 128;
 
 /** With FallbackToLogsOnError, this number of last log lines becomes the termination message. */
 const fallbackLinesMax = 80;

@@ -23,7 +23,7 @@ import type { RequestOf } from '../../../runtime/actor/protocol.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { containerFilesOf } from '../../kubelet/pod/pod-files.ts';
 import { type Completion, type PortCalls, toPort } from './port-calls.ts';
-import { killedExitCode, ProgramContainer } from './program-container.ts';
+import { killedExitCode, ProgramContainer, startErrorExitCode } from './program-container.ts';
 import { done, failure, reply } from './replies.ts';
 import { StartQueue } from './start-queue.ts';
 
@@ -369,6 +369,7 @@ export class ProgramContainers {
     if (container === undefined) return false;
     container.program = 0;
     this.#byProgram.delete(program);
+    this.#report(container, 'notStarted', { exitCode: startErrorExitCode, log: message });
     for (const request of this.#starting.get(program) ?? []) this.#fail(request, 'startFailed', message);
     this.#settle(program);
     this.#finish(container.id);
@@ -409,8 +410,8 @@ export class ProgramContainers {
     this.#finish(container.id);
   }
 
-  #report(container: ProgramContainer, type: ContainerEnd['type']): void {
-    const fields = container.endReport(type, this.sandboxOf(container), this.#context.now().wallMs);
+  #report(container: ProgramContainer, type: ContainerEnd['type'], known: Partial<ContainerEnd> = {}): void {
+    const fields = { ...container.endReport(type, this.sandboxOf(container), this.#context.now().wallMs), ...known };
     this.#context.push([{ type: 'log', level: 'debug', message: containerEndMessage, fields }]);
   }
 

@@ -122,3 +122,46 @@ test('classifyCrash lets a pod fail on purpose, and its own mistakes are reporte
   expect(seen[0]).toEqual({ namespace: 'default', pod: 'flaky', container: 'flaky', exitCode: 2, log: 'on purpose\n' });
   expect((await run(modules, { setup, classifyCrash: () => true })).details).toMatch(/classifyCrash failed.*true/);
 });
+
+test('a container that cannot start is a violation, also if nobody waits for it', async () => {
+  const setup = (cluster: Cluster) =>
+    cluster
+      .apply(service('job', { command: ['sh', '-c', 'node job.mjs && echo done'] }))
+      .then(() => deploy(cluster, 'web'));
+  const { details } = await run({ web: server(), job: '' }, { setup });
+  expect(details).toMatch(/pod\/job, container job, could not start: .*&&/);
+});
+
+test.each([
+  ['a prefix', `console.error('fatal:', error)`],
+  ['JSON', `console.log(JSON.stringify({ level: 60, err: { type: error.name, stack: error.stack } }))`],
+])('a TypeError that is logged with %s is not excused by an earlier fault', async (_, log) => {
+  const handler = `process.on('uncaughtException', (error) => { ${log}; process.exit(1); })`;
+  const faults = { steps: [{ at: '200ms', pause: 'master-0', for: '100ms' }] };
+  const { details } = await run({ web: server(`if (count === 16) ${typeError}`, handler) }, { faults, seconds: 4 });
+  expect(details).toMatch(/exited with code 1: TypeError: Cannot read/);
+});
+
+test('a slow crash loop with a network error is not excused by the kill that has begun it', async () => {
+  const web = server('', atRestarts(`setTimeout(() => fetch('http://127.0.0.1:81'), 5_000)`));
+  const { verdict, details } = await run({ web }, { faults: killWeb, seconds: 12 });
+  expect(verdict.outcome, verdict.text).toBe('violated');
+  expect(details).toMatch(/fetch failed/);
+});
+
+test('a pod that never reaches its server is a violation', async () => {
+  const setup = (cluster: Cluster) =>
+    cluster.apply(service('job', {}, { restartPolicy: 'Never' })).then(() => deploy(cluster, 'web'));
+  const { details } = await run({ web: server(), job: `await fetch('http://misspelt')` }, { setup });
+  expect(details).toMatch(/pod\/job, container job, never came up, and exited with code 1: TypeError: fetch failed/);
+});
+
+test('an uncaught error during teardown is a violation', async () => {
+  const teardown = (cluster: Cluster) => {
+    setTimeout(() => undefined.total);
+    return cluster.sleep(10);
+  };
+  const { verdict } = await run({ web: server() }, { teardown });
+  expect(verdict.outcome).toBe('violated');
+  expect(verdict.text).toMatch(/TypeError/);
+});
