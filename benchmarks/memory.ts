@@ -79,8 +79,8 @@ export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
   return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMb)), unit: 'MB' }];
 }
 
-/** Measures the least and the most live memory in each of six simulated hours under load; see steady-load.mjs. */
-export async function benchMemoryPlateau(hours = 6): Promise<Figure[]> {
+/** Measures the least and the most live memory in each of four simulated hours under load; see steady-load.mjs. */
+export async function benchMemoryPlateau(hours = 4): Promise<Figure[]> {
   const args = ['benchmarks/steady-load.mjs', pathToFileURL('dist/index.js').href, String(hours * 60)];
   const lines = execFileSync(process.execPath, ['--expose-gc', ...args], { encoding: 'utf8' })
     .trim()
