@@ -90,3 +90,19 @@ test('a transaction needs no failure branch', async () => {
   const take = () => cluster.store.transaction({ compares: [isAbsent('key')], success: [putKey('key', 'ann')] });
   expect([await take(), await take()]).toMatchObject([{ succeeded: true }, { succeeded: false, results: [] }]);
 });
+
+test('a change that never ends times out, and does not hold up the later updates of its key', async () => {
+  await using cluster = await start();
+  const { store } = cluster;
+  let calls = 0;
+  const hanging = store.update('key', async () => {
+    if (++calls > 1) return new Promise<never>(() => {});
+    await store.put('key', '1');
+    return 'stale';
+  });
+  const failure = hanging.catch((error) => error);
+  await cluster.sleep(6_000);
+  expect(await failure).toMatchObject({ name: 'StoreRequestError', definite: true });
+  await Promise.all([1, 2, 3].map(() => store.update('key', increment)));
+  expect(await valueOf(cluster)).toBe('4');
+});

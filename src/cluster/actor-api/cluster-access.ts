@@ -33,8 +33,9 @@ export const openClusterAccess: OpenServices = (context, host) => {
       return access.stored.store;
     },
     leads$: (name) => traced(() => access.leads$(name)),
-    leadership$: (name, options) => traced(() => access.withApi$(access.stored.locks.leadership$(name, options))),
-    lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, options))),
+    leadership$: (name, options) =>
+      traced(() => access.withApi$(access.stored.locks.leadership$(name, withoutIndex(options)))),
+    lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, withoutIndex(options)))),
   };
   return { members, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
 };
@@ -115,4 +116,9 @@ class ClusterAccess {
     this.#host.keep(connection.upkeep$);
     return connection;
   }
+}
+
+/** `mergeMap(lock$)` passes an index as the second argument. */
+function withoutIndex<Options>(options: Options | number): Options | undefined {
+  return typeof options === 'number' ? undefined : options;
 }

@@ -18,7 +18,7 @@ export interface ContextServices {
   readonly store: StoreClient;
   /**
    * Campaigns in an election while subscribed, and emits whether this actor is the leader, starting with `false`.
-   * `Cluster.winElection` uses the same elections. While this actor leads, all its writes through `api` are fenced: if
+   * `Cluster.winElection` uses the same elections. A number as `options`, such as the index of `mergeMap`, is ignored. While this actor leads, all its writes through `api` are fenced: if
    * it has lost leadership without noticing, they fail with a Conflict.
    * @deprecated Use `leadership$`, and write with the `api` of the leadership.
    */
@@ -26,14 +26,14 @@ export interface ContextServices {
   /**
    * Campaigns in an election while subscribed. Emits a handle while this actor is the leader, and null otherwise.
    * Writes through the handle are fenced, so they fail once leadership is lost.
-   * `Cluster.winElection` uses the same elections.
+   * `Cluster.winElection` uses the same elections. A number as `options`, such as the index of `mergeMap`, is ignored.
    */
-  readonly leadership$: (name: string, options?: ActorLockOptions) => Observable<ActorLockHandle | null>;
+  readonly leadership$: (name: string, options?: ActorLockOptions | number) => Observable<ActorLockHandle | null>;
   /**
    * Acquires a lock while subscribed. Emits a handle while this actor holds the lock, and null otherwise. The lock is
-   * released when you unsubscribe. `Cluster.acquireLock` uses the same locks.
+   * released when you unsubscribe. `Cluster.acquireLock` uses the same locks. `options` is as for `leadership$`.
    */
-  readonly lock$: (name: string, options?: ActorLockOptions) => Observable<ActorLockHandle | null>;
+  readonly lock$: (name: string, options?: ActorLockOptions | number) => Observable<ActorLockHandle | null>;
 }
 
 type Members = ContextServices;

@@ -18,16 +18,33 @@ export class SecretValues {
   add({ data, stringData }: SecretData): void {
     const plain = [
       ...Object.values(stringData ?? {}).map(String),
-      ...Object.values(data ?? {}).map((encoded) => utf8Text(decodeBase64(String(encoded)))),
+      ...Object.values(data ?? {}).flatMap((encoded) => textsOf(String(encoded))),
     ];
     for (const value of plain.filter((each) => each.trim().length >= lengthMin))
       for (const form of formsOf(value)) this.#values.add(form);
+  }
+
+  /** Takes the values from a request to an API server, if it writes a Secret. */
+  addFromRequest(request: unknown): void {
+    const { resource, body } = (request ?? {}) as { resource?: string; body?: { bytes?: Uint8Array } };
+    if (resource !== 'secrets' || body?.bytes === undefined) return;
+    try {
+      this.add(JSON.parse(utf8Text(body.bytes)) ?? {});
+    } catch {
+      // Only JSON is read.
+    }
   }
 
   redact(text: string): string {
     const longestFirst = [...this.#values].sort((one, other) => other.length - one.length);
     return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
   }
+}
+
+/** A binary value does not survive the decoding as text, so its base64 counts as a value too. */
+function textsOf(encoded: string): readonly string[] {
+  const text = utf8Text(decodeBase64(encoded));
+  return text.includes('\uFFFD') ? [text, encoded] : [text];
 }
 
 function formsOf(value: string): readonly string[] {

@@ -3,13 +3,13 @@
 import { randomInt } from 'node:crypto';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import { etcdOnlyAccess } from '../../cluster/topology/etcd-only-access.ts';
 import type { Backend, MachineParts } from '../../cluster/lifecycle/backend.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
 import type { CheckedOptions } from '../../cluster/options/options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import { etcdUrls } from '../../cluster/topology/etcd-api.ts';
+import { etcdOnlyAccess } from '../../cluster/topology/etcd-only-access.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 import { MemberList } from '../../cluster/topology/member-list.ts';
 import { balancerPath, machineOf, ownThread, registryPath } from '../../cluster/topology/names.ts';

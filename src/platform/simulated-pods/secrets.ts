@@ -1,7 +1,5 @@
 /** Keeps the values of Secrets and tokens out of traces, wherever a pod sends or logs them. */
-import { utf8Text } from '../../base/bytes.ts';
 import { SecretValues } from '../../kubernetes/api/secret-values.ts';
-import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
 import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 
@@ -10,9 +8,7 @@ export { redacted } from '../../kubernetes/api/redaction.ts';
 export class Secrets extends SecretValues {
   /** Must be called with each message. */
   readonly learn = ({ envelope }: SentMessage): void => {
-    const request = envelope[0] === operation.ask ? envelope[6].request : null;
-    const { resource, body } = (request ?? {}) as Partial<ResourceRequest>;
-    if (resource === 'secrets' && body?.bytes !== undefined) this.add(parsed(utf8Text(body.bytes)) ?? {});
+    if (envelope[0] === operation.ask) this.addFromRequest(envelope[6].request);
   };
 
   /** Returns a copy of plain data in which each string is redacted. */

@@ -16,7 +16,10 @@ type Field = readonly [name: string, encoded: unknown];
 
 /** Causes can form a circle. */
 const causesMax = 8;
-/** A field can hold the error of another actor, so errors would otherwise double with each actor that they pass. */
+/**
+ * For all fields of an error together. A field can hold the error of another actor, so errors would otherwise double
+ * with each actor that they pass.
+ */
 const fieldBytesMax = 64 * 1024;
 const describedFields: ReadonlySet<string> = new Set(['name', 'message', 'stack', 'cause']);
 
@@ -25,7 +28,10 @@ export function describeError(error: unknown, causes = causesMax): ThrownError {
   if (typeof error !== 'object' || error === null) return { name: 'Error', message: String(error), stack: '' };
   const { name, message, stack, cause, code } = error as Readonly<Record<string, unknown>>;
   const hasCode = typeof code === 'string' || typeof code === 'number';
-  const fields = fieldNamesOf(error).flatMap((key) => (key === 'code' && hasCode ? [] : encodeField(error, key)));
+  const fields = encodeFields(
+    error,
+    fieldNamesOf(error).filter((key) => key !== 'code' || !hasCode),
+  );
   return {
     name: typeof name === 'string' ? name : 'Error',
     message: typeof message === 'string' ? message : textOf(error),
@@ -53,14 +59,20 @@ function fieldNamesOf(error: object): readonly string[] {
   return error instanceof AggregateError && !names.includes('errors') ? [...names, 'errors'] : names;
 }
 
-function encodeField(error: object, key: string): readonly Field[] {
-  try {
-    const encoded = encodePayload(Reflect.get(error, key), key);
-    return payloadBytes(encoded) > fieldBytesMax ? [] : [[key, encoded]];
-  } catch {
-    // A function or a socket in an error must not hide the error.
-    return [];
-  }
+function encodeFields(error: object, keys: readonly string[]): readonly Field[] {
+  let bytesLeft = fieldBytesMax;
+  return keys.flatMap((key): readonly Field[] => {
+    try {
+      const encoded = encodePayload(Reflect.get(error, key), key);
+      const bytes = key.length + payloadBytes(encoded);
+      if (bytes > bytesLeft) return [];
+      bytesLeft -= bytes;
+      return [[key, encoded]];
+    } catch {
+      // A function or a socket in an error must not hide the error.
+      return [];
+    }
+  });
 }
 
 function textOf(thrown: object): string {

@@ -36,6 +36,8 @@ type Outcome =
   | { readonly type: 'done'; readonly written: KeyValue | null }
   | { readonly type: 'conflict'; readonly found: KeyValue | undefined };
 
+const late = Symbol('late');
+
 /** The updates of one client. */
 export class KeyUpdates {
   readonly #clock: StoreClock;
@@ -51,7 +53,7 @@ export class KeyUpdates {
 
   /** Resolves with the key as it was written, or with null if a fence has refused the write. */
   async run(update: KeyUpdate): Promise<KeyValue | null> {
-    const attempts = new Attempts(update, new Deadline(this.#clock, update.timeoutMs));
+    const attempts = new Attempts(update, this.#clock, new Deadline(this.#clock, update.timeoutMs));
     const first = await attempts.write(await attempts.read());
     if (first.type === 'done') return first.written;
     return this.#afterOthers(update.key, attempts.deadline, async () => {
@@ -64,11 +66,7 @@ export class KeyUpdates {
   /** Calls `run` when the earlier retries of the key have ended, or at the deadline. */
   #afterOthers<Result>(key: string, deadline: Deadline, run: () => Promise<Result>): Promise<Result> {
     const ahead = this.#retries.get(key) ?? Promise.resolve();
-    const result = new Promise<void>((resolve) => {
-      const { remainingMs } = deadline;
-      const cancel = remainingMs === Infinity ? null : this.#clock.after(Math.ceil(remainingMs), resolve);
-      void ahead.then(() => resolve(cancel?.()));
-    }).then(run);
+    const result = this.#clock.drive(untilDeadline(ahead, deadline, this.#clock)).then(run);
     const end: Promise<void> = Promise.allSettled([ahead, result]).then(() => {
       if (this.#retries.get(key) === end) this.#retries.delete(key);
     });
@@ -81,10 +79,12 @@ export class KeyUpdates {
 class Attempts {
   readonly deadline: Deadline;
   readonly #update: KeyUpdate;
+  readonly #clock: StoreClock;
   #conflicts = 0;
 
-  constructor(update: KeyUpdate, deadline: Deadline) {
+  constructor(update: KeyUpdate, clock: StoreClock, deadline: Deadline) {
     this.#update = update;
+    this.#clock = clock;
     this.deadline = deadline;
   }
 
@@ -100,11 +100,11 @@ class Attempts {
 
   /** Writes the change of `found`, unless the key has changed since. */
   async write(found: KeyValue | undefined): Promise<Outcome> {
-    const { key, change, write } = this.#update;
+    const { key, write } = this.#update;
     const range = singleKey(key);
     // A missing key has the revision 0. One that was deleted and created again has a higher revision than before.
     const isUnchanged = { type: 'modRevision', range, operator: '=', operand: found?.modRevision ?? 0 } as const;
-    const value = bytesOf(await change(found));
+    const value = bytesOf(await this.#changed(found));
     const put = putOperation(key, value, { ignoreLease: found !== undefined });
     const read = { type: 'range', query: rangeQuery(range) } as const;
     const reply = await write({ compares: [isUnchanged], success: [put], failure: [read] }, this.#remainingMs());
@@ -120,6 +120,15 @@ class Attempts {
     return { type: 'conflict', found: result.range.keyValues[0] };
   }
 
+  /** A change that never ends would also hold up the later updates of its key. */
+  async #changed(found: KeyValue | undefined): Promise<unknown> {
+    const changing = this.#update.change(found);
+    if (typeof changing === 'string' || changing instanceof Uint8Array) return changing;
+    const value = await untilDeadline(Promise.resolve(changing), this.deadline, this.#clock);
+    if (value === late) throw this.#timedOut();
+    return value;
+  }
+
   #remainingMs(): number {
     if (this.deadline.hasPassed) throw this.#timedOut();
     return this.deadline.remainingMs;
@@ -132,6 +141,18 @@ class Attempts {
     const message = timedOutText(this.deadline.timeoutMs, `an update of the key ${shown(this.#update.key)}`, why);
     return new StoreRequestError({ code: isContended ? 'conflict' : 'timeout', definite: true, message });
   }
+}
+
+/** Settles as `work` does, or resolves with `late` at the deadline. */
+function untilDeadline<Result>(
+  work: Promise<Result>,
+  { remainingMs }: Deadline,
+  clock: StoreClock,
+): Promise<Result | typeof late> {
+  return new Promise((resolve, reject) => {
+    const cancel = remainingMs === Infinity ? null : clock.after(Math.ceil(remainingMs), () => resolve(late));
+    void work.then(resolve, reject).finally(cancel);
+  });
 }
 
 function bytesOf(value: unknown): Uint8Array {

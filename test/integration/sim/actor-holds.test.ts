@@ -123,7 +123,8 @@ test.each(['lock$', 'leadership$'])('the ttlSeconds of %s say how long a paused 
   const spawn = (name: string, options: unknown) => cluster.spawn(name, observer, { args: [call, options] });
   const first = await spawn('first', { ttlSeconds: 8 });
   await cluster.sleep(500);
-  const second = await spawn('second', {});
+  // `mergeMap(lock$)` passes an index instead of options.
+  const second = await spawn('second', 0);
   await first.pause();
   await cluster.sleep(7_000);
   expect(await second.ask('held')).toEqual([false]);

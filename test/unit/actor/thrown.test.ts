@@ -19,6 +19,11 @@ test('an error keeps the fields that can be cloned, also in its cause', () => {
   expect(arrived(new AggregateError([new Error('first')]))).toMatchObject({ errors: [{ message: 'first' }] });
 });
 
+test('all fields together have a limit', () => {
+  const fields = Object.fromEntries(Array.from({ length: 400 }, (_, index) => [`field${index}`, 'x'.repeat(60_000)]));
+  expect(encodedLength(describeError(Object.assign(new Error('large'), fields)))).toBeLessThan(100_000);
+});
+
 test.for([
   [{ status: 404 }, '{"status":404}', { status: 404 }],
   [{ message: 'gone', status: 410 }, 'gone', { status: 410 }],

@@ -28,6 +28,7 @@ import { apiRequestIn, describe } from './messages/describe.ts';
 import { PayloadAbridger } from './messages/payload-abridger.ts';
 import { ActorName } from './messages/payload-tree.ts';
 import { ofTraffic } from './messages/pod-messages.ts';
+import { StoredSecrets } from './messages/stored-secrets.ts';
 import { clientPath, displayNameOf, isStore, isUser, pathOfTarget, programPath } from './participants.ts';
 import { withMasterNames } from './replica-names.ts';
 import type { CallFailure, Description, Part, RunEvent, RunMessage, RunRecord } from './run-message.ts';
@@ -56,6 +57,7 @@ export class MessageLog extends Recorder {
   readonly delays = new Map<string, (readonly [atMs: number, delayMs: number])[]>();
   readonly #messages: RunMessage[] = [];
   readonly #callers = new CallerLog();
+  readonly #secrets = new StoredSecrets();
   readonly #abridger = new PayloadAbridger();
   /** The calls that clients have made and not yet passed to their actor, by their bodies. */
   readonly #clientCalls = new WeakMap<object, Attempt>();
@@ -157,7 +159,8 @@ export class MessageLog extends Recorder {
     const decided = super.sends(message, planned);
     const { number, atMs, thread, peer, to, envelope } = message;
     const query = this.#requestOf(message);
-    const { type, parts, reason, leadsTerm } = this.#describe(message, query?.body ?? null);
+    const { type, parts: unredacted, reason, leadsTerm } = this.#describe(message, query?.body ?? null);
+    const parts = this.#secrets.take(message, unredacted);
     if (query !== null && hadNoEffect(envelope)) this.#forgetAttempt(query);
     if (query !== null && isStore(message.from)) this.#versions.takeResponse(number, envelope, query.body);
     const repeats = parts[0]?.type === 'write' ? this.#addAttempt(message) : undefined;

@@ -1,10 +1,14 @@
 /** Simulated pods and the clients of a test use the store through etcd's API, and the lab sees their requests. */
 import { once } from 'node:events';
 import { connect } from 'node:http2';
+import { createRequire } from 'node:module';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Random } from '../../../../src/base/random.ts';
 import { Cluster } from '../../../../src/index.ts';
+import { drawIncidents } from '../../../../src/lab/fuzz/core/service-faults.ts';
 import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
 import { Client } from '../../../external/etcd/differential/client.ts';
 import { testPodEtcd } from '../../../pod-etcd.ts';
@@ -94,14 +98,51 @@ test('a trigger names a request to etcd, and the trace has its keys and results'
   expect(run.messages.map(({ type }) => type)).toEqual(expect.arrayContaining(['etcd Put tickets', 'etcd LeaseGrant']));
 });
 
+test('a trace has no value of a Secret that a client writes to etcd or reads from it', async () => {
+  const binary = Buffer.from([0xff, 0xfe, 1, 2, 3, 4, 5, 6, 0xc0]).toString('base64');
+  const folder = temporaryProject({
+    'test.mjs': `import { Etcd3 } from '${pathToFileURL(createRequire(import.meta.url).resolve('etcd3'))}';
+      let etcd;
+      export default {
+        masters: 3, nodes: 0, serveEtcd: true,
+        async setup(cluster) {
+          etcd = new Etcd3({ hosts: cluster.access.etcd.endpoints });
+          const data = { pin: btoa('swordfish'.repeat(12)), key: '${binary}' };
+          await cluster.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'pin' }, data });
+          await etcd.put('copy').value('swordfish'.repeat(12));
+        },
+        workloads: [{ rate: 2, run: () => Promise.all([etcd.get('copy').exec(), etcd.getAll().prefix('/registry/secrets').exec()]) }],
+        check() { throw new Error('planted'); },
+        teardown: () => etcd.close(),
+      };`,
+  });
+  const failureFile = join(folder, 'failure.json');
+  await stress({ module: join(folder, 'test.mjs'), simulated: { seed: 1 }, seconds: 1, failureFile });
+  using run = await replay(failureFile);
+  expect(run.about('copy').text).toMatch(/master-\d\/store +put copy <redacted>/);
+  for (const secret of ['swordfish', btoa('swordfish'), binary])
+    expect(JSON.stringify(run.messages)).not.toContain(secret);
+});
+
+test('the incidents of a service with etcd kill, pause and isolate masters, also all at once', () => {
+  const services = { pods: [{ name: 'pod/a', node: 'node-0' }], clients: [], requests: [], etcdMasters: ['master-1'] };
+  const random = new Random(1);
+  const steps = Array.from({ length: 100 }, (_, number) => drawIncidents(services, number, 8_000, random)).flat();
+  for (const fault of ['kill', 'pause', 'isolate'])
+    expect(steps.map((step) => step[fault])).toEqual(
+      expect.arrayContaining(['leader', 'master-1', 'majority of masters']),
+    );
+  expect(steps).toContainEqual(expect.objectContaining({ kill: 'every master' }));
+});
+
 test('fuzz finds the write without a fencing token', async () => {
   const report = await fuzz(module, { seed: 1, runs: 100, failuresMax: 1, threads: 1, folder: temporaryProject({}) });
   expect(report.text).toMatch(/ticket-\d+ was issued twice/);
 });
 
-test('with the token, fuzz stays quiet while it kills, pauses and isolates masters', async () => {
+test('with the token, fuzz stays quiet', async () => {
   vi.stubEnv('FENCED', 'yes');
   onTestFinished(() => void vi.unstubAllEnvs());
   const report = await fuzz(module, { seed: 1, runs: 25, threads: 1, folder: temporaryProject({}) });
-  expect(report.failures, report.text).toEqual([]);
+  expect(report, report.text).toMatchObject({ failures: [], undecided: [], runs: 25 });
 });

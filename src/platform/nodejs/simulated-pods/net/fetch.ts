@@ -43,8 +43,18 @@ export function simulateFetch(): readonly Restore[] {
   ];
 }
 
+/** With Node.js 24, a network error would have no stack, whereas the real one shows who has awaited the call. */
+async function fetch(network: ProcessNetwork, args: unknown[]): Promise<unknown> {
+  try {
+    return await request(network, args);
+  } catch (error) {
+    if (error instanceof TypeError && !error.stack?.includes('\n    at ')) Error.captureStackTrace(error);
+    throw error;
+  }
+}
+
 /** The clients of a test share an instance, but each has its own connections, so that its faults reach them. */
-function fetch(network: ProcessNetwork, [resource, options]: unknown[]): Promise<unknown> {
+function request(network: ProcessNetwork, [resource, options]: unknown[]): Promise<unknown> {
   const simulated = currentSimulation() as Simulated;
   const undici = undiciOf(simulated);
   if (simulated.process !== undefined) return undici.fetch(resource, options);
