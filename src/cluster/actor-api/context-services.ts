@@ -18,7 +18,7 @@ export interface ContextServices {
   readonly store: StoreClient;
   /**
    * Campaigns in an election while subscribed, and emits whether this actor is the leader, starting with `false`.
-   * `Cluster.winElection` uses the same elections. A number as `options`, such as the index of `mergeMap`, is ignored. While this actor leads, all its writes through `api` are fenced: if
+   * `Cluster.winElection` uses the same elections. While this actor leads, all its writes through `api` are fenced: if
    * it has lost leadership without noticing, they fail with a Conflict.
    * @deprecated Use `leadership$`, and write with the `api` of the leadership.
    */
