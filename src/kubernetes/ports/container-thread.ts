@@ -26,7 +26,7 @@ export interface ProjectPlace {
 /** How Node.js starts a module. */
 export interface NodeStartup {
   readonly execArgv: readonly string[];
-  /** The options that the thread itself gets. */
+  /** The options that the thread itself gets, and `--expose-gc`. */
   readonly flags: readonly string[];
   readonly preloads: readonly Preload[];
   /** The folder from which the preloads are resolved. */

@@ -15,6 +15,8 @@ export interface NodeOptions {
   readonly preloads: readonly Preload[];
   /** The other options that can change what a thread does, each as one word. */
   readonly flags: readonly string[];
+  /** The names of the options that would change what the program does, but only apply to a whole process. */
+  readonly ignored: readonly string[];
   /** The environment, with the variables of each `--env-file`. */
   readonly env: Variables;
 }
@@ -31,6 +33,9 @@ const withValue =
 /** These tune or observe a whole process, and a container is only a part of one. */
 const ofProcess =
   /^--(?:max-(?:old|semi)-space-size(?:-percentage)?|stack-size|optimize-for-size|gc-interval|v8-pool-size|title|inspect(?:-port)?|trace-(?!warnings|deprecation).+|(?:report|heapsnapshot|perf|diagnostic)-.+|use-(?:openssl|bundled|system)-ca|abort-on-uncaught-exception|no-node-snapshot|harmony)$/;
+/** A thread cannot have these, although a program can depend on them. */
+const notOfThread =
+  /^--(?:openssl-.+|(?:enable|force)-fips|tls-cipher-list|secure-heap.*|icu-data-dir|zero-fill-buffers|use-largepages|disable-proto|jitless|disallow-code-generation-from-strings|stack-trace-limit|huge-max-old-generation-size|interpreted-frames-native-stack|disable-wasm-trap-handler|harmony-.+)$/;
 /** With these, Node.js does something else than to run a file. */
 const otherModes =
   /^(?:-(?!-).*|--(?:eval|print|check|interactive|test|watch.*|run|version|help|inspect-(?:brk|wait)))$/;
@@ -76,9 +81,10 @@ export function nodeOptionsOf(
   const preloadsOf = (type: Preload['type']): readonly Preload[] =>
     all.filter(({ name }) => name === `--${type}`).map(({ value = '' }) => ({ type, specifier: value }));
   const flags = all
-    .filter(({ name }) => name !== '--require' && name !== '--import')
+    .filter(({ name }) => name !== '--require' && name !== '--import' && !notOfThread.test(name))
     .map(({ name, value }) => (value === undefined ? name : `${name}=${value}`));
-  return { type: 'options', preloads: [...preloadsOf('require'), ...preloadsOf('import')], flags, env };
+  const ignored = all.map(({ name }) => name).filter((name) => notOfThread.test(name));
+  return { type: 'options', preloads: [...preloadsOf('require'), ...preloadsOf('import')], flags, ignored, env };
 }
 
 function isEnvFile({ name }: Option): boolean {

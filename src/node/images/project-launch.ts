@@ -16,6 +16,10 @@ export interface PackageManifest {
 export interface ProjectView {
   /** The path of the mapped file. */
   readonly main: string;
+  /** Whether the mapped file can read its command. */
+  readsArguments(): boolean;
+  /** Returns the file that `node PATH` runs in the folder of the project, or null. */
+  moduleInProject(path: string): string | null;
   /** Returns the file that `node PATH` runs, or null. */
   moduleAt(path: string): string | null;
   /** Returns the file of a package's bin, or null. */
@@ -31,7 +35,11 @@ export interface ProjectLaunch {
   readonly args: readonly string[];
   readonly execArgv: readonly string[];
   readonly env: Variables;
+  /** Says what runs, if the manifest can mean something else. */
+  readonly warning?: string;
 }
+
+type Found = Pick<ProjectLaunch, 'path' | 'warning'>;
 
 interface Context {
   readonly view: ProjectView;
@@ -43,19 +51,49 @@ interface Context {
 const modulePath = /\.[cm]?[jt]sx?$/;
 /** These only run the rest of their command line, after assignments. */
 const wrappers = new Set(['docker-entrypoint.sh', 'dumb-init', 'tini', 'env', 'cross-env', 'npx']);
+const shells = /^(?:ba|a|da|z)?sh$/;
+/** Other programs that images often have. No module expects these as its first argument. */
+const otherPrograms =
+  /^(?:yarn|pnpm|pnpx|corepack|bun|bunx|deno|ts-node|nodemon|pm2(?:-runtime)?|python[\d.]*|ruby|perl|php|java|nginx|psql|mysql|redis-cli|curl|wget|busybox)$/;
+/** As an argument, each of these can also be a word for the module. */
+const tools = /^(?:sleep|echo|true|false|cat|tail|ls|cp|mv|rm|mkdir|touch|chmod|chown|nc|git|make|go)$/;
 const supported = 'use "node FILE", the bin of an installed package, "npm start" or "npm run NAME"';
 
+/** A message names at most the program and its file, because the other words can have the value of a Secret. */
 export function planProjectLaunch(asked: LaunchRequest, env: Variables, view: ProjectView): ProjectLaunch | Refusal {
-  const { command, args } = asked;
-  if (command.length > 0 || isCommandLine(args, view)) return launch([...command, ...args], { view, env, scripts: [] });
-  return { type: 'module', path: view.main, args, execArgv: [], env };
+  const args = [...asked.command, ...asked.args];
+  const mapped: ProjectLaunch = { type: 'module', path: view.main, args, execArgv: [], env };
+  const [name] = args;
+  if (name === undefined) return mapped;
+  const passed = `so ${baseName(view.main)} runs with it as an argument`;
+  if (asked.command.length > 0 && isPlainWord(name, view) && view.readsArguments())
+    return { ...mapped, warning: `the command "${name}" is no bin of the project, ${passed}: move it to args` };
+  if (asked.command.length > 0 || isCommandLine(args, view)) return launch(args, { view, env, scripts: [] });
+  const isProgram = /\.sh$/.test(name) || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
+  const warning = `"${name}" is in args, ${passed}: to run it instead, move it to command`;
+  return isProgram ? { ...mapped, warning } : mapped;
+}
+
+function binOf(name: string, view: ProjectView): string | null {
+  return /^\w[\w.-]{0,99}$/.test(name) ? view.binNamed(name) : null;
+}
+
+/** Up to 0.6, the mapped file got every command as its arguments. */
+function isPlainWord(name: string, view: ProjectView): boolean {
+  const isKnown = isNode(name) || name === 'env' || startsPrograms(name) || tools.test(name);
+  return !isKnown && !/\/|\.sh$/.test(name) && !modulePath.test(name) && binOf(name, view) === null;
+}
+
+function startsPrograms(name: string): boolean {
+  const isWrapper = wrappers.has(name) && name !== 'env';
+  return name === 'npm' || name === 'tsx' || isWrapper || shells.test(name) || otherPrograms.test(name);
 }
 
 /** The entry point of the official image runs its arguments. All others belong to the mapped file. */
-function isCommandLine([name, ...rest]: readonly string[], view: ProjectView): boolean {
-  if (name === 'node') return rest.some((word) => /^-e$|\//.test(word) || modulePath.test(word) || view.moduleAt(word));
-  if (name === 'sh' || name === '/bin/sh') return rest[0] === '-c';
-  return (name === 'npm' || name === 'npx') && rest.length > 0;
+function isCommandLine([name = '', ...rest]: readonly string[], view: ProjectView): boolean {
+  const program = name.replace(/^(?:\/usr(?:\/local)?)?\/bin\//, '');
+  if (program !== 'node') return startsPrograms(program) && rest.length > 0;
+  return rest.some((word) => /^-e$|\//.test(word) || modulePath.test(word) || view.moduleAt(word));
 }
 
 function launch([name, ...args]: readonly string[], context: Context): ProjectLaunch | Refusal {
@@ -64,30 +102,45 @@ function launch([name, ...args]: readonly string[], context: Context): ProjectLa
   if (isNode(name) || program === 'tsx') return launchNode(args, context);
   if (program === 'npm') return launchNpm(args, context);
   if (wrappers.has(program)) return launchWrapped(args, context);
-  if (/^(?:ba|a)?sh$/.test(program) && /^-[eu]*c$/.test(args[0] ?? '')) return launchLine(args[1] ?? '', [], context);
+  if (shells.test(program) && /^-[eulx]*c$/.test(args[0] ?? '')) return launchLine(args[1] ?? '', [], context);
   const { view, env } = context;
   const isPath = name.includes('/') || modulePath.test(name);
-  const path = isPath ? fileOf(name, view) : view.binNamed(name);
-  if (path === null)
+  const found = isPath ? fileOf(name, view) : foundAt(view.binNamed(name));
+  if (found === null)
     return refused(`"${name}" is ${isPath ? 'no file of the container' : 'no bin of the project'}: ${supported}`);
+  const { path } = found;
   const line = view.firstLineOf(path);
   if (line.startsWith('#!') ? launchOfScript(line, path, args)?.type !== 'module' : !modulePath.test(path))
     return refused(`"${name}" is no program of Node.js: ${supported}`);
-  return { type: 'module', path, args, execArgv: [], env };
+  return { type: 'module', ...found, args, execArgv: [], env };
 }
 
 function launchNode(words: readonly string[], { view, env }: Context): ProjectLaunch | Refusal {
   const split = splitNodeArguments(words);
   if (split.type === 'refused') return split;
-  const path = fileOf(split.path, view);
-  if (path !== null) return { ...split, path, env };
-  const remedy = split.path.startsWith('/') ? 'set workingDir to the folder that holds the project' : 'check the path';
-  return refused(`cannot find module '${split.path}' in the container: ${remedy}`);
+  const found = fileOf(split.path, view);
+  if (found !== null) return { ...split, ...found, env };
+  return refused(`cannot find module '${split.path}' in the container: check the path, or build the project`);
 }
 
-/** Windows and pnpm have scripts of their own in `.bin`. */
-function fileOf(path: string, view: ProjectView): string | null {
-  return /(?:^|\/)node_modules\/\.bin\/[^/]+$/.test(path) ? view.binNamed(baseName(path)) : view.moduleAt(path);
+function fileOf(path: string, view: ProjectView): Found | null {
+  // Windows and pnpm have scripts of their own in `.bin`.
+  if (/(?:^|\/)node_modules\/\.bin\/[^/]+$/.test(path)) return foundAt(view.binNamed(baseName(path)));
+  return foundAt(view.moduleAt(path)) ?? substituteFor(path, view);
+}
+
+function foundAt(path: string | null): Found | null {
+  return path === null ? null : { path };
+}
+
+/** The Dockerfile, which is unknown here, can have copied the project to any folder, and compiled the mapped file. */
+function substituteFor(missing: string, view: ProjectView): Found | null {
+  const names = missing.startsWith('/') ? missing.split('/').slice(2) : [];
+  const copied = names.map((_, index) => view.moduleInProject(names.slice(index).join('/'))).find(Boolean);
+  const stemOf = (file: string): string => file.replace(/^.*[/\\]/, '').replace(modulePath, '');
+  const path = copied ?? (stemOf(missing) === stemOf(view.main) ? view.main : null);
+  const remedy = copied ? 'set workingDir to the WORKDIR of the image' : 'build it, or name that file in command';
+  return path === null ? null : { path, warning: `the container has no ${missing}, so ${path} runs: ${remedy}` };
 }
 
 function launchWrapped(words: readonly string[], context: Context): ProjectLaunch | Refusal {
@@ -107,8 +160,9 @@ function launchNpm(words: readonly string[], context: Context): ProjectLaunch | 
   const own = words.slice(0, end).filter((word) => !/^(?:-s|--silent|-q|--quiet)$/.test(word));
   const isRun = own[0] === 'run' || own[0] === 'run-script';
   const [name, ...args] = isRun ? own.slice(1) : own;
-  if (name === undefined || !(isRun || name === 'start') || own.some((word) => word.startsWith('-')))
-    return refused(`"${['npm', ...own].join(' ')}" is not supported: ${supported}`);
+  const option = own.find((word) => word.startsWith('-'))?.split('=')[0];
+  if (name === undefined || !(isRun || name === 'start') || option !== undefined)
+    return refused(`"${`npm ${option ?? own[0] ?? ''}`.trim()}" is not supported: ${supported}`);
   const manifest = context.view.manifest();
   if (manifest === null) return refused('npm finds no package.json in the working directory');
   const scripts = new Map(Object.entries(manifest.scripts ?? {}));

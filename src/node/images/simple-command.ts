@@ -14,11 +14,12 @@ const assignment = /^([A-Za-z_]\w*)=(.*)$/s;
 
 /** Expands quotes and variables. Refuses all else that only a shell can do, such as `&&`, pipes and patterns. */
 export function simpleCommandOf(line: string, given: Variables): SimpleCommand | Refusal {
-  const text = line.replaceAll('\\\n', '').trim();
+  const wordOrComment = new RegExp(`#[^\\n]*|((?:${piece})+)`, 'gs');
+  const text = line.replaceAll('\\\n', '').replace(wordOrComment, '$1').trim();
   const wordForm = new RegExp(`(?:${piece})+`, 'gs');
   const [syntax] = /[^ \t]+/.exec(text.replace(wordForm, ' ')) ?? [];
   if (syntax !== undefined)
-    return refused(`${JSON.stringify(line)} needs a shell for ${JSON.stringify(syntax)}: give a container one command`);
+    return refused(`the line needs a shell for ${JSON.stringify(syntax)}: give a container one command`);
   const env = { ...given };
   const argv: string[] = [];
   for (const word of text.match(wordForm) ?? []) {

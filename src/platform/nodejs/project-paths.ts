@@ -1,6 +1,6 @@
 /** The paths at which a container sees its project, on a thread and in simulation. */
 import { existsSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 interface AliasedFolder {
   readonly folder: string;
@@ -10,6 +10,26 @@ interface AliasedFolder {
 /** Returns the path on the machine for an absolute path below the alias, such as /app. Others stay as they are. */
 export function withoutAlias(path: string, { alias, folder }: AliasedFolder): string {
   return alias !== null && isWithin(path, alias) && !isWithin(path, folder) ? folder + path.slice(alias.length) : path;
+}
+
+/**
+ * Returns where a path leads from the former working directory, if more of it exists there than in the project.
+ * Otherwise returns null. An absolute path counts only if the project lacks its first folder, because it can come from
+ * `__dirname` as well as from `process.cwd()`.
+ */
+export function formerPathOf(
+  given: string,
+  { folder, formerDirectory }: { readonly folder: string; readonly formerDirectory: string | null },
+  exists: (path: string) => boolean,
+): string | null {
+  if (formerDirectory === null || formerDirectory === folder) return null;
+  const rest = relative(folder, resolve(folder, given));
+  const [top = ''] = rest.split(sep);
+  if (isAbsolute(given) && (isAbsolute(rest) || /^(?:\.\.|node_modules)$/.test(top) || exists(join(folder, top))))
+    return null;
+  for (let part = rest; !/^(?:\.\.?)?$/.test(basename(part)) && !exists(resolve(folder, part)); part = dirname(part))
+    if (exists(resolve(formerDirectory, part))) return resolve(formerDirectory, rest);
+  return null;
 }
 
 export function isWithin(path: string, folder: string): boolean {

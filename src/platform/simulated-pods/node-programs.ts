@@ -21,7 +21,7 @@ import { ContainerProcess } from '../nodejs/simulated-pods/container-process.ts'
 import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
 import { ContainerFiles } from '../nodejs/simulated-pods/files/container-files.ts';
 import { putFile } from '../nodejs/simulated-pods/files/project-files.ts';
-import { checkNodeFlags } from '../nodejs/simulated-pods/node-flags.ts';
+import { warnOfNodeFlags } from '../nodejs/simulated-pods/node-flags.ts';
 import { notSimulated } from '../nodejs/simulated-pods/not-simulated.ts';
 import { NodeRoutes } from './node-routes.ts';
 import type { PodWorld } from './pod-world.ts';
@@ -214,11 +214,11 @@ export class NodePrograms {
     const station = this.#stationOf(spec);
     const note = (type: 'log' | 'sync' | 'start' | 'exit', text: string): void =>
       kernel.defer(() => announcer.note(station, type, text));
-    const place = placeProject(url, spec.workingDirectory, files.mountPaths);
+    const place = placeProject(url, spec, files.mountPaths);
     files.showProject(place);
     files.isRootReadOnly = spec.isRootReadOnly;
     const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
-    checkNodeFlags(start.flags);
+    warnOfNodeFlags(start.flags);
     const started = new ContainerProcess({
       spec,
       start,

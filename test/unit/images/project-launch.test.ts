@@ -16,6 +16,8 @@ const scripts = {
 const firstLines: Record<string, string> = { '/p/run.sh': '#!/bin/sh', '/bins/next': '#!/usr/bin/env node' };
 const view: ProjectView = {
   main: '/p/main.js',
+  readsArguments: () => false,
+  moduleInProject: (path) => (path === 'server.js' ? '/p/server.js' : null),
   moduleAt: (path) => (/^(\.\/)?(server\.js|run\.sh|a\.ts)$/.test(path) ? `/p/${path.replace('./', '')}` : null),
   binNamed: (name) => (name === 'next' ? '/bins/next' : null),
   firstLineOf: (file) => firstLines[file] ?? '',
@@ -35,6 +37,8 @@ test.each<[string[], string[], object]>([
   [['npx', 'next'], ['start'], { path: '/bins/next', args: ['start'] }],
   [['node', 'node_modules/.bin/next'], [], { path: '/bins/next' }],
   [['/bin/sh', '-c', 'exec next "a b"'], [], { path: '/bins/next', args: ['a b'] }],
+  [[], ['/bin/sh', '-ec', 'node server.js'], { path: '/p/server.js' }],
+  [[], ['bash', '-c', 'node server.js'], { path: '/p/server.js' }],
   [['npm', 'start'], [], { execArgv: ['-r', 'dotenv/config'], env: { NODE_ENV: 'production' } }],
   [['npm', 'start'], [], { env: { npm_package_version: '1.2.3', npm_lifecycle_event: 'start' } }],
   [['npm', 'run', 'again'], ['x'], { path: '/bins/next', args: ['start', '-p', '80', '--fast', 'x'], env: { A: '1' } }],
@@ -46,7 +50,8 @@ test.each([
   [['python3', 'a.py'], '"python3" is no bin of the project'],
   [['./run.sh'], '"./run.sh" is no program of Node.js'],
   [['node', 'lost.js'], "cannot find module 'lost.js'"],
-  [['node', '/app/server.js'], 'set workingDir'],
+  [['node', '/app/lost.js'], "cannot find module '/app/lost.js'"],
+  [['serve'], '"serve" is no bin of the project'],
   [['node', '--watch', 'server.js'], 'the option --watch'],
   [['npm', 'ci'], '"npm ci" is not supported'],
   [['npm', 'start', '--workspace=a'], 'is not supported'],
@@ -58,12 +63,41 @@ test.each([
   expect(plan(command)).toEqual({ type: 'refused', message: expect.stringContaining(message) });
 });
 
+test.each<[string[], string[], string, string]>([
+  [['node', '/srv/shop/server.js'], [], '/p/server.js', 'has no /srv/shop/server.js'],
+  [['node', 'dist/main.cjs'], [], '/p/main.js', 'has no dist/main.cjs'],
+  [[], ['server.js'], '/p/main.js', '"server.js" is in args'],
+  [[], ['next', 'start'], '/p/main.js', '"next" is in args'],
+])('the command %j with the arguments %j runs %s, with a warning', (command, args, path, warning) => {
+  expect(plan(command, args)).toMatchObject({ path, warning: expect.stringContaining(warning) });
+});
+
+test('a module that reads its arguments gets a plain word, but no other program', () => {
+  const reading = { ...view, readsArguments: () => true };
+  const planned = (command: string[], args: string[]) => planProjectLaunch({ command, args }, {}, reading);
+  const warning = expect.stringContaining('"serve"');
+  expect(planned(['serve'], ['x'])).toMatchObject({ path: '/p/main.js', args: ['serve', 'x'], warning });
+  expect(planned(['next'], [])).toMatchObject({ path: '/bins/next' });
+  for (const name of ['python3', 'yarn', 'bash', 'sleep', 'job.sh'])
+    expect(planned([name], ['x']).type).toBe('refused');
+  expect(planned([], ['yarn', 'migrate']).type).toBe('refused');
+});
+
+test.each([
+  [['sh', '-c', 'node a.js --key=hunter2 && b']],
+  [['npm', 'exec', 'hunter2']],
+  [['npm', 'start', '--key=hunter2']],
+])('the refusal of %j has no argument', (command) => {
+  expect(plan(command)).toEqual({ type: 'refused', message: expect.not.stringContaining('hunter2') });
+});
+
 describe('a line of the shell', () => {
   const env = { TWO: 'a b', EVIL: '; $(x) "' };
 
   test.each([
     [`x $TWO "$TWO" '$TWO' \\$TWO`, ['x', 'a', 'b', 'a b', '$TWO', '$TWO']],
     ['x $NONE "" --a=${NONE:-1} "\\"\\n" $toString', ['x', '', '--a=1', '"\\n']],
+    [`x a#b '#' \\# # it's; a comment`, ['x', 'a#b', '#', '#']],
     ['x "$EVIL" A=1', ['x', '; $(x) "', 'A=1']],
   ])('%s has the words of sh', (line, argv) => {
     expect(simpleCommandOf(line, env)).toMatchObject({ argv });

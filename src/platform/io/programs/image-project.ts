@@ -1,6 +1,7 @@
 /** The project of a mapped image on the machine, and the program that a container starts in it. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
@@ -32,22 +33,42 @@ interface Manifest extends PackageManifest {
 /** An image never has its project in one of these. */
 const systemFolders = /^\/(?:tmp|etc|dev|proc|root|home|usr|var|var\/tmp|run)?\/?$/;
 const extensions = ['', '.js', '.json'];
+const warned = new Set<string>();
 
 /** Finds the project of a mapped file, and where a container sees it. `mounts` has the paths of its volumes. */
-export function placeProject(url: string, workingDirectory: string, mounts: readonly string[]): ProjectPlace {
+export function placeProject(url: string, spec: ProgramSpec, mounts: readonly string[]): ProjectPlace {
   const file = fileURLToPath(url);
   // The bin of an installed package runs in the project that has installed it.
   const [, installer] = /^(.*?[/\\])node_modules[/\\]/.exec(file) ?? [];
   const start = installer === undefined ? dirname(realpathSync(file)) : realpathSync(installer);
   const folder = installer === undefined ? (packageFolderOf(start) ?? start) : start;
-  if (workingDirectory === '') return { folder, alias: null, workingDirectory: folder, formerDirectory: process.cwd() };
-  const asked = resolve('/', workingDirectory);
-  const real = existsSync(asked) ? realpathSync(asked) : asked;
-  const place = { folder, alias: null, workingDirectory: asked, formerDirectory: null };
-  if (isWithin(real, folder)) return { ...place, workingDirectory: real };
-  const isInVolume = mounts.some((mount) => isWithin(asked, resolve(mount)));
-  const isTaken = isInVolume || isWithin(folder, real) || systemFolders.test(workingDirectory);
-  return isTaken ? place : { ...place, alias: asked };
+  const realOf = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+  const isFree = (path: string): boolean =>
+    !mounts.some((mount) => isWithin(path, resolve(mount))) &&
+    !isWithin(folder, realOf(path)) &&
+    !isWithin(realOf(path), folder) &&
+    !(existsSync(path) && isWithin(path, tmpdir())) &&
+    !systemFolders.test(path.replace(/^\w:/, '').replaceAll(sep, '/'));
+  const named = copiesIn(spec, folder).filter(isFree);
+  if (spec.workingDirectory === '') {
+    const alias = named.find((path) => basename(path) === 'app') ?? null;
+    return { folder, alias, workingDirectory: folder, formerDirectory: process.cwd() };
+  }
+  const asked = resolve('/', spec.workingDirectory);
+  const alias = named.find((path) => isWithin(asked, path)) ?? (isFree(asked) ? asked : null);
+  const workingDirectory = isWithin(realOf(asked), folder) ? realOf(asked) : asked;
+  return { folder, alias, workingDirectory, formerDirectory: null };
+}
+
+/** Returns the folders in which the command can expect the project, such as /app for `node /app/server.js`. */
+function copiesIn({ command, args }: ProgramSpec, project: string): readonly string[] {
+  const words = [...command, ...args].flatMap((word) => word.split(/\s+/));
+  const files = words
+    .filter((word) => /^\/.*\.[cm]?[jt]s$/.test(word) && !existsSync(word))
+    .map((word) => resolve(word));
+  return files.flatMap((file) =>
+    foldersAround(dirname(file)).filter((folder) => existsSync(join(project, relative(folder, file)))),
+  );
 }
 
 /** Finds what a container runs. Throws an error with a message for users. */
@@ -56,6 +77,8 @@ export function startOfProject(url: string, place: ProjectPlace, spec: ProgramSp
   const pathOf = (path: string): string => withoutAlias(resolve(place.workingDirectory, path), place);
   const view: ProjectView = {
     main,
+    readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main) ?? ''),
+    moduleInProject: (path) => moduleAt(join(place.folder, path), read),
     moduleAt: (path) => moduleAt(pathOf(path), read),
     binNamed: (name) => binNamed(name, place.folder, main),
     firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
@@ -65,7 +88,8 @@ export function startOfProject(url: string, place: ProjectPlace, spec: ProgramSp
         .find((manifest) => manifest !== null) ?? null,
   };
   const launch = planProjectLaunch(spec, environmentOf(spec, imagePath, '/root'), view);
-  if (launch.type === 'refused') throw new Error(`cannot run ${commandOf(spec)}: ${launch.message}`);
+  if (launch.type === 'refused') throw new Error(`cannot run the command: ${launch.message}`);
+  if (launch.warning !== undefined) warnOnce(launch.warning);
   const { path, args, execArgv } = launch;
   const options = checkedOptions(execArgv, launch.env, (file) => read(pathOf(file)));
   const isMapped = path === main;
@@ -79,15 +103,24 @@ export function checkedOptions(execArgv: readonly string[], env: Variables, read
     return text === null ? null : (parseEnv(text) as Variables);
   });
   if (options.type === 'refused') throw new Error(options.message);
-  return options;
+  // An image can have another version of Node.js, whose experiments this one does not know.
+  const isKnown = (flag: string): boolean => flag === '--expose-gc' || process.allowedNodeEnvironmentFlags.has(flag);
+  const unknown = options.flags.find((flag) => !isKnown(flag) && !/^--(?:no-)?experimental-/.test(flag));
+  if (unknown !== undefined)
+    throw new Error(`the option ${unknown.split('=')[0]} of Node.js is not supported in a container: remove it`);
+  for (const name of options.ignored)
+    warnOnce(`a container ignores the option ${name} of Node.js: if it needs that, give it to the cluster's process`);
+  return { ...options, flags: options.flags.filter(isKnown) };
+}
+
+/** Warns the user. The log of the container stays that of its program. */
+export function warnOnce(message: string): void {
+  if (!warned.has(message)) process.emitWarning(message, 'ThreemasterWarning');
+  warned.add(message);
 }
 
 export function readIfFile(path: string): string | null {
   return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : null;
-}
-
-function commandOf({ command, args }: ProgramSpec): string {
-  return JSON.stringify([...command, ...args].join(' '));
 }
 
 /** Returns the file that Node.js runs for a path, or null. */

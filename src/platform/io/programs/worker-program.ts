@@ -91,7 +91,7 @@ export class WorkerProgram implements ForegroundProgram {
       workerData,
       env: { ...env },
       argv: [...startup.argv],
-      execArgv: [...(startup.node?.flags ?? [])],
+      execArgv: (startup.node?.flags ?? []).filter((flag) => flag !== '--expose-gc'),
       // The output of the program has its own channel with back-pressure. These streams only have messages from Node.js
       // itself.
       stdout: true,

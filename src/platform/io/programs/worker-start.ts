@@ -24,7 +24,7 @@ interface Root {
 /** Throws an error with a message for users. */
 export function inProject(mapped: string, spec: ProgramSpec, mounts: readonly MountPoint[]): WorkerStart {
   const paths = mounts.map(({ containerPath }) => containerPath.text);
-  const project = placeProject(mapped, spec.workingDirectory, paths);
+  const project = placeProject(mapped, spec, paths);
   const volumes = mounts
     .map(({ containerPath, source }) => ({ at: withoutAlias(resolve(containerPath.text), project), source }))
     .toSorted((left, right) => right.at.length - left.at.length);
@@ -60,8 +60,5 @@ function withOptions(
   { env: { NODE_OPTIONS: variable, ...env }, flags, preloads }: Omit<NodeOptions, 'type'>,
   rest: Omit<NodeStartup, 'flags' | 'preloads' | 'variable'>,
 ): Pick<WorkerStart, 'env' | 'node'> {
-  // An image can have another version of Node.js, whose experiments this one does not know.
-  const isKnown = (flag: string): boolean =>
-    !/^--(?:no-)?experimental-/.test(flag) || process.allowedNodeEnvironmentFlags.has(flag);
-  return { env, node: { flags: flags.filter(isKnown), preloads, variable, ...rest } };
+  return { env, node: { flags, preloads, variable, ...rest } };
 }

@@ -107,6 +107,8 @@ export class ContainerProcess {
     });
     const container = containerObject({ ...spec, args: start.args }, station.address);
     Object.assign(global, { container });
+    // A collection must have no effect that a simulated program can see.
+    if (start.flags.includes('--expose-gc')) Object.assign(global, { gc() {} });
     const compiled = unscoped(() => this.#parts.modules.compile());
     deliverAfter(this.loop.simulated, compiled, () => {
       // The end of this immediate makes the loop look whether the module has started anything.

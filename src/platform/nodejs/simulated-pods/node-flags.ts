@@ -1,13 +1,12 @@
 /** The options of Node.js that a simulated container can have. */
-import { notSimulated } from './not-simulated.ts';
+import { warnOnce } from '../../io/programs/image-project.ts';
 
 /** These only change warnings, stack traces or the order of addresses, or ask for what a container has anyway. */
 const harmless =
-  /^--(?:enable-source-maps|no-(?:warnings|deprecation)|(?:trace|pending)-.+|disable-warning=.*|(?:no-)?experimental-(?!loader).+|unhandled-rejections=(?:throw|strict)|dns-result-order=.*|(?:no-)?network-family-autoselection.*|expose-gc|tls-.+|openssl-legacy-provider)$/;
+  /^--(?:enable-source-maps|no-(?:warnings|deprecation)|(?:trace|pending)-.+|disable-warning=.*|experimental-(?!loader|permission|default-type).+|unhandled-rejections=(?:throw|strict)|dns-result-order=.*|(?:no-)?network-family-autoselection.*|expose-gc|tls-.+)$/;
 
-/** Throws for an option that would change what the program does. */
-export function checkNodeFlags(flags: readonly string[]): void {
-  const other = flags.find((flag) => !harmless.test(flag));
-  if (other !== undefined)
-    throw notSimulated(`the option ${other} of Node.js`, 'remove it, or leave out the option simulated');
+/** Warns of each option that would change what the program does. */
+export function warnOfNodeFlags(flags: readonly string[]): void {
+  for (const flag of flags.filter((each) => !harmless.test(each)))
+    warnOnce(`a simulated pod ignores the option ${flag.split('=')[0]} of Node.js: test what depends on it on threads`);
 }

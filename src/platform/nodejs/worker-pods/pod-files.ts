@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
+import type { Access } from './project-layer.ts';
 
 type Call = (...args: unknown[]) => unknown;
 
@@ -57,7 +58,9 @@ function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Cal
   return function (this: unknown, ...args): unknown {
     // The target of a link and a pattern are not relative to the working directory.
     const isVerbatim = (index: number): boolean => index === 0 && (name === 'symlink' || name === 'glob');
-    const found = (uses[name] ?? []).map((_, index) => volumes.find(args[index], !isVerbatim(index)));
+    const found = (uses[name] ?? []).map((_, index) =>
+      volumes.find(args[index], { call: name, access: accessOf(name, index, args), canBeRelative: !isVerbatim(index) }),
+    );
     if (found.every((each) => each === null)) return own.apply(this, args);
     const callback = args.at(-1) as Call;
     const refused = found.find((each, index) => each?.isReadOnly && isWrite(name, index, args, each));
@@ -68,16 +71,25 @@ function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Cal
     }
     const passed = args.map((each, index) => found[index]?.host ?? each);
     if (!returnsPath.has(name)) return own.apply(this, passed);
-    const shown = (path: unknown): unknown => volumes.show(path);
+    const shown = (path: unknown): unknown => volumes.show(path, found[0]?.isThroughAlias);
     if (style === 'sync') return shown(own.apply(this, passed));
     if (style === 'promise') return (own.apply(this, passed) as Promise<unknown>).then(shown);
     return own.call(this, ...passed.slice(0, -1), (error: unknown, path: unknown) => callback(error, shown(path)));
   };
 }
 
-function isWrite(name: string, index: number, [, flags]: readonly unknown[], { host }: MountedPath): boolean {
+function accessOf(name: string, index: number, args: readonly unknown[]): Access {
+  // A link must not lead to the project, because the program can write through it.
+  if (index === 0 && /^(?:rename|cp|link|symlink)$/.test(name)) return 'moves';
+  return changes(name, index, args) ? 'writes' : 'reads';
+}
+
+function isWrite(name: string, index: number, args: readonly unknown[], { host }: MountedPath): boolean {
   // A folder that exists is left as it is, so that is no error of the file system.
-  if (name === 'mkdir') return !fs.existsSync(host);
+  return name === 'mkdir' ? !fs.existsSync(host) : changes(name, index, args);
+}
+
+function changes(name: string, index: number, [, flags]: readonly unknown[]): boolean {
   const use = uses[name]?.[index];
   if (use !== 'opens') return use === 'writes';
   const { O_WRONLY, O_RDWR } = fs.constants;

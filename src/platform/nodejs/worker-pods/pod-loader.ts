@@ -1,6 +1,6 @@
 /** Lets `require` and `import` in the thread of a container find the same files as `node:fs`. */
 import Module from 'node:module';
-import { dirname, isAbsolute, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type InternalModule, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
@@ -23,18 +23,25 @@ export function loadFromVolumes(paths: PodPaths): void {
   if (!paths.canMoveModules) return;
   const internal = requireInternals('module loaders') as InternalModule;
   const { _resolveFilename: resolveFilename } = internal;
+  /** A module in a volume finds the packages around its mount paths. */
+  const packagesOf = (file: string): readonly string[] =>
+    [paths.show(file), ...paths.mountedAt(file)]
+      .flatMap((path) => internal._nodeModulePaths(dirname(path)))
+      .map((folder) => paths.findModule(folder));
   replace(Module as unknown as InternalModule, '_resolveFilename', (request, parent, isMain, options) => {
     const from = options?.paths?.[0] ?? (parent?.filename ? dirname(paths.show(parent.filename)) : '.');
     const isPath = isAbsolute(request) || relativeForm.test(request);
-    const host = isPath ? paths.find(resolve(from, request))?.host : undefined;
-    const folders = options?.paths?.map((folder) => paths.find(folder)?.host ?? folder);
-    return resolveFilename.call(
-      Module,
-      host ?? request,
-      parent,
-      isMain,
-      folders ? { ...options, paths: folders } : options,
-    );
+    const path = isPath ? resolve(from, request) : request;
+    const host = isPath ? paths.findModule(path) : path;
+    const isMoved = Boolean(parent?.filename) && paths.show(parent?.filename) !== parent?.filename;
+    const end = /[\\/]$/.test(request) ? sep : '';
+    const asked = isPath && (isMoved || host !== path) ? host + end : request;
+    const folders = options?.paths?.map((folder) => paths.findModule(folder));
+    const requirer =
+      isMoved && !isPath
+        ? Object.create(parent ?? null, { paths: { value: packagesOf(parent?.filename ?? '') } })
+        : parent;
+    return resolveFilename.call(Module, asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
   });
   // Before Node.js 22.15, hooks for `import` need a further thread for each container.
   (Module as WithHooks).registerHooks?.({
@@ -43,7 +50,7 @@ export function loadFromVolumes(paths: PodPaths): void {
         return next(specifier, context);
       const parentURL = moved(new URL(context.parentURL), (path) => paths.show(path));
       if (!/^(?:\.{0,2}\/|file:)/.test(specifier)) return next(specifier, { ...context, parentURL });
-      const url = moved(new URL(specifier, parentURL), (path) => paths.find(path)?.host ?? path);
+      const url = moved(new URL(specifier, parentURL), (path) => paths.findModule(path));
       return next(url, context);
     },
   });

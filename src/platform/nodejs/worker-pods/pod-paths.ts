@@ -1,10 +1,11 @@
 /** Translates between the paths that the module of a container uses and those of the machine. */
 import fs from 'node:fs';
-import { dirname, isAbsolute, posix, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
-import { foldersAround, withoutAlias } from '../project-paths.ts';
+import { foldersAround, formerPathOf, isWithin, withoutAlias } from '../project-paths.ts';
+import { type Access, ProjectLayer } from './project-layer.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
 
@@ -12,16 +13,26 @@ export interface MountedPath {
   readonly given: string;
   readonly host: string;
   readonly isReadOnly: boolean;
+  readonly isThroughAlias?: boolean;
 }
 
-/** The original, because the patched one asks this file. */
-const { existsSync } = fs;
+interface PathUse {
+  /** The name of the function of `node:fs`. */
+  readonly call?: string;
+  readonly access?: Access;
+  readonly canBeRelative?: boolean;
+}
+
+/** The originals, because the patched ones ask this file. */
+const { existsSync, statSync } = fs;
 const tokenFolder = /\/secrets\/kubernetes\.io\/serviceaccount$/;
 
 export class PodPaths {
   /** Null for a pulled image, whose relative paths are those of the machine. */
   workingDirectory: string | null;
   readonly #project: ProjectPlace | null;
+  /** Null unless the project has an alias. */
+  readonly #layer: ProjectLayer | null;
   readonly #realDirectory = process.cwd();
   readonly #mounts: readonly Mount[];
   /**
@@ -34,6 +45,7 @@ export class PodPaths {
 
   constructor({ mounts, root, node }: ContainerStartup, moduleUrl: string) {
     this.#project = node?.project ?? null;
+    this.#layer = this.#project?.alias ? new ProjectLayer(this.#project.folder, join(root, '.project')) : null;
     this.workingDirectory = this.#project?.workingDirectory ?? null;
     this.#mounts = mounts.map((mount) => ({
       ...mount,
@@ -54,41 +66,82 @@ export class PodPaths {
 
   /** Whether a module can be somewhere else than its path says. */
   get canMoveModules(): boolean {
-    const hasAlias = (this.#project?.alias ?? null) !== null;
-    return hasAlias || this.#mounts.some(({ containerPath }) => !tokenFolder.test(containerPath.text));
+    return this.#layer !== null || this.#mounts.some(({ containerPath }) => !tokenFolder.test(containerPath.text));
   }
 
   /** Returns where an argument of a call leads, or null if it means the same on the machine. */
-  find(argument: unknown, canBeRelative = true): MountedPath | null {
+  find(argument: unknown, { call = '', access = 'reads', canBeRelative = true }: PathUse = {}): MountedPath | null {
     const given = textOf(argument);
     const isRelative = !isAbsolute(given);
     if (given === '' || (isRelative && (!canBeRelative || this.workingDirectory === null))) return null;
     const whole = resolve(this.workingDirectory ?? '/', given);
     const path = this.#withoutAlias(whole);
     const mounted = this.#inVolume(path);
-    const host = mounted?.host ?? (isRelative ? this.#orFormer(given, path) : path);
+    const isThroughAlias = mounted === null && path !== whole;
+    const inLayer = isThroughAlias ? this.#layer?.locate(path, access) : undefined;
+    const host = mounted?.host ?? inLayer ?? this.#created(path) ?? this.#former(given, call) ?? path;
     if (host === (isRelative ? resolve(this.#realDirectory, given) : whole)) return null;
     // The prefix of `mkdtemp` can end with a slash.
     const end = /[\\/]$/.test(given) ? sep : '';
-    return { given, host: host + end, isReadOnly: mounted?.isReadOnly ?? false };
+    return { given, host: host + end, isReadOnly: mounted?.isReadOnly ?? false, isThroughAlias };
+  }
+
+  /** Returns where the loader finds an absolute path. An unchanged module of the project has only one instance. */
+  findModule(given: string): string {
+    const path = this.#withoutAlias(resolve(given));
+    const isOwn = (file: string): boolean => {
+      const host = this.#inLayer(file);
+      return host !== file && existsSync(host) && statSync(host).isFile();
+    };
+    const own = ['', '.js', '.json'].map((extension) => path + extension).find(isOwn);
+    return this.#inVolume(path)?.host ?? (own === undefined ? path : this.#inLayer(own));
   }
 
   /** Returns a path of the machine as the program knows it. */
-  show<Path>(path: Path): Path | string {
+  show<Path>(path: Path, isThroughAlias = false): Path | string {
     if (typeof path !== 'string') return path;
-    const [source, mount] = this.#sources.find(([each]) => `${path}${sep}`.startsWith(`${each}${sep}`)) ?? [];
-    return mount?.containerPath.join(path.slice(source?.length).replaceAll(sep, posix.sep)).text ?? path;
+    const { folder = '', alias = null } = this.#project ?? {};
+    const name = isThroughAlias ? alias : folder;
+    if (this.#layer && isWithin(path, this.#layer.folder)) return name + path.slice(this.#layer.folder.length);
+    if (isThroughAlias && isWithin(path, folder)) return name + path.slice(folder.length);
+    return this.mountedAt(path)[0] ?? path;
+  }
+
+  /** Returns the paths in the container of a file of a volume, which can have several mounts. */
+  mountedAt(host: string): readonly string[] {
+    return this.#sources
+      .filter(([source]) => isWithin(host, source))
+      .map(([source, mount]) => mount.containerPath.join(host.slice(source.length).replaceAll(sep, posix.sep)).text);
+  }
+
+  /** A child process would take the placeholders of the layer for files, so it gets the folder of the project. */
+  outsideOfLayer(host: string): string {
+    return this.#layer && isWithin(host, this.#layer.folder) && existsSync(this.show(host)) ? this.show(host) : host;
   }
 
   #withoutAlias(path: string): string {
     return this.#project === null ? path : withoutAlias(path, this.#project);
   }
 
-  #orFormer(given: string, path: string): string {
-    const { formerDirectory = null, workingDirectory } = this.#project ?? {};
-    if (formerDirectory === null || workingDirectory !== this.workingDirectory) return path;
-    const former = resolve(formerDirectory, given);
-    return former !== path && !existsSync(path) && existsSync(former) ? former : path;
+  #inLayer(path: string): string {
+    const isOfProject = this.#project !== null && isWithin(path, this.#project.folder);
+    return isOfProject && this.#layer && !isWithin(path, this.#layer.folder) ? this.#layer.locate(path, 'reads') : path;
+  }
+
+  /** What the container has created through the alias is also at the path of the project. */
+  #created(path: string): string | null {
+    if (this.#layer === null || existsSync(path)) return null;
+    const host = this.#inLayer(path);
+    return existsSync(host) ? host : null;
+  }
+
+  #former(given: string, call: string): string | null {
+    const project = this.#project;
+    if (project === null || project.workingDirectory !== this.workingDirectory) return null;
+    // An absolute path can come from `__dirname`, so it stays in the project unless the call would fail there.
+    const canSucceed =
+      dirname(given) === project.folder ? !/^(?:readFile|readdir|opendir)$/.test(call) : /^(?:mkdir|rm|cp)$/.test(call);
+    return isAbsolute(given) && canSucceed ? null : formerPathOf(given, project, existsSync);
   }
 
   #inVolume(text: string): Omit<MountedPath, 'given'> | null {

@@ -1,5 +1,7 @@
 /** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
 import os from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { MessagePort } from 'node:worker_threads';
 import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import type { Container } from '../../../programs/container/container.ts';
@@ -47,8 +49,18 @@ function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort
   mountVolumes(paths);
   loadFromVolumes(paths);
   keepOwnTimeZone();
+  if (startup.node?.flags.includes('--expose-gc')) exposeGc();
   replace(os, 'hostname', () => startup.hostname);
   publishPatches();
+}
+
+/** The flag is one of the whole process, so another thread can take it back too early. */
+function exposeGc(): void {
+  while (globalThis.gc === undefined) {
+    setFlagsFromString('--expose-gc');
+    replace(globalThis as { gc?: unknown }, 'gc', runInNewContext('globalThis.gc'));
+    setFlagsFromString('--no-expose-gc');
+  }
 }
 
 /** Redirects `console` and `process.stdout` to the container's streams, with back-pressure. */

@@ -23,7 +23,8 @@ export function enterWorkingDirectory(paths: PodPaths): void {
   replace(process, 'loadEnvFile', envFileLoader(fs));
   const onMachine = <Options extends WithDirectory>(options: Options): Options => {
     const asked = options.cwd || '.';
-    return { ...options, cwd: paths.find(asked)?.host ?? options.cwd };
+    const host = paths.find(asked)?.host;
+    return { ...options, cwd: host === undefined ? options.cwd : paths.outsideOfLayer(host) };
   };
   const prototype = requireInternals('child processes') as InternalChildProcess;
   const { spawn } = prototype;

@@ -1,11 +1,11 @@
 /** The command of a mapped image does the same in a pod as in its project on plain Node.js, which is the judge. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import Module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { has } from '../../../needs.ts';
 import { podLog } from '../../../pod-log.ts';
@@ -24,6 +24,24 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const ofTest = JSON.stringify(relative('', join(folder, 'app/.env')));
 const project = writeWorkspace(folder, {
   'former.cjs': `console.log(require('node:fs').existsSync(${ofTest}), process.cwd() === __dirname);`,
+  'beside.cjs': `const fs = require('node:fs'); const { resolve } = require('node:path');
+    fs.writeFileSync('fixtures/out.txt', fs.readFileSync('fixtures/in.txt') + fs.readFileSync(resolve('fixtures/in.txt')));
+    fs.rmSync(__dirname + '/fixtures', { recursive: true, force: true });
+    console.log(fs.readFileSync('fixtures/out.txt', 'utf8'), fs.existsSync(__dirname + '/fixtures'));`,
+  'test/fixtures/in.txt': 'in',
+  'wipe.cjs': `const fs = require('node:fs'); const read = (path) => fs.readFileSync(path, 'utf8');
+    fs.appendFileSync('config/default.json', ' ');
+    fs.renameSync('/work/test', 'moved');
+    fs.writeFileSync('made.js', 'module.exports = require("inner")');
+    console.log(read('config/default.json').length, read('moved/fixtures/in.txt'), read(__dirname + '/made.js').length);
+    console.log(require('/work/made'), require('./made.js'), require('/work/node_modules/inner'), read('loud.up').length);
+    for (const name of fs.readdirSync('/work')) fs.rmSync(fs.realpathSync('/work') + '/' + name, { recursive: true });
+    fs.mkdirSync('config');
+    console.log(fs.readdirSync('.'), fs.readdirSync('config'), fs.existsSync('.env'));`,
+  'outside.cjs': `const fs = require('node:fs');
+    console.log(fs.existsSync(require.resolve('../settings/port.js')), require('../.kube/a.cjs'));`,
+  '../.kube/a.cjs': "module.exports = require('node:fs').existsSync(__filename);",
+  'where.cjs': "console.log(require('node:fs').existsSync('default.json'), typeof gc);",
   'mounted.cjs': `const fs = require('node:fs');
     console.log(process.cwd(), require('./config/more/settings').port, fs.readdirSync(__dirname + '/config'));
     console.log(require('/app/config/more/port'), fs.readFileSync('config/more/name.json', 'utf8'));`,
@@ -48,6 +66,7 @@ const project = writeWorkspace(folder, {
 });
 linkPackages(project, 'pino');
 
+const data = { ...settings, 'task.js': "console.log(require('inner'));" };
 const node = (...words: string[]): Case['container'] => ({ command: ['node', ...words] });
 const cases: Readonly<Record<string, Case>> = {
   'the mapped file gets the arguments': { container: { args: ['a', '-b'] }, node: ['src/main.cjs', 'a', '-b'] },
@@ -63,6 +82,8 @@ const cases: Readonly<Record<string, Case>> = {
   'a bin': { container: { command: ['migrate', 'up'] }, node: ['node_modules/@acme/tools/bin/run', 'up'] },
   'the files of the project': { container: node('files.cjs') },
   'the project at /app': { container: { ...node('/app/files.cjs'), workingDir: '/app' }, node: ['files.cjs'] },
+  'an absolute path without workingDir': { container: node('/app/files.cjs'), node: ['files.cjs'] },
+  '--expose-gc': { container: node('--expose-gc', 'where.cjs') },
   'modules in volumes': { container: node('volume.cjs') },
   'hooks of Module': { container: node('hooks.cjs') },
   'a compiler in a preload': { container: node('-r', './compiler.cjs', 'compiled.js') },
@@ -85,7 +106,7 @@ describe.each([
   beforeAll(async () => {
     const images = { app: join(project, 'src/main.cjs') };
     cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', images, ...mode });
-    await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data: settings });
+    await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data });
     return () => cluster.stop();
   });
 
@@ -128,6 +149,7 @@ describe.each([
 
   test('what cannot be run is refused by name', async () => {
     expect(await run({ container: { command: ['python3', 'job.py'] } })).toMatch(/failed: .*"python3" is no bin/);
+    expect(await run({ container: { command: ['psql', '$(KEY)'] }, env: { KEY: 'hunter2' } })).not.toMatch('hunter2');
     expect(await run({ container: node('--fly', 'line.cjs') })).toMatch(/failed: .*--fly/);
   });
 
@@ -138,6 +160,43 @@ describe.each([
 
   test('a path that is relative to the test still leads to its file', async () => {
     expect(await run({ container: node('former.cjs') })).toBe('true true\n');
+  });
+
+  test('the test can be in a folder of the project', async () => {
+    const former = process.cwd();
+    process.chdir(join(project, 'test'));
+    onTestFinished(() => process.chdir(former));
+    expect(await run({ container: node('beside.cjs') })).toBe('inin false\n');
+  });
+
+  test('a container that empties its workingDir leaves the project alone', async () => {
+    const log = await run({ container: { ...node('wipe.cjs'), workingDir: '/work' } });
+    expect(log).toBe("14 in 33\n1 1 1 24\n[ 'config' ] [] false\n");
+    expect(readFileSync(join(project, 'config/default.json'), 'utf8')).toBe('{ "size": 3 }');
+    const names = ['test/fixtures/in.txt', 'node_modules/linked/index.js', 'made.js'];
+    expect(names.map((name) => existsSync(join(project, name)))).toEqual([true, true, false]);
+  });
+
+  test('workingDir can be below the folder that the command names', async () => {
+    expect(await run({ container: { ...node('/app/where.cjs'), workingDir: '/app/config' } })).toBe('true undefined\n');
+  });
+
+  test('a module in a volume finds the packages of the project', async () => {
+    expect(await run({ container: { ...node('config/more/task.js'), workingDir: '/app' } })).toBe('1\n');
+  });
+
+  test('the mapped file runs for its build, for a plain word, and with options that it cannot have', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const env = { NODE_OPTIONS: '--openssl-legacy-provider --max-http-header-size=65536' };
+    expect(await run({ container: node('dist/main.js', 'a'), env })).toBe('["main",["a"],true]\n');
+    expect(await run({ container: { command: ['serve'] } })).toBe('["main",["serve"],true]\n');
+    // A node on a thread prints its own warnings.
+    if (isSimulated) expect(warn.mock.calls.join()).toMatch(/dist\/main.js.*--openssl.*--max-http.*"serve"/);
+  });
+
+  test.runIf(isSimulated)('the loader shows no file that it has only resolved, and none of .kube', async () => {
+    expect(await run({ container: node('outside.cjs') })).toBe('false false\n');
   });
 
   test('the main module can be in a volume', async () => {

@@ -33,6 +33,8 @@ export class ContainerSources {
   readonly #disk: ContainerDisk;
   /** The URLs of the own files that have been found. */
   readonly #own = new Set<string>();
+  /** By URL. `node:fs` sees a file that was found by its path only once it is loaded. */
+  readonly #resolved = new Map<string, Link>();
 
   constructor(disk: ContainerDisk) {
     this.#disk = disk;
@@ -50,10 +52,19 @@ export class ContainerSources {
   /** Returns files of the machine as the container sees them. */
   over(files: Files): Files {
     return {
-      resolve: (specifier, parent, kind) =>
-        this.#revealed(this.#moved(specifier, parent, kind) ?? files.resolve(specifier, parent, kind)),
+      resolve: (specifier, parent, kind) => {
+        const link = this.#moved(specifier, parent, kind) ?? files.resolve(specifier, parent, kind);
+        const isPath = isAbsolute(specifier) || /^file:|(?:^|[/\\])\.\.?(?:[/\\]|$)/.test(specifier);
+        if (isPath) this.#resolved.set(link.url, link);
+        return isPath ? link : this.#revealed(link);
+      },
       prepare: (url) => (this.#own.has(url) ? undefined : files.prepare(url)),
-      file: (url) => this.#relinked(this.#own.has(url) ? this.#compile(url) : files.file(url)),
+      file: (url) => {
+        const file = this.#own.has(url) ? this.#compile(url) : files.file(url);
+        const link = this.#resolved.get(url);
+        if (link !== undefined) this.#revealed(link);
+        return this.#relinked(file);
+      },
     };
   }
 

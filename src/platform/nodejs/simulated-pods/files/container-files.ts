@@ -1,5 +1,5 @@
 /** The files of one simulated container: its root with its mounts, and the system calls that change their names. */
-import { isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
 import {
   addLink,
@@ -8,7 +8,7 @@ import {
   type MemoryNode,
   memoryFolder,
 } from '../../../../programs/shell/memory-tree.ts';
-import { foldersAround, withoutAlias } from '../../project-paths.ts';
+import { foldersAround, formerPathOf, withoutAlias } from '../../project-paths.ts';
 import { makeFolders, ProjectFiles, partsOf } from './project-files.ts';
 import { currentFolderOf } from './projected-files.ts';
 import { Volume } from './volume.ts';
@@ -108,12 +108,11 @@ export class ContainerFiles {
   /** With `follows` false, a link at the end of the path is not followed. */
   locate(path: string, follows = true): Located {
     if (path === '') throw new Errno('ENOENT');
-    if (isAbsolute(path)) return this.#walk(path, follows);
-    const { formerDirectory = null, workingDirectory } = this.#place ?? {};
-    const own = `${this.workingDirectory}/${path}`;
-    const hasFormer = formerDirectory !== null && workingDirectory === this.workingDirectory;
-    const former = hasFormer && !this.#exists(own) ? join(formerDirectory, path) : null;
-    return this.#walk(former !== null && this.#exists(former) ? former : own, follows);
+    const own = isAbsolute(path) ? path : `${this.workingDirectory}/${path}`;
+    const place = this.#place?.workingDirectory === this.workingDirectory ? this.#place : undefined;
+    const isAtTop = isAbsolute(path) && dirname(path) === place?.folder;
+    const former = place && !isAtTop ? formerPathOf(path, place, (each) => this.#exists(each)) : null;
+    return this.#walk(former ?? own, follows);
   }
 
   #exists(path: string): boolean {

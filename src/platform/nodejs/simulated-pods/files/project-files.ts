@@ -32,6 +32,7 @@ export class ProjectFiles {
   /** Shows a file that the loader has found outside of the project, or its package, such as one of a workspace. */
   reveal(path: string, isOfPackage: boolean): void {
     if (isWithin(path, this.#project) || [...this.#shown].some((shown) => isWithin(path, shown))) return;
+    if (unscoped(() => privateFiles()(path))) return;
     const folder = isOfPackage ? packageFolderOf(dirname(path)) : undefined;
     if (folder !== undefined) return this.#show(folder);
     const parent = makeFolders(this.#root, partsOf(dirname(path)));
@@ -70,8 +71,7 @@ export class ProjectFiles {
   }
 
   #list(folder: MemoryFolder, parent: string): void {
-    const kubeconfigs = new Set((process.env['KUBECONFIG'] ?? '').split(delimiter).map((path) => resolve(path)));
-    const isHome = existsSync(homedir()) && parent === realpathSync(homedir());
+    const isPrivate = privateFiles();
     for (const entry of readdirSync(parent, { withFileTypes: true })) {
       const { name } = entry;
       const listed = join(parent, name);
@@ -81,8 +81,7 @@ export class ProjectFiles {
       if ((known !== undefined && !isPlaceholder) || (entry.isSymbolicLink() && !existsSync(listed))) continue;
       const path = entry.isSymbolicLink() ? realpathSync(listed) : listed;
       const isOutside = !isWithin(path, this.#project) && !isWithin(path, parent) && !listed.includes('node_modules');
-      if (isOutside || path.split(sep).includes('.kube') || kubeconfigs.has(path) || (isHome && name.startsWith('.')))
-        continue;
+      if (isOutside || isPrivate(path) || isPrivate(listed)) continue;
       const type = entry.isSymbolicLink() ? statSync(path) : entry;
       const node = type.isDirectory()
         ? (known ?? addFolder(folder, name, 0))
@@ -90,6 +89,17 @@ export class ProjectFiles {
       if (node) this.#copy(node, path);
     }
   }
+}
+
+/** Returns a test for the kubeconfigs of the user, and the hidden entries of the home folder. */
+function privateFiles(): (path: string) => boolean {
+  const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
+  const kubeconfigs = new Set(listed.map((path) => resolve(path)));
+  const home = existsSync(homedir()) ? realpathSync(homedir()) : null;
+  return (path) =>
+    path.split(sep).includes('.kube') ||
+    kubeconfigs.has(path) ||
+    (dirname(path) === home && basename(path).startsWith('.'));
 }
 
 /** Returns the names in a path. One of Windows loses its drive. */

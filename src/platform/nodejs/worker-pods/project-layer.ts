@@ -1,0 +1,75 @@
+/**
+ * The writable layer of a container over its project, so that a program that empties its `workingDir` leaves the files
+ * of the user alone. Before its first change, a file is copied, and a folder gets an empty placeholder for each entry.
+ */
+import fs from 'node:fs';
+import { basename, join, relative, sep } from 'node:path';
+
+/** `moves` needs all that is in a folder. */
+export type Access = 'reads' | 'writes' | 'moves';
+
+/** An `own` entry has replaced one that the container has removed. */
+type State = 'placeholder' | 'copy' | 'own';
+
+/** The originals, because the patched ones ask this file. */
+const { copyFileSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } = fs;
+
+export class ProjectLayer {
+  readonly folder: string;
+  readonly #project: string;
+  /** By the path from the project. */
+  readonly #states = new Map<string, State>();
+
+  constructor(project: string, folder: string) {
+    this.#project = project;
+    this.folder = folder;
+  }
+
+  /** Returns the place on the machine for a path in the project. It is in the layer unless the call only reads. */
+  locate(path: string, access: Access): string {
+    if (this.#states.size === 0 && access === 'reads') return path;
+    const rest = relative(this.#project, path);
+    const own = join(this.folder, rest);
+    const names = rest === '' ? [] : rest.split(sep);
+    for (const entry of ['', ...names.map((_, index) => names.slice(0, index + 1).join(sep))]) {
+      const state = this.#stateOf(entry);
+      if (state === 'own') return own;
+      if (state === 'copy') continue;
+      if (access === 'reads') return path;
+      if (state === undefined) return own;
+      this.#copy(entry);
+    }
+    if (access === 'moves' && statSync(own).isDirectory())
+      for (const name of readdirSync(own)) this.locate(join(path, name), access);
+    return own;
+  }
+
+  /** Returns undefined for an entry that is neither in the layer nor in the project. */
+  #stateOf(entry: string): State | undefined {
+    const isInLayer = existsSync(join(this.folder, entry));
+    if (this.#states.has(entry)) {
+      if (!isInLayer) this.#states.set(entry, 'own');
+    } else if (isInLayer && entry !== '') return 'own';
+    else this.#addPlaceholder(entry);
+    return this.#states.get(entry);
+  }
+
+  /** A symbolic link counts as its target, so no write can follow it out of the layer. */
+  #addPlaceholder(entry: string): void {
+    const original = join(this.#project, entry);
+    const stats = existsSync(original) ? statSync(original) : undefined;
+    if (stats?.isDirectory()) mkdirSync(join(this.folder, entry), { recursive: true });
+    // The loader of Node.js reads these without `node:fs`.
+    else if (stats?.isFile() && basename(entry) === 'package.json') copyFileSync(original, join(this.folder, entry));
+    else if (stats?.isFile()) writeFileSync(join(this.folder, entry), '');
+    else return;
+    this.#states.set(entry, 'placeholder');
+  }
+
+  #copy(entry: string): void {
+    const original = join(this.#project, entry);
+    if (statSync(original).isFile()) copyFileSync(original, join(this.folder, entry));
+    else for (const name of readdirSync(original)) this.#addPlaceholder(join(entry, name));
+    this.#states.set(entry, 'copy');
+  }
+}
