@@ -69,7 +69,7 @@ export function planProjectLaunch(asked: LaunchRequest, env: Variables, view: Pr
   if (asked.command.length > 0 && isPlainWord(name, view) && view.readsArguments())
     return { ...mapped, warning: `the command "${name}" is no bin of the project, ${passed}: move it to args` };
   if (asked.command.length > 0 || isCommandLine(args, view)) return launch(args, { view, env, scripts: [] });
-  const isProgram = /\.sh$/.test(name) || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
+  const isProgram = name.endsWith('.sh') || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
   const warning = `"${name}" is in args, ${passed}: to run it instead, move it to command`;
   return isProgram ? { ...mapped, warning } : mapped;
 }

@@ -39,7 +39,7 @@ const project = writeWorkspace(folder, {
     fs.mkdirSync('config');
     console.log(fs.readdirSync('.'), fs.readdirSync('config'), fs.existsSync('.env'));`,
   'outside.cjs': `const fs = require('node:fs');
-    console.log(fs.existsSync(require.resolve('../settings/port.js')), require('../.kube/a.cjs'));`,
+    console.log(fs.existsSync(require.resolve(${JSON.stringify(join(folder, 'settings/port.js'))})), require('../.kube/a.cjs'));`,
   '../.kube/a.cjs': "module.exports = require('node:fs').existsSync(__filename);",
   'where.cjs': "console.log(require('node:fs').existsSync('default.json'), typeof gc);",
   'mounted.cjs': `const fs = require('node:fs');
