@@ -16,6 +16,7 @@ import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import { inNextTurn } from '../nodejs/scopes/real-work.ts';
 import { unscoped } from '../nodejs/scopes/scope.ts';
+import { undoChangesOfPods } from '../nodejs/scopes/shared-objects.ts';
 import type { Kernel } from '../nodejs/simulated-pods/event-loop.ts';
 import { enterPodSimulation } from '../nodejs/simulated-pods/install.ts';
 import { Announcer } from './announcer.ts';
@@ -49,6 +50,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly #calls = { ofClients: [] as (() => void)[], ofPods: [] as (() => void)[] };
   #lastClient = 0;
   #leave: (() => void) | undefined = enterPodSimulation();
+  readonly #undoChanges = undoChangesOfPods();
 
   constructor(universe: Universe, simulation: ScopeSimulation) {
     this.#universe = universe;
@@ -149,7 +151,9 @@ class Pods implements SimulatedPods, PodWorld {
   }
 
   close(): void {
-    if (this.#leave !== undefined) inNextTurn(this.#leave);
+    if (this.#leave === undefined) return;
+    this.#undoChanges();
+    inNextTurn(this.#leave);
     this.#leave = undefined;
   }
 

@@ -5,6 +5,7 @@ import { original } from '../../../waiting/real-timers.ts';
 import { type Restore, redefine } from '../patch.ts';
 import { currentSimulation, type Simulated, unscoped } from './scope.ts';
 import { patch, route, type Simulate, simulating } from './scoped-patch.ts';
+import { newEntry } from './simulated-process.ts';
 
 interface MeasureOptions {
   readonly start?: unknown;
@@ -83,6 +84,7 @@ function measure(simulated: Simulated, args: unknown[], real: () => unknown): un
 function record(simulated: Simulated, entry: PerformanceEntry, remove: 'clearMarks' | 'clearMeasures'): unknown {
   unscoped(() => performance[remove](entry.name));
   timelineOf(simulated).push(entry);
+  simulated.process?.events.emit(newEntry, entry);
   return entry;
 }
 

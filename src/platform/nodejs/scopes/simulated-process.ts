@@ -1,6 +1,9 @@
 /** What belongs to one simulated thread or container, and ends with it. */
 import { EventEmitter } from 'node:events';
 
+/** The event for each entry of its performance timeline. */
+export const newEntry = Symbol('performance entry');
+
 export class SimulatedProcess {
   /** The globals that its code has added or replaced. */
   readonly globals: Record<PropertyKey, unknown> = Object.create(null);

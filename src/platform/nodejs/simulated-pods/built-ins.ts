@@ -1,25 +1,32 @@
-/** The built-in modules that a simulated container has for itself, because they would reach the real machine. */
+/** The built-in modules of a simulated container. It shares none with others: see built-in-table.ts. */
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
 import os from 'node:os';
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import type { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
 import { envFileLoader, signalName } from '../pod-process.ts';
+import type { SimulatedProcess } from '../scopes/simulated-process.ts';
+import { moduleTable } from './built-in-table.ts';
+import { simulatedContexts } from './contexts.ts';
 import { type ContainerFiles } from './files/container-files.ts';
 import { Descriptors, type FileListener } from './files/descriptors.ts';
 import { FsCalls } from './files/fs-calls.ts';
 import { type FsTiming, fsModule } from './files/fs-module.ts';
+import * as machine from './machine-values.ts';
+import { realModule, viewOf } from './module-views.ts';
 import { datagramModule } from './net/datagrams.ts';
 import { systemError } from './net/handles.ts';
 import { dnsModule } from './net/names.ts';
 import type { ProcessNetwork } from './net/process-network.ts';
 import { notSimulated } from './not-simulated.ts';
+import { observedConnect, observerClass, ownChannels, ownHooks } from './observers.ts';
 import { threadStreamClass } from './thread-stream.ts';
 
 export interface ContainerParts extends FileListener, FsTiming {
+  readonly process: SimulatedProcess;
   readonly hostname: string;
   readonly address: string;
   readonly argv: string[];
@@ -34,9 +41,10 @@ export interface ContainerParts extends FileListener, FsTiming {
 type Create = (parts: ContainerParts) => object;
 
 const realProcess = process;
-const mebibyte = 1024 * 1024;
+const { mebibyte } = machine;
 const spawning = ['execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
 const inAnotherPod = 'run that code in another container, or leave out the option simulated';
+const machineBindings = /^(fs|fs_event_wrap|os|spawn_sync|(cares|pipe|process|tcp|udp)_wrap)$/;
 const replacedPackage = /\/node_modules\/(thread-stream|real-require)\/(?:src\/)?index\.js$/;
 
 const modules: Readonly<Record<string, Create>> = {
@@ -76,20 +84,76 @@ const modules: Readonly<Record<string, Create>> = {
   }),
 };
 
-/** Returns undefined if the real module will do. */
+/** The members in which a container's view of a real module differs from it. */
+const members: Readonly<Record<string, Create>> = {
+  'node:async_hooks': (parts) => ownHooks(parts.process),
+  'node:diagnostics_channel': (parts) => ownChannels(parts.process),
+  'node:http2': (parts) => ({ connect: observedConnect(parts.process) }),
+  'node:inspector': () => refusals(['open'], 'the inspector'),
+  'node:inspector/promises': () => refusals(['open'], 'the inspector'),
+  'node:path': (parts) => submodules(parts, 'node:path', ['posix', 'win32']),
+  'node:perf_hooks': (parts) => ({
+    PerformanceObserver: observerClass(parts.process, (builtInOf(parts, 'node:process') as NodeJS.Process).emitWarning),
+    eventLoopUtilization: machine.eventLoopUtilization,
+    monitorEventLoopDelay: machine.monitorEventLoopDelay,
+  }),
+  'node:readline': (parts) => submodules(parts, 'node:readline', ['promises']),
+  'node:timers': (parts) => submodules(parts, 'node:timers', ['promises']),
+  'node:trace_events': () => refusals(['createTracing'], 'trace events'),
+  'node:util': (parts) => submodules(parts, 'node:util', ['types']),
+  'node:v8': () => ({
+    ...machine.heapValues,
+    ...refusals(['getHeapSnapshot', 'writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit'], 'heap snapshots'),
+  }),
+  'node:vm': () => simulatedContexts,
+  'node:wasi': () => refusals(['WASI'], 'WASI, which has the files of the machine'),
+};
+
+/** Other names of a module. */
+const aliases: Readonly<Record<string, string>> = {
+  'node:sys': 'node:util',
+  [sep === '/' ? 'node:path/posix' : 'node:path/win32']: 'node:path',
+};
+
+/** Returns undefined for a file or a package that the container loads as it is. */
 export function builtInOf(parts: ContainerParts, url: string): object | undefined {
   if (url.endsWith('.node')) return parts.modules.addOns.load(url);
+  if (url in aliases) return builtInOf(parts, aliases[url] as string);
   const create = modules[replacedPackage.exec(url)?.[1] ?? url];
-  return create && parts.network.singleton(url, () => create(parts));
+  if (create !== undefined) return parts.network.singleton(url, () => create(parts));
+  const real = url.startsWith('node:') ? realModule(url) : undefined;
+  return real && parts.network.singleton(url, () => viewOf(real, (members[url] ?? byTable(url, real))?.(parts)));
+}
+
+/** Refuses all functions of a module that is refused as a whole, or is newer than the table. */
+function byTable(url: string, real: object): Create | undefined {
+  if ((moduleTable.get(url.slice('node:'.length)) ?? 'refused') !== 'refused') return undefined;
+  const functions = Object.keys(real).filter((name) => typeof Reflect.get(real, name) === 'function');
+  return () => refusals(functions, url);
+}
+
+function submodules(parts: ContainerParts, url: string, names: readonly string[]): object {
+  const own = {};
+  for (const name of names) {
+    const get = (): unknown => builtInOf(parts, `${url}/${name}`);
+    function set(this: object, value: unknown): void {
+      Object.defineProperty(this, name, { value, writable: true });
+    }
+    Object.defineProperty(own, name, { get, set, configurable: true, enumerable: true });
+  }
+  return own;
+}
+
+function refusals(names: readonly string[], what: string, instead?: string): object {
+  function refuse(): never {
+    throw notSimulated(what, instead);
+  }
+  return Object.fromEntries(names.map((name) => [name, refuse]));
 }
 
 function refusing(url: string, names: readonly string[], what: string, instead: string): object {
   const real = realProcess.getBuiltinModule(url) as object;
-  function refuse(): never {
-    throw notSimulated(what, instead);
-  }
-  const refused = Object.fromEntries(names.map((name) => [name, refuse]));
-  return Object.assign(Object.create(Object.getPrototypeOf(real)), real, refused);
+  return Object.assign(Object.create(Object.getPrototypeOf(real)), real, refusals(names, what, instead));
 }
 
 /** A callback gets the refusal as it would get ENOENT, because many servers only look whether a tool is installed. */
@@ -116,13 +180,7 @@ function childProcesses(): object {
 function processOf(parts: ContainerParts): object {
   const { argv, execArgv, files, output, raise } = parts;
   const startMs = performance.now();
-  const memory = {
-    rss: 64 * mebibyte,
-    heapTotal: 32 * mebibyte,
-    heapUsed: 16 * mebibyte,
-    external: 0,
-    arrayBuffers: 0,
-  };
+  const memory = { ...machine.memory, external: 0, arrayBuffers: 0 };
   const stream = (name: 'stdout' | 'stderr', fd: number): Writable => {
     const write = (bytes: Buffer, _: unknown, done: () => void): void => {
       output(name, bytes);
@@ -132,6 +190,9 @@ function processOf(parts: ContainerParts): object {
   };
   const ownFiles = (): typeof fs => builtInOf(parts, 'node:fs') as typeof fs;
   const own = {
+    ...machine.processValues,
+    ...('execve' in realProcess && refusals(['execve'], 'process.execve', inAnotherPod)),
+    binding: ownBinding,
     argv,
     execArgv,
     pid: 1,
@@ -167,10 +228,17 @@ function processOf(parts: ContainerParts): object {
     dlopen(module: { exports: unknown }, path: string): void {
       module.exports = parts.modules.addOns.load(pathToFileURL(path).href);
     },
-    getBuiltinModule: (name: string) =>
-      builtInOf(parts, name.replace(/^(node:)?/, 'node:')) ?? realProcess.getBuiltinModule(name),
+    getBuiltinModule: (name: string) => builtInOf(parts, name.replace(/^(node:)?/, 'node:')),
   };
   return Object.setPrototypeOf(own, realProcess);
+}
+
+/** Old packages take a binding when they are loaded, so only its calls are refused. */
+function ownBinding(name: string): object {
+  const real: object = Reflect.get(realProcess, 'binding')(name);
+  if (!machineBindings.test(name)) return real;
+  const functions = Object.keys(real).filter((key) => typeof Reflect.get(real, key) === 'function');
+  return { ...real, ...refusals(functions, `process.binding('${name}')`, 'use the public module') };
 }
 
 /** The same on every machine, so that a run is, too. */
@@ -187,6 +255,8 @@ function osOf({ hostname, address }: ContainerParts): object {
     networkInterfaces: () => ({ lo: card('127.0.0.1', true), eth0: card(address, false) }),
     availableParallelism: () => 1,
     cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+    getPriority: () => 0,
+    setPriority: () => {},
     loadavg: () => [0, 0, 0],
     totalmem: () => 4_096 * mebibyte,
     freemem: () => 2_048 * mebibyte,

@@ -56,6 +56,7 @@ export class ContainerProcess {
     });
     const { isAlive } = this.loop.simulated;
     this.#parts = {
+      process: this.#process,
       files,
       synced: (path) => {
         synced(path);
@@ -104,6 +105,7 @@ export class ContainerProcess {
       process: this.#process.builtIn('node:process'),
       console: this.#process.builtIn('node:console'),
       FinalizationRegistry: NoFinalization,
+      PerformanceObserver: Reflect.get(this.#process.builtIn('node:perf_hooks') ?? {}, 'PerformanceObserver'),
     });
     const container = containerObject({ ...spec, args: start.args }, station.address);
     Object.assign(global, { container });

@@ -5,6 +5,7 @@ import { currentSimulation, unscoped } from '../scopes/scope.ts';
 import { patch, route } from '../scopes/scoped-patch.ts';
 import { addPatches, enterSimulation } from '../scopes/simulated-globals.ts';
 import { TimeZones } from '../time-zone.ts';
+import { simulateMachineValues } from './machine-values.ts';
 import { simulateFetch } from './net/fetch.ts';
 import { adaptHttpServer, simulateHttp } from './net/http.ts';
 import { simulateLookups } from './net/names.ts';
@@ -26,6 +27,7 @@ const patches = [
   // So does `util.parseArgs`.
   () => (['argv', 'execArgv'] as const).map((name) => route(process, name, (real) => podProcess()?.[name] ?? real)),
   separateTimeZones,
+  simulateMachineValues,
 ];
 
 function podProcess(): NodeJS.Process | undefined {

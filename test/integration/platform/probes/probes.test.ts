@@ -51,7 +51,7 @@ function linesOf(output: string): readonly string[] {
     .filter((line) => !/^(Error: planted| +at |\(node:\d+\) Warning: File descriptor|\(Use `node|$)/.test(line));
 }
 
-const groups = ['sockets', 'http', 'files', 'process'].map((group) => ['main.mjs', group]);
+const groups = ['sockets', 'http', 'files', 'process', 'built-ins'].map((group) => ['main.mjs', group]);
 const programs = [
   ...groups,
   ...Object.keys(ends).map((name) => ['main.mjs', 'ends', name]),

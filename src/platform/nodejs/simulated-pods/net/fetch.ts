@@ -61,7 +61,8 @@ function undiciOf({ process: own, realm }: Simulated): Undici {
   const variables = {
     module,
     exports: module.exports,
-    require: requireBuiltIn,
+    require: (name: string) =>
+      (name.endsWith('diagnostics_channel') && own?.builtIn('node:diagnostics_channel')) || requireBuiltIn(name),
     globalThis: global,
     global,
     FinalizationRegistry: NoFinalization,

@@ -1,0 +1,70 @@
+import { createHook } from 'node:async_hooks';
+import channels from 'node:diagnostics_channel';
+import { EventEmitter } from 'node:events';
+import http from 'node:http';
+import http2 from 'node:http2';
+import { createRequire } from 'node:module';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import v8 from 'node:v8';
+import vm from 'node:vm';
+import { host, listening } from './tools.mjs';
+
+const require = createRequire(import.meta.url);
+
+export default {
+  identities: () => [
+    require('node:path').posix === require('node:path/posix'),
+    require('node:util').types === require('node:util/types'),
+    require('node:timers').promises === require('node:timers/promises'),
+    require('node:events') === EventEmitter,
+    require('node:perf_hooks').PerformanceObserver === PerformanceObserver,
+    http.createServer().constructor === http.Server,
+  ],
+  async channels() {
+    const seen = [];
+    for (const name of ['undici:request:create', 'http.server.request.start', 'tracing:own:end'])
+      channels.subscribe(name, (_, channel) => seen.push(channel));
+    const port = await listening(http.createServer((_, response) => response.end()));
+    await fetch(`http://${host}:${port}`);
+    channels.tracingChannel('own').traceSync(() => {});
+    return [seen, channels.hasSubscribers('other'), channels.channel('own') instanceof channels.Channel];
+  },
+  'async hooks'() {
+    const types = [];
+    const hook = createHook({ init: (_, type) => types.push(type) }).enable();
+    process.nextTick(() => {});
+    hook.disable();
+    return types;
+  },
+  'observer of marks': () =>
+    new Promise((resolve) => {
+      const names = (list) => resolve(list.getEntries().map(({ name }) => name));
+      new PerformanceObserver(names).observe({ entryTypes: ['mark'] });
+      performance.mark('first');
+      performance.measure('unobserved');
+      performance.mark('second');
+    }),
+  async 'observer of sessions'() {
+    const port = await listening(http2.createServer());
+    return new Promise((resolve) => {
+      new PerformanceObserver((list) => resolve(list.getEntries()[0].name)).observe({ type: 'http2' });
+      const session = http2.connect(`http://${host}:${port}`, () => session.close());
+    });
+  },
+  measurements() {
+    const delay = monitorEventLoopDelay();
+    const { used_heap_size: used, heap_size_limit: limit } = v8.getHeapStatistics();
+    return [
+      used < limit,
+      Object.keys(performance.eventLoopUtilization()),
+      delay.enable(),
+      delay.enable(),
+      delay.disable(),
+    ];
+  },
+  contexts() {
+    const sandbox = { given: 1 };
+    const times = vm.runInNewContext('added = given; [Date.now(), new Date().getTime()]', sandbox);
+    return [sandbox, times.map((time) => Math.abs(time - Date.now()) < 60_000)];
+  },
+};

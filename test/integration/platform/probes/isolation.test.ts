@@ -1,0 +1,99 @@
+/** What a simulated container does to built-in modules reaches no other pod, and nothing of the machine reaches it. */
+import { execFileSync } from 'node:child_process';
+import { hasSubscribers } from 'node:diagnostics_channel';
+import { EventEmitter } from 'node:events';
+import http from 'node:http';
+import { builtinModules } from 'node:module';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import {
+  globalTable,
+  moduleTable,
+  unsimulatedGlobals,
+} from '../../../../src/platform/nodejs/simulated-pods/built-in-table.ts';
+import { podLog } from '../../../pod-log.ts';
+import { temporaryProject } from '../loading/projects.ts';
+
+/** Runs each program to its end, one after the other in one cluster, and returns their logs. */
+async function logsOf(...programs: readonly string[]): Promise<readonly string[]> {
+  const folder = temporaryProject(Object.fromEntries(programs.map((source, index) => [`p${index}.cjs`, source])));
+  const images = Object.fromEntries(programs.map((_, index) => [`p${index}`, join(folder, `p${index}.cjs`)]));
+  await using cluster = await Cluster.start({
+    masters: 1,
+    nodes: 1,
+    runtime: 'worker',
+    images,
+    simulated: { seed: 1 },
+  });
+  const logs = [];
+  for (const name of Object.keys(images)) {
+    const spec = { restartPolicy: 'Never', containers: [{ name, image: name }] };
+    await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+    await cluster.waitFor(`pod/${name}`, ({ status }) => /Succeeded|Failed/.test(status.phase));
+    logs.push((await podLog(cluster, name)).trim());
+  }
+  return logs;
+}
+
+test('the table has each built-in module and global of this Node.js', () => {
+  expect(builtinModules.filter((name) => !moduleTable.has(name.replace('node:', '')))).toEqual([]);
+  const file = join(
+    temporaryProject({ 'list.mjs': 'console.log(...Object.getOwnPropertyNames(globalThis))' }),
+    'list.mjs',
+  );
+  const globals = execFileSync(process.execPath, [file], { encoding: 'utf8', env: {} }).trim().split(' ');
+  expect(globals.filter((name) => !globalTable.has(name) && !unsimulatedGlobals.includes(name))).toEqual([]);
+});
+
+test('wrappers and subscribers see only their own container, and end with it', async () => {
+  const tracer = `
+    const http = require('node:http');
+    const seen = [];
+    const { get } = http;
+    const { emit } = http.Server.prototype;
+    http.get = (...args) => (seen.push('get'), get(...args));
+    function value(event, ...args) {
+      if (event === 'request') console.log('emit');
+      return emit.call(this, event, ...args);
+    }
+    Object.defineProperty(http.Server.prototype, 'emit', { value, configurable: true, writable: true });
+    require('node:diagnostics_channel').subscribe('http.server.request.start', () => console.log('channel'));
+    require('node:events').defaultMaxListeners = 77;
+    BigInt.prototype.toJSON = () => 'changed';
+    http.createServer((_, response) => response.end()).listen(80, () =>
+      http.get('http://localhost', () => (console.log(...seen), process.exit())));`;
+  const { get } = http;
+  expect(await logsOf(tracer, tracer)).toEqual(['channel\nemit\nget', 'channel\nemit\nget']);
+  expect(http.get).toBe(get);
+  expect(Object.hasOwn(http.Server.prototype, 'emit')).toBe(false);
+  expect(hasSubscribers('http.server.request.start')).toBe(false);
+  expect(EventEmitter.defaultMaxListeners).not.toBe(77);
+  expect('toJSON' in BigInt.prototype).toBe(false);
+});
+
+test('measurements and new contexts repeat with the seed', async () => {
+  const program = `
+    const v8 = require('node:v8');
+    const vm = require('node:vm');
+    const chance = '[Math.random(), Date.now(), new Date()]';
+    console.log(JSON.stringify([
+      v8.getHeapStatistics(), v8.getHeapSpaceStatistics(), v8.getHeapCodeStatistics(), process.resourceUsage(),
+      performance.eventLoopUtilization(), performance.nodeTiming, process.availableMemory(),
+      vm.runInNewContext(chance), new vm.Script(chance).runInNewContext(), vm.runInContext(chance, vm.createContext()),
+    ]));`;
+  const [first] = await logsOf(program);
+  expect(JSON.parse(first)).toHaveLength(10);
+  expect(await logsOf(program)).toEqual([first]);
+});
+
+test('calls that would go below the simulated files are refused', async () => {
+  const calls = [
+    "require('node:v8').writeHeapSnapshot()",
+    "new (require('node:wasi').WASI)({ version: 'preview1' })",
+    "require('node:trace_events').createTracing({ categories: ['node'] })",
+    "process.binding('fs').existsSync('.')",
+  ];
+  const program = calls.map((call) => `try { ${call} } catch ({ code }) { console.log(code) }`).join('\n');
+  expect(await logsOf(program)).toEqual([calls.map(() => 'ERR_NOT_SIMULATED').join('\n')]);
+});
