@@ -1,26 +1,24 @@
 /** A context of `node:vm` has its own `Date` and `Math`, which would read the machine. */
 import vm from 'node:vm';
 
-const adaptation = `(now, random, keepsDate) => {
-  Math.random = () => random();
-  if (keepsDate) return;
+const adaptation = `(now, random, given) => {
+  if (!given.Math) Math.random = () => random();
+  if (given.Date) return;
   Date.now = () => now();
   const value = new Proxy(Date, {
     apply: (real) => String(new real(now())),
     construct: (real, args, type) => Reflect.construct(real, args.length > 0 ? args : [now()], type),
   });
-  Date.prototype.constructor = value;
+  Object.assign(Date.prototype, { constructor: value });
   Object.defineProperty(globalThis, 'Date', { value, configurable: true, writable: true, enumerable: false });
 }`;
 
 function createContext(sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context {
   if (typeof sandbox === 'object' && vm.isContext(sandbox)) return sandbox;
-  const given = Object(sandbox) as object;
-  const keepsDate = 'Date' in given;
+  // What the sandbox brings along is simulated already.
+  const given = { Date: 'Date' in Object(sandbox), Math: 'Math' in Object(sandbox) };
   const context = vm.createContext(sandbox, options);
-  // A sandbox can have the `Math` of the container, which is simulated already.
-  const source = 'Math' in given ? adaptation.replace(/Math.*/, '') : adaptation;
-  vm.runInContext(source, context)(Date.now, Math.random, keepsDate);
+  vm.runInContext(adaptation, context)(Date.now, Math.random, given);
   return context;
 }
 

@@ -1,4 +1,4 @@
-/** The ways to observe a process: diagnostics channels, async hooks and `PerformanceObserver`. Each sees only its own. */
+/** Diagnostics channels, async hooks and performance observers that see only their own container. */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import channels, { type Channel } from 'node:diagnostics_channel';
 import http2 from 'node:http2';
