@@ -88,6 +88,8 @@ const modules: Readonly<Record<string, Create>> = {
 const members: Readonly<Record<string, Create>> = {
   'node:async_hooks': (parts) => ownHooks(parts.process),
   'node:diagnostics_channel': (parts) => ownChannels(parts.process),
+  'node:http': () => globalAgentOf('node:http'),
+  'node:https': () => globalAgentOf('node:https'),
   'node:http2': (parts) => ({ connect: observedConnect(parts.process) }),
   'node:inspector': () => refusals(['open'], 'the inspector'),
   'node:inspector/promises': () => refusals(['open'], 'the inspector'),
@@ -130,6 +132,19 @@ function byTable(url: string, real: object): Create | undefined {
   if ((moduleTable.get(url.slice('node:'.length)) ?? 'refused') !== 'refused') return undefined;
   const functions = Object.keys(real).filter((name) => typeof Reflect.get(real, name) === 'function');
   return () => refusals(functions, url);
+}
+
+/** Node.js must see this assignment, so it goes to the real module. See net/http.ts. */
+function globalAgentOf(url: string): object {
+  const real = realModule(url) as { globalAgent: unknown };
+  return {
+    get globalAgent() {
+      return real.globalAgent;
+    },
+    set globalAgent(agent) {
+      real.globalAgent = agent;
+    },
+  };
 }
 
 function submodules(parts: ContainerParts, url: string, names: readonly string[]): object {
