@@ -1,0 +1,43 @@
+/** A context of `node:vm` has its own `Date` and `Math`, which would read the machine. */
+import vm from 'node:vm';
+
+const adaptation = `(now, random, given) => {
+  if (!given.Math) Math.random = () => random();
+  if (given.Date) return;
+  Date.now = () => now();
+  const value = new Proxy(Date, {
+    apply: (real) => String(new real(now())),
+    construct: (real, args, type) => Reflect.construct(real, args.length > 0 ? args : [now()], type),
+  });
+  Object.assign(Date.prototype, { constructor: value });
+  Object.defineProperty(globalThis, 'Date', { value, configurable: true, writable: true, enumerable: false });
+}`;
+
+function createContext(sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context {
+  if (typeof sandbox === 'object' && vm.isContext(sandbox)) return sandbox;
+  // What the sandbox brings along is simulated already.
+  const given = { Date: 'Date' in Object(sandbox), Math: 'Math' in Object(sandbox) };
+  const context = vm.createContext(sandbox, options);
+  vm.runInContext(adaptation, context)(Date.now, Math.random, given);
+  return context;
+}
+
+function contextFor(sandbox: vm.Context | undefined, options: unknown): vm.Context {
+  const { contextName: name, contextOrigin: origin, contextCodeGeneration, microtaskMode } = Object(options);
+  return createContext(sandbox, { name, origin, codeGeneration: contextCodeGeneration, microtaskMode });
+}
+
+class Script extends vm.Script {
+  override runInNewContext(sandbox?: vm.Context, options?: vm.RunningScriptInNewContextOptions): unknown {
+    return super.runInNewContext(contextFor(sandbox, options), options);
+  }
+}
+
+/** Members of `node:vm`. */
+export const simulatedContexts = {
+  Script,
+  createContext,
+  createScript: (code: string, options?: vm.ScriptOptions) => new Script(code, options),
+  runInNewContext: (code: string, sandbox?: vm.Context, options?: vm.RunningCodeInNewContextOptions): unknown =>
+    vm.runInNewContext(code, contextFor(sandbox, options), options),
+};
