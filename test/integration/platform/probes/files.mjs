@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import fs from 'node:fs';
 import promises from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
@@ -118,6 +118,39 @@ export default {
     promises
       .readFile(at('none'))
       .catch(({ message, errno, syscall }) => [message.replace(/'.*none/, ''), errno, syscall]),
+  async 'options of cp'() {
+    const from = join(file('original/kept'), '..');
+    const options = { recursive: true, preserveTimestamps: true };
+    const isKept = (path) => basename(path) !== 'skipped';
+    file('original/skipped');
+    fs.utimesSync(at('original/kept'), 1_000, 1_000);
+    fs.symlinkSync('kept', at('original/link'));
+    fs.cpSync(from, at('verbatim'), { ...options, filter: isKept, verbatimSymlinks: true });
+    await promises.cp(from, at('followed'), { ...options, filter: async (path) => isKept(path), dereference: true });
+    const again = (more) => codeOf(() => promises.cp(at('original/kept'), at('followed/kept'), more));
+    return [
+      ['verbatim', 'followed'].map((name) => [fs.readdirSync(at(name)), fs.statSync(at(`${name}/kept`)).mtimeMs]),
+      [fs.readlinkSync(at('verbatim/link')), fs.lstatSync(at('followed/link')).isFile()],
+      [await again({ force: false }), await again({ force: false, errorOnExist: true }), await again({})],
+      await codeOf(() => promises.cp(from, at('flat'))),
+      await codeOf(() => promises.cp(from, at('original/inner'), options)),
+    ];
+  },
+  async 'options of other calls'() {
+    const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
+    fs.mkdirSync(at('options'), '700');
+    fs.symlinkSync('absent', at('options/link'));
+    fs.lutimesSync(at('options/link'), 2, 2);
+    fs.writeFileSync(at('private'), '', { mode: '600' });
+    return [
+      ['options', 'private'].map((name) => fs.statSync(at(name)).mode & 0o777),
+      [fs.readdirSync(at('options'), 'buffer'), fs.readlinkSync(at('options/link'), 'hex')],
+      String(fs.lstatSync(at('options/link'), { bigint: true }).mtimeNs),
+      await codeOf(() => fs.openSync(at('options/link'), 'wx')),
+      await codeOf(() => fs.openSync(at('options/link'), O_NOFOLLOW)),
+      await codeOf(() => fs.openSync(at('private'), O_DIRECTORY)),
+    ];
+  },
   mkdtemp: async () => (await promises.mkdtemp(at('temp-'))).slice(at('').length).length,
   'own file': () => fs.readFileSync(new URL('tools.mjs', import.meta.url), 'utf8').slice(0, 20),
   async watch() {

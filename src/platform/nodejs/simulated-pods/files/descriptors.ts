@@ -16,6 +16,7 @@ export interface FileListener {
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = constants;
 /** Windows has no such flags. */
+const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
 const syncFlags = (constants.O_SYNC ?? 0x101000) | (constants.O_DSYNC ?? 0);
 const flagsOfLetters: Readonly<Record<string, number>> = {
   r: O_RDONLY,
@@ -42,9 +43,12 @@ export class Descriptors {
 
   open(path: string, given: string | number, mode = 0o666): number {
     const flags = typeof given === 'number' ? given : flagsOf(given);
-    const located = this.#files.locate(path);
-    const mustCreate = flags & O_CREAT && (located.node === undefined || flags & O_EXCL);
+    const isExclusive = flags & O_CREAT && flags & O_EXCL;
+    const located = this.#files.locate(path, !isExclusive && !(flags & O_NOFOLLOW));
+    if (located.node?.type === 'link' && !isExclusive) throw new Errno('ELOOP');
+    const mustCreate = isExclusive || (flags & O_CREAT && located.node === undefined);
     const found = mustCreate ? this.#files.createFile(located, mode & ~umask) : this.#files.find(path);
+    if (flags & O_DIRECTORY && found.node.type !== 'folder') throw new Errno('ENOTDIR');
     if (flags & (O_WRONLY | O_RDWR)) {
       const file = fileOf(found);
       const volume = writable(found);

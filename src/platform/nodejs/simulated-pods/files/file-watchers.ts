@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Callback } from '../../scopes/timer-functions.ts';
-import { pathOf } from './fs-values.ts';
+import { encoded, pathOf } from './fs-values.ts';
 
 interface WatchOptions {
   readonly interval?: number;
@@ -66,12 +66,12 @@ export function watchFunctions(own: typeof fs): object {
       const before = last;
       isGone = statsOf(path).ino !== watched.ino;
       last = isGone ? new Map() : scan();
-      if (isGone && !watched.isDirectory()) watcher.emit('change', 'change', title);
+      if (isGone && !watched.isDirectory()) watcher.emit('change', 'change', encoded(title, rest[0]));
       for (const name of new Set([...before.keys(), ...last.keys()])) {
         const former = before.get(name) ?? {};
         const current = last.get(name) ?? {};
         if (versionOf(former) !== versionOf(current))
-          watcher.emit('change', former.ino === current.ino ? 'change' : 'rename', name);
+          watcher.emit('change', former.ino === current.ino ? 'change' : 'rename', encoded(name, rest[0]));
       }
     };
     const watcher = new Watcher(poll, { ...options, interval: watchIntervalMs }, rest.at(-1));

@@ -4,7 +4,20 @@ import { dirname, join } from 'node:path';
 import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
 import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
 import type { Descriptors } from './descriptors.ts';
-import { bytesOf, entryOf, optionsOf, pathOf, positionOf, rangeOf, statsOf } from './fs-values.ts';
+import {
+  bytesOf,
+  encoded,
+  entryOf,
+  type Mode,
+  millisecondsOf,
+  modeOf,
+  optionsOf,
+  pathOf,
+  positionOf,
+  rangeOf,
+  statsOf,
+  type Time,
+} from './fs-values.ts';
 
 /** A method throws `Errno`, which the caller turns into the error of Node.js. A `target` is a path or a descriptor. */
 export class FsCalls {
@@ -18,8 +31,8 @@ export class FsCalls {
     this.#open = descriptors;
   }
 
-  open(path: unknown, flags?: string | number | null, mode?: number | null): number {
-    return this.#open.open(pathOf(path), flags ?? 'r', mode ?? undefined);
+  open(path: unknown, flags?: string | number | null, mode?: Mode | null): number {
+    return this.#open.open(pathOf(path), flags ?? 'r', modeOf(mode ?? 0o666));
   }
 
   close(descriptor: number): void {
@@ -83,16 +96,6 @@ export class FsCalls {
     this.writeFile(to, this.readFile(from), { flag, mode: this.#find(from).node.mode });
   }
 
-  cp(from: unknown, to: unknown, given?: unknown): void {
-    const { node } = this.#find(from);
-    const { recursive, force = true } = optionsOf(given);
-    if (node.type === 'folder' && !recursive) throw new Errno('EISDIR');
-    this.mkdir(node.type === 'folder' ? to : dirname(pathOf(to)), { recursive: true });
-    if (node.type !== 'folder') return force || !this.#exists(to) ? this.copyFile(from, to) : undefined;
-    if (`${this.realpath(to)}/`.startsWith(`${this.realpath(from)}/`)) throw new Errno('EINVAL');
-    for (const name of node.children.keys()) this.cp(join(pathOf(from), name), join(pathOf(to), name), given);
-  }
-
   stat(target: unknown, given?: unknown): Stats | undefined {
     return this.#stats(target, given, true);
   }
@@ -106,8 +109,8 @@ export class FsCalls {
     if (mode & constants.W_OK) writable(found);
   }
 
-  chmod(target: unknown, mode: number | string): void {
-    this.#changing(target).mode = (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777;
+  chmod(target: unknown, mode: Mode): void {
+    this.#changing(target).mode = modeOf(mode);
   }
 
   /** All files belong to root. */
@@ -115,37 +118,42 @@ export class FsCalls {
     this.#changing(target);
   }
 
-  utimes(target: unknown, _accessed: unknown, modified: Date | number | string): void {
-    this.#changing(target).modifiedAtMs = typeof modified === 'object' ? modified.getTime() : Number(modified) * 1_000;
+  utimes(target: unknown, _accessed: unknown, modified: Time): void {
+    this.#changing(target).modifiedAtMs = millisecondsOf(modified);
+  }
+
+  lutimes(path: unknown, _accessed: unknown, modified: Time): void {
+    this.#changing(path, false).modifiedAtMs = millisecondsOf(modified);
   }
 
   /** With `recursive`, returns the first folder that it has created. */
   mkdir(given: unknown, options?: unknown): string | undefined {
     const path = pathOf(given);
-    const { recursive, mode = typeof options === 'number' ? options : 0o777 } = optionsOf(options);
+    const { recursive, mode = typeof options === 'number' || typeof options === 'string' ? options : 0o777 } =
+      optionsOf(options);
     const first = recursive && !this.#exists(dirname(path)) ? this.mkdir(dirname(path), options) : undefined;
     const located = this.#files.locate(path);
     if (recursive && located.node?.type === 'folder') return first;
-    this.#files.createFolder(located, mode & 0o755);
+    this.#files.createFolder(located, modeOf(mode) & 0o755);
     return recursive ? (first ?? path) : undefined;
   }
 
-  mkdtemp(prefix: unknown): string {
+  mkdtemp(prefix: unknown, options?: unknown): string | Buffer {
     const path = pathOf(prefix) + crypto.randomUUID().slice(0, 6);
     this.mkdir(path, 0o700);
-    return path;
+    return encoded(path, options);
   }
 
-  readdir(given: unknown, options?: unknown): readonly (string | Dirent)[] {
+  readdir(given: unknown, options?: unknown): readonly (string | Buffer | Dirent)[] {
     const { recursive, withFileTypes } = optionsOf(options);
-    const found: (string | Dirent)[] = [];
+    const found: (string | Buffer | Dirent)[] = [];
     const folders = [''];
     for (const inner of folders) {
       const path = inner === '' ? pathOf(given) : join(pathOf(given), inner);
       const { node } = this.#find(path);
       if (node.type !== 'folder') throw new Errno('ENOTDIR');
       for (const [name, child] of [...node.children].sort(([one], [other]) => (one < other ? -1 : 1))) {
-        found.push(withFileTypes ? entryOf(name, child, path) : join(inner, name));
+        found.push(withFileTypes ? entryOf(encoded(name, options), child, path) : encoded(join(inner, name), options));
         if (recursive && child.type === 'folder') folders.push(join(inner, name));
       }
     }
@@ -209,14 +217,14 @@ export class FsCalls {
     });
   }
 
-  readlink(path: unknown): string {
+  readlink(path: unknown, options?: unknown): string | Buffer {
     const { node } = this.#find(path, false);
     if (node.type !== 'link') throw new Errno('EINVAL');
-    return node.target;
+    return encoded(node.target, options);
   }
 
-  realpath(path: unknown): string {
-    return this.#find(path).path;
+  realpath(path: unknown, options?: unknown): string | Buffer {
+    return encoded(this.#find(path).path, options);
   }
 
   #find(target: unknown, follows = true): Found {
@@ -233,8 +241,8 @@ export class FsCalls {
     }
   }
 
-  #changing(target: unknown): MemoryNode {
-    const found = this.#find(target);
+  #changing(target: unknown, follows = true): MemoryNode {
+    const found = this.#find(target, follows);
     writable(found);
     return found.node;
   }
@@ -248,7 +256,7 @@ export class FsCalls {
     return statsOf(node, inode, options);
   }
 
-  #using<Result>(target: unknown, flag: string | number, use: (descriptor: number) => Result, mode?: number): Result {
+  #using<Result>(target: unknown, flag: string | number, use: (descriptor: number) => Result, mode?: Mode): Result {
     if (typeof target === 'number') return use(target);
     const descriptor = this.open(target, flag, mode);
     try {

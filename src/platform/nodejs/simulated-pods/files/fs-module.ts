@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import type { Callback } from '../../scopes/timer-functions.ts';
 import { notSimulated } from '../not-simulated.ts';
 import { Errno } from './container-files.ts';
+import { copyFunctions } from './copy.ts';
 import { FileHandle } from './file-handle.ts';
 import { watchFunctions } from './file-watchers.ts';
 import { FsCalls } from './fs-calls.ts';
@@ -27,7 +28,6 @@ const aliases: Readonly<Record<string, Name>> = {
   fchown: 'chown',
   lchown: 'chown',
   futimes: 'utimes',
-  lutimes: 'utimes',
 };
 const names = [...Object.getOwnPropertyNames(FsCalls.prototype).slice(1), ...Object.keys(aliases)];
 const syscalls: Readonly<Record<string, string>> = {
@@ -62,6 +62,9 @@ export function fsModule(calls: FsCalls, timing: FsTiming): typeof fs {
   const own = module as unknown as typeof fs;
   for (const realpath of [own.realpath, own.realpathSync]) Object.assign(realpath, { native: realpath });
   promises['open'] = async (...args: unknown[]) => new FileHandle((await call('open', ...args)) as number, call, own);
+  const { cp, cpSync } = copyFunctions(own, () => timing.wait(false));
+  Object.assign(module, { cp: withCallback(cp, 'cp'), cpSync });
+  promises['cp'] = cp;
   const existsSync = (path: unknown): boolean =>
     isPath(path) && calls.stat(path, { throwIfNoEntry: false }) !== undefined;
   const exists = (path: unknown, callback: Callback): unknown => setImmediate(() => callback(existsSync(path)));
@@ -82,7 +85,7 @@ function refusing(real: object): Record<string, unknown> {
 
 function synchronous(calls: FsCalls, name: string, { assertAlive }: FsTiming): Callback {
   const method = calls[aliases[name] ?? (name as Name)] as Callback;
-  const pathCount = /^(rename|link|symlink|copyFile|cp)$/.test(name) ? 2 : 1;
+  const pathCount = /^(rename|link|symlink|copyFile)$/.test(name) ? 2 : 1;
   return (target, ...args) => {
     assertAlive();
     try {

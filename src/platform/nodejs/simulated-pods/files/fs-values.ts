@@ -5,10 +5,13 @@ import { getSystemErrorMap, inspect } from 'node:util';
 import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
 import { errorNumber } from '../../sockets/socket-handles.ts';
 
+export type Mode = number | string;
+export type Time = Date | number | string;
+
 export interface FsOptions {
   readonly encoding?: BufferEncoding | 'buffer' | null;
   readonly flag?: string | number;
-  readonly mode?: number;
+  readonly mode?: Mode;
   readonly flush?: boolean;
   readonly force?: boolean;
   readonly bigint?: boolean;
@@ -40,6 +43,21 @@ export function bytesOf(data: unknown, encoding?: unknown): Buffer {
   if (typeof data === 'string') return Buffer.from(data, (encoding ?? 'utf8') as BufferEncoding);
   if (!ArrayBuffer.isView(data)) throw invalidArgument('data', 'Buffer, TypedArray, or DataView', data);
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+}
+
+/** Returns a name or a path in the encoding that the options of a call ask for. */
+export function encoded(name: string, options: unknown): string | Buffer {
+  const { encoding } = optionsOf(options);
+  if (!encoding) return name;
+  return encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding);
+}
+
+export function modeOf(mode: Mode): number {
+  return (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777;
+}
+
+export function millisecondsOf(time: Time): number {
+  return typeof time === 'object' ? time.getTime() : Number(time) * 1_000;
 }
 
 /** Returns the part of a buffer and the position that `read` or `write` gets, as arguments or as options. */
@@ -77,15 +95,17 @@ export function statsOf(node: MemoryNode, ino: number, { bigint }: FsOptions): S
   const stats: Record<string, unknown> = {};
   const convert = (value: number): unknown => (bigint ? BigInt(Math.floor(value)) : value);
   for (const [name, value] of Object.entries(numbers)) stats[name] = convert(value);
-  for (const time of ['atime', 'mtime', 'ctime', 'birthtime'])
+  for (const time of ['atime', 'mtime', 'ctime', 'birthtime']) {
     Object.assign(stats, { [time]: new Date(node.modifiedAtMs), [`${time}Ms`]: convert(node.modifiedAtMs) });
+    if (bigint) stats[`${time}Ns`] = BigInt(Math.floor(node.modifiedAtMs * 1_000)) * 1_000n;
+  }
   // The methods compute with numbers.
   const methods = Object.assign(Object.create(fs.Stats.prototype), { mode });
   for (const name in methods) if (name.startsWith('is')) methods[name] = methods[name].bind(methods);
   return Object.setPrototypeOf(stats, methods);
 }
 
-export function entryOf(name: string, { type }: MemoryNode, parent: string): Dirent {
+export function entryOf(name: string | Buffer, { type }: MemoryNode, parent: string): Dirent {
   return Reflect.construct(fs.Dirent, [name, entryTypes[type], parent]);
 }
 
