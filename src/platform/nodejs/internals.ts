@@ -4,7 +4,7 @@
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import type { ChildProcess } from 'node:child_process';
-import type { Socket } from 'node:net';
+import type { OnReadOpts, Socket } from 'node:net';
 import { clearTimeout, setTimeout } from '../../waiting/real-timers.ts';
 
 /** Node.js has no public way to tell whether a timer has fired, or whether somebody has cleared it. */
@@ -137,7 +137,16 @@ export const internals = {
   'pools of HTTP parsers': { neededFor: 'simulated pods', names: ['alloc', 'free', 'ctor'], sample: parserPool },
   'network modules': {
     neededFor: 'simulated pods',
-    names: ['_normalizeArgs', '_listen2', 'addRequest', 'owner_symbol', 'expired', 'undici'],
+    names: [
+      '_normalizeArgs',
+      '_listen2',
+      'addRequest',
+      'globalAgent',
+      'kBufferCb',
+      'owner_symbol',
+      'expired',
+      'undici',
+    ],
     sample() {
       const server = builtIn('node:http').createServer();
       server.emit('listening');
@@ -145,6 +154,8 @@ export const internals = {
         _normalizeArgs: Reflect.get(builtIn('node:net'), '_normalizeArgs'),
         _listen2: Reflect.get(server.close(), '_listen2'),
         addRequest: Reflect.get(builtIn('node:http').globalAgent, 'addRequest'),
+        globalAgent: Reflect.get(httpAgentModule(), 'globalAgent'),
+        kBufferCb: symbolOf(new (builtIn('node:net').Socket)(), 'kBufferCb'),
         owner_symbol: ownerSymbol(),
         expired: connectionsOf(server)?.expired,
         undici: undiciSource(),
@@ -207,6 +218,18 @@ export function normalizeConnectArguments(args: readonly unknown[]): ConnectArgu
 
 export function parserPool(): { ctor(): HttpParser; free(parser: HttpParser): boolean } {
   return Reflect.get(builtIn('node:_http_common') ?? {}, 'parsers');
+}
+
+/** Returns the object whose `globalAgent` the requests of `node:http` use. */
+export function httpAgentModule(): object {
+  return builtIn('node:_http_agent') ?? {};
+}
+
+/** Returns what a socket has kept of its option `onread`, or null if it had none. */
+export function onreadOf(socket: Socket): OnReadOpts | null {
+  const member = (name: string): never => Reflect.get(socket, symbolOf(socket, name)) as never;
+  const callback = member('kBufferCb');
+  return callback ? { buffer: member('kBufferGen') ?? member('kBuffer'), callback } : null;
 }
 
 export function undiciSource(): string {

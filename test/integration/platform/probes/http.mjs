@@ -1,6 +1,7 @@
 import { once } from 'node:events';
-import { createServer, get, request } from 'node:http';
+import http, { createServer, get, request } from 'node:http';
 import http2 from 'node:http2';
+import https from 'node:https';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
@@ -36,6 +37,24 @@ export default {
     await responseOf(second);
     return [first.reusedSocket, second.reusedSocket];
   },
+  async 'limit of the global agent'() {
+    const ports = new Set();
+    const url = await serve(({ socket }, response) => response.end(String(ports.add(socket.remotePort).size)));
+    const before = http.globalAgent.maxSockets;
+    http.globalAgent.maxSockets = 1;
+    const replies = await Promise.all([1, 2, 3].map(async () => text(await responseOf(get(url)))));
+    http.globalAgent.maxSockets = before;
+    return replies;
+  },
+  'assigned global agent': () =>
+    [http, https].map((module) => {
+      const before = module.globalAgent;
+      const agent = Object.assign(new module.Agent(), { addRequest() {} });
+      module.globalAgent = agent;
+      const isUsed = module.request({ host }).agent === agent;
+      module.globalAgent = before;
+      return isUsed;
+    }),
   'hang-up': async () => errorOf(get(await serve(({ socket }) => socket.destroy()))),
   async 'cut body'() {
     const url = await serve(({ socket }, response) => response.write('x', () => socket.destroy()));

@@ -29,6 +29,24 @@ export default {
     client.end('é');
     return [(await buffer(peer)).toString('hex'), client.bytesWritten, peer.bytesRead];
   },
+  async onread() {
+    const seen = [];
+    const callback = (length, bytes) => {
+      seen.push(bytes.toString('utf8', 0, length));
+      setTimeout(() => seen.push('|') && client.resume(), 1);
+      return false;
+    };
+    const { client, peer } = await pair({ onread: { buffer: () => Buffer.alloc(1), callback } });
+    peer.end('abc');
+    await once(client, 'end');
+    return [seen.join(''), client.bytesRead];
+  },
+  async 'lookup of datagrams'() {
+    const socket = createSocket({ type: 'udp4', lookup: (_name, _family, done) => process.nextTick(done, null, host) });
+    await once(socket.bind(0, host), 'listening');
+    socket.send('found', socket.address().port, 'own.invalid');
+    return String((await once(socket, 'message'))[0]);
+  },
   async 'half-close'() {
     const { client, peer } = await pair({ allowHalfOpen: true });
     client.end('question');

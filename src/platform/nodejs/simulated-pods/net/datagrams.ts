@@ -10,12 +10,14 @@ import { notSimulated } from '../not-simulated.ts';
 import { describe, Handle, succeed } from './handles.ts';
 import type { ProcessNetwork } from './process-network.ts';
 
+type Lookup = (host: string, family: number, done: (error: Error | null, address: string) => void) => void;
+
 const datagramBytesMax = 65_507;
 
 export function datagramModule(network: ProcessNetwork): object {
   const createSocket = (...args: Parameters<typeof dgram.createSocket>): dgram.Socket => {
     const socket = unscoped(() => dgram.createSocket(...args));
-    setDatagramHandle(socket, new DatagramHandle(network));
+    setDatagramHandle(socket, new DatagramHandle(network, (args[0] as dgram.SocketOptions).lookup));
     return socket;
   };
   return { createSocket, Socket: new Proxy(dgram.Socket, { construct: (_, args) => createSocket(args[0], args[1]) }) };
@@ -30,11 +32,17 @@ class DatagramHandle extends Handle {
   readonly bufferSize = (): number => 212_992;
   readonly setBroadcast = refuseGroups;
   readonly addMembership = refuseGroups;
+  readonly #lookup: Lookup | undefined;
   #local: SocketAddress | undefined;
   #peer: SocketAddress | undefined;
 
-  lookup(host: string | undefined, done: (error: Error | null, address: string) => void): void {
-    dns.lookup(host || '127.0.0.1', 4, done);
+  constructor(network: ProcessNetwork, lookup: dgram.SocketOptions['lookup']) {
+    super(network);
+    this.#lookup = lookup as Lookup | undefined;
+  }
+
+  lookup(host: string | undefined, done: Parameters<Lookup>[2]): void {
+    (this.#lookup ?? dns.lookup)(host || '127.0.0.1', 4, done);
   }
 
   bind(host: string, asked: number): number {

@@ -1,5 +1,6 @@
 /** What the real `net.Socket` and `net.Server` of a simulated process have in place of their native handles. */
 import { AsyncResource } from 'node:async_hooks';
+import type { OnReadOpts } from 'node:net';
 import type { SocketEnds, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import { type InternalSocket, ownerOf } from '../../internals.ts';
 import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
@@ -94,6 +95,7 @@ export class StreamHandle extends Handle {
   bytesWritten = 0;
   ends: SocketEnds | undefined;
   alpn: string | false = false;
+  onreadOption: OnReadOpts | null = null;
   #connecting: ConnectRequest | undefined;
   /** What has arrived, and waits for the socket to read. */
   readonly #unread: SocketEvent[] = [];
@@ -220,6 +222,7 @@ export class StreamHandle extends Handle {
     owner._unrefTimer();
     this.readStart();
     if (event.type === 'failed') owner.destroy(systemError('read', event.code));
+    else if (event.type === 'data' && this.onreadOption !== null) this.#fill(owner, event, this.onreadOption);
     else if (event.type === 'data') this.#push(owner, event.bytes);
     else {
       this.#hasReadEnd = true;
@@ -229,14 +232,33 @@ export class StreamHandle extends Handle {
   }
 
   #push(owner: InternalSocket, bytes: Uint8Array): void {
-    this.bytesRead += bytes.length;
-    this.#unreportedBytes += bytes.length;
+    this.#countRead(bytes.length);
+    // The receiver may change its buffer, and a fork sends the bytes of a client again.
+    if (!owner.push(Buffer.from(bytes))) this.reading = false;
+  }
+
+  /** Reads as much as fits into the buffer of the program. */
+  #fill(owner: InternalSocket, event: SocketEvent & { type: 'data' }, { buffer, callback }: OnReadOpts): void {
+    const into = typeof buffer === 'function' ? buffer() : buffer;
+    if (into.length === 0) return void owner.destroy(systemError('read', 'ENOBUFS'));
+    const bytes = event.bytes.subarray(0, into.length);
+    if (bytes.length < event.bytes.length) {
+      this.#unread.unshift({ ...event, bytes: event.bytes.subarray(bytes.length) });
+      // Otherwise, the next read is already scheduled.
+      if (this.#unread.length === 1) this.readStart();
+    }
+    into.set(bytes);
+    this.#countRead(bytes.length);
+    if (callback.call(owner, bytes.length, into) === false) this.reading = false;
+  }
+
+  #countRead(length: number): void {
+    this.bytesRead += length;
+    this.#unreportedBytes += length;
     if (this.#unreportedBytes >= windowBytes / 4) {
       this.network.access.send({ type: 'read', socket: this.socket, length: this.#unreportedBytes });
       this.#unreportedBytes = 0;
     }
-    // The receiver may change its buffer, and a fork sends the bytes of a client again.
-    if (!owner.push(Buffer.from(bytes))) this.reading = false;
   }
 }
 

@@ -3,12 +3,21 @@ import http from 'node:http';
 import http2, { type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import https from 'node:https';
 import type { Server } from 'node:net';
-import { connectionsOf, type HttpParser, parserPool, requireInternals } from '../../internals.ts';
+import { connectionsOf, type HttpParser, httpAgentModule, parserPool, requireInternals } from '../../internals.ts';
 import { type Restore, replace } from '../../patch.ts';
+import { currentSimulation, unscoped } from '../../scopes/scope.ts';
+import { route } from '../../scopes/scoped-patch.ts';
 import type { NativeObjects } from './native-objects.ts';
+import type { ProcessNetwork } from './process-network.ts';
 import { onNetwork } from './sockets.ts';
 
 type Agent = http.Agent & { addRequest(...args: unknown[]): void };
+type HttpModule = typeof http | typeof https;
+
+interface GlobalAgents {
+  readonly initial: Agent;
+  current: unknown;
+}
 
 export function simulateHttp(): readonly Restore[] {
   return [
@@ -19,10 +28,13 @@ export function simulateHttp(): readonly Restore[] {
         (real() as Http2Server).prependListener('session', (session) => session.prependListener('stream', dateReplies)),
       ),
     ),
+    separateGlobalAgent(http, httpAgentModule()),
+    separateGlobalAgent(https, https),
+    // The code of a test can have imported the real agent, whose sockets would outlive the run.
     onNetwork<Agent>(http.Agent.prototype, 'addRequest', (network, args, real, agent) => {
-      const module = [http, https].find(({ globalAgent }) => globalAgent === agent);
+      const module = unscoped(() => [http, https].find(({ globalAgent }) => globalAgent === agent));
       if (module === undefined) return real();
-      const own = network.singleton(module, () => new module.Agent({ keepAlive: true, timeout: 5_000 }) as Agent);
+      const own = agentsOf(network, module).initial;
       Object.assign(args[0] as object, { agent: own });
       return own.addRequest(...args);
     }),
@@ -39,6 +51,27 @@ export function simulateHttp(): readonly Restore[] {
       },
     ),
   ];
+}
+
+/** Each process reads and assigns its own `globalAgent`. Node.js keeps that of `module` in `holder`. */
+function separateGlobalAgent(module: HttpModule, holder: object): Restore {
+  const ownAgents = (): GlobalAgents | undefined => {
+    const network = currentSimulation()?.network as ProcessNetwork | undefined;
+    return network && agentsOf(network, module);
+  };
+  const assign = (agent: unknown): boolean => {
+    const own = ownAgents();
+    if (own !== undefined) own.current = agent;
+    return own !== undefined;
+  };
+  return route(holder, 'globalAgent', (real) => ownAgents()?.current ?? real, assign);
+}
+
+function agentsOf(network: ProcessNetwork, module: HttpModule): GlobalAgents {
+  return network.singleton(module, () => {
+    const initial = new module.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5_000 }) as Agent;
+    return { initial, current: initial };
+  });
 }
 
 /** A parser returns to the process that has created it, whoever frees it, because it is closed with that process. */

@@ -4,7 +4,7 @@
  */
 import net from 'node:net';
 import tls from 'node:tls';
-import { type InternalSocket, normalizeConnectArguments, setHandle } from '../../internals.ts';
+import { type InternalSocket, normalizeConnectArguments, onreadOf, setHandle } from '../../internals.ts';
 import type { Restore } from '../../patch.ts';
 import { patch } from '../../scopes/scoped-patch.ts';
 import { notSimulated } from '../not-simulated.ts';
@@ -69,6 +69,7 @@ function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, 
   socket._undestroy();
   const handle = socket._handle ?? new StreamHandle(network);
   setHandle(socket, handle);
+  if (handle instanceof StreamHandle) handle.onreadOption = onreadOf(socket);
   Object.defineProperty(socket, '_writeGeneric', { value: writeInAnyScope, configurable: true, writable: true });
   try {
     return real();
