@@ -49,6 +49,13 @@ export class Delays {
     for (const delay of this.#pending) this.#schedule(delay, delay.dueMs - this.#nowMs());
   }
 
+  /** Ends the delays whose time has come, without waiting for the scheduler. */
+  endOverdue(): void {
+    const nowMs = this.#nowMs();
+    const overdue = [...this.#pending].filter(({ dueMs }) => dueMs <= nowMs);
+    for (const delay of overdue.sort((one, other) => one.dueMs - other.dueMs)) this.#end(delay);
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const delay of this.#pending) this.#remove(delay);

@@ -35,7 +35,7 @@ export function simulateDerivedClocks(): readonly Restore[] {
     }),
     withDefaultOption('File', 2, ({ now }) => ({ lastModified: Math.floor(now().wallMs) })),
     withDefaultOption('PerformanceMark', 1, ({ now }) => ({ startTime: now().monotonicMs })),
-    patch(os, 'uptime', ({ now }) => now().monotonicMs / 1_000),
+    patch(os, 'uptime', ({ now, uptimeAtOriginMs = 0 }) => (uptimeAtOriginMs + now().monotonicMs) / 1_000),
     patch(performance, 'mark', mark),
     patch(performance, 'measure', measure),
     patch(performance, 'getEntries', (simulated) => entries(simulated)),

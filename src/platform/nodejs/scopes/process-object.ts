@@ -44,9 +44,12 @@ function exit(simulated: Simulated, [code]: unknown[]): never {
       own.isExiting = true;
       own.events.emit('exit', error.exitCode);
     }
-  } finally {
-    simulated.exit(error);
+  } catch (failure) {
+    // As in Node.js, the caller gets the error of a listener. A pod then ends by its rules for uncaught errors.
+    if (!own?.isPod) simulated.exit(error);
+    throw failure;
   }
+  simulated.exit(error);
   throw error;
 }
 

@@ -40,6 +40,8 @@ export interface Simulated {
   /** Only for pods, and for the test of a cluster that has them. */
   readonly network?: SimulatedNetwork | undefined;
   readonly now: () => ClockReading;
+  /** How far `process.hrtime` and `os.uptime` are ahead of `performance.now`. Default: 0. */
+  readonly uptimeAtOriginMs?: number;
   readonly random: () => Random;
   readonly startTimer: StartTimer;
   readonly isAlive: () => boolean;

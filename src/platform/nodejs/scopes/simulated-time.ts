@@ -75,8 +75,8 @@ function wallMs({ now }: Simulated): number {
   return Math.floor(now().wallMs);
 }
 
-function nanoseconds({ now }: Simulated): bigint {
-  return BigInt(Math.round(now().monotonicMs * 1e6));
+function nanoseconds({ now, uptimeAtOriginMs = 0 }: Simulated): bigint {
+  return BigInt(uptimeAtOriginMs) * 1_000_000n + BigInt(Math.round(now().monotonicMs * 1e6));
 }
 
 function simulatedOrigin(): number {

@@ -10,7 +10,7 @@ import { deliverSignal, isFatal, mainFunctionOf } from '../pod-process.ts';
 import { globalViewOf } from '../scopes/process-globals.ts';
 import { asEnvironment } from '../scopes/process-object.ts';
 import { deliverAfter } from '../scopes/real-work.ts';
-import { ProcessExit, unscoped } from '../scopes/scope.ts';
+import { attempt, ProcessExit, unscoped } from '../scopes/scope.ts';
 import { SimulatedProcess } from '../scopes/simulated-process.ts';
 import { builtInOf, type ContainerParts } from './built-ins.ts';
 import { containerObject } from './container-object.ts';
@@ -46,12 +46,10 @@ export class ContainerProcess {
     this.#process.env = asEnvironment(start.env);
     this.loop = new EventLoop(options, {
       process: this.#process,
+      name: spec.podUid,
       readFile: (path) => files.text(path),
       onUncaught: (error, rejected) => this.#uncaught(error, rejected),
-      onExit: (code) => {
-        this.loop.endStall();
-        this.#die(Number(process.exitCode ?? code) & 0xff);
-      },
+      onExit: (code) => this.#exit(code),
       onIdle: () => this.#finish(),
     });
     const { isAlive } = this.loop.simulated;
@@ -124,8 +122,12 @@ export class ContainerProcess {
 
   #finish(): void {
     this.#process.events.emit('beforeExit', process.exitCode ?? 0);
-    const code = (): number | string => process.exitCode ?? (this.#isLoaded ? 0 : exitCodes.unsettledAwait);
-    this.loop.post(() => this.loop.isIdle && process.exit(code()));
+    this.loop.post(() => {
+      if (!this.loop.isIdle) return;
+      attempt(() => process.exit(process.exitCode ?? (this.#isLoaded ? undefined : exitCodes.unsettledAwait)));
+      // The loop has ended, even if the program has handled an error of an `exit` listener.
+      this.#exit(0);
+    });
   }
 
   #uncaught(error: unknown, rejected?: unknown): void {
@@ -136,12 +138,22 @@ export class ContainerProcess {
       if (rejected !== undefined && events.emit(origin, error, rejected)) return;
       events.emit('uncaughtExceptionMonitor', error, origin);
       if (events.emit('uncaughtException', error, origin)) return;
-      this.#print(error);
-      process.exit(exitCodes.uncaught);
     } catch (second) {
       this.#print(second);
-      this.#die(exitCodes.inHandler);
+      return this.#die(exitCodes.inHandler);
     }
+    this.#print(error);
+    try {
+      if (!this.#process.isExiting) process.exit(exitCodes.uncaught);
+    } catch {
+      // Node.js reports only the first error, and not that of an `exit` listener.
+    }
+    this.#exit(exitCodes.uncaught);
+  }
+
+  #exit(defaultCode: number): void {
+    this.loop.endStall();
+    this.#die(Number(process.exitCode ?? defaultCode) & 0xff);
   }
 
   #print(error: unknown): void {

@@ -1,5 +1,5 @@
 /** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
-import type { Random } from '../../../base/random.ts';
+import { Random } from '../../../base/random.ts';
 import type { SocketCommand } from '../../../kubernetes/ports/simulated-pods.ts';
 import type { Network, Station } from '../../../node/network/simulated/network.ts';
 import { type Binding, type Router, SocketStack } from '../../../node/network/simulated/socket-stack.ts';
@@ -35,12 +35,23 @@ export interface LoopOptions {
 /** What a container adds. */
 export interface LoopProgram {
   readonly process: SimulatedProcess;
+  /** Differs between programs that start at the same time. */
+  readonly name: string;
   readonly readFile: (path: string) => string;
   readonly onUncaught: NonNullable<Scope['onUncaught']>;
   readonly onExit: (code: number) => void;
   /** Is called when nothing keeps the loop alive. */
   readonly onIdle: () => void;
 }
+
+interface Task {
+  readonly run: () => unknown;
+  readonly isTimer: boolean;
+}
+
+/** What `performance.now()` shows when Node.js has started. */
+const startupMs = 30;
+const uptimeMs = { min: 60_000, max: 30 * 24 * 3_600_000 };
 
 export class EventLoop {
   readonly network: ProcessNetwork;
@@ -51,7 +62,7 @@ export class EventLoop {
   readonly #delays: Delays;
   readonly #onIdle: (() => void) | undefined;
   /** The tasks that wait for the end of a pause. Null while it runs. */
-  #backlog: (() => unknown)[] | null = null;
+  #backlog: Task[] | null = null;
   /** The calls that wait for the end of a sync. Null if there is none. */
   #stalled: SocketCommand[] | null = null;
   #holds = 0;
@@ -62,10 +73,11 @@ export class EventLoop {
     const stack = new SocketStack(kernel.network, station, router, (event) =>
       this.#task(() => this.network.receive(event)),
     );
+    const originMs = program === undefined ? 0 : Math.floor(clock.now().monotonicMs) - startupMs;
     const read = (): ClockReading => {
       const { monotonicMs, wallMs } = clock.now();
-      const leadMs = Math.max(0, this.#busyUntilMs - monotonicMs);
-      return { monotonicMs: monotonicMs + leadMs, wallMs: wallMs + leadMs } as ClockReading;
+      const leadMs = Math.max(0, this.#busyUntilMs - (monotonicMs - originMs));
+      return { monotonicMs: monotonicMs - originMs + leadMs, wallMs: wallMs + leadMs } as ClockReading;
     };
     this.#kernel = kernel;
     this.#stack = stack;
@@ -87,8 +99,15 @@ export class EventLoop {
       process: program?.process ?? new SimulatedProcess({ isPod: true }),
       network: this.network,
       now: busyClock(read, (durationMs) => (this.#busyUntilMs = read().monotonicMs + durationMs)),
+      ...(program && {
+        uptimeAtOriginMs: new Random(Math.abs(originMs), program.name).integer(uptimeMs.min, uptimeMs.max),
+      }),
       random: () => random,
-      startTimer: simulatedTimers({ after: this.#delays.after, dispatch: (fire) => this.#task(fire), hold: this.hold }),
+      startTimer: simulatedTimers({
+        after: this.#delays.after,
+        dispatch: (fire) => this.#task(fire, true),
+        hold: this.hold,
+      }),
       isAlive: () => this.#isAlive,
       // It shares no locks with other processes.
       atDeath: () => () => {},
@@ -118,10 +137,17 @@ export class EventLoop {
     this.#kernel.defer(() => this.#task(run));
   }
 
+  /** As after SIGCONT, the overdue timers run before the process reads what has arrived meanwhile. */
   setPaused(isPaused: boolean): void {
-    const backlog = this.#backlog ?? [];
-    this.#backlog = isPaused ? backlog : null;
-    if (!isPaused) for (const run of backlog) this.post(run);
+    const backlog = this.#backlog;
+    this.#backlog = isPaused ? (backlog ?? []) : null;
+    if (isPaused || backlog === null) return;
+    this.#kernel.defer(() => {
+      for (const { run, isTimer } of backlog) if (isTimer) this.#task(run, true);
+      // The scheduler of a machine that was paused, too, has not reported them yet.
+      this.#delays.endOverdue();
+      for (const { run, isTimer } of backlog) if (!isTimer) this.#task(run);
+    });
   }
 
   /** Code cannot block for virtual time. Instead, what it sends next leaves later, so that a kill can come between. */
@@ -151,11 +177,11 @@ export class EventLoop {
     else if (this.#isAlive) this.#kernel.defer(() => this.#stack.handle(command));
   }
 
-  #task(run: () => unknown): void {
+  #task(run: () => unknown, isTimer = false): void {
     if (!this.#isAlive) return;
     this.#kernel.willRun();
     inNextTurn(() => {
-      if (this.#backlog !== null) this.#backlog.push(run);
+      if (this.#backlog !== null) this.#backlog.push({ run, isTimer });
       else if (this.#isAlive) scopes.run(this.#scope, attempt, run);
       if (this.network.usesHttp2) awaitImmediate(this.simulated);
     });

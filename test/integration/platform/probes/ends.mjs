@@ -23,6 +23,11 @@ export default {
     ),
   'handled rejection': () =>
     void Promise.reject(process.on('unhandledRejection', (...args) => console.log(args.join())) && 'reason'),
+  'error in an exit listener': () => void process.on('exit', fail).on('exit', () => console.log('too late')),
+  'error in an exit listener with exitCode': () => void (process.on('exit', fail).exitCode = 4),
+  'handled error in an exit listener': () =>
+    void process.on('exit', fail).on('uncaughtException', ({ message }) => console.log(message)),
+  'error in an exit listener after an exception': () => void setTimeout(fail, 1, sayExit().on('exit', fail)),
   'endless await': () => new Promise(() => {}),
   'fatal signal': () => void setTimeout(fail, 60_000, sayExit().kill(process.pid, 'SIGTERM')),
 };

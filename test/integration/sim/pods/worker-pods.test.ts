@@ -58,6 +58,36 @@ const client = (code: string) => `import { connect } from 'node:net';
   const socket = connect(80, 'sink').resume().on('end', () => console.log('end')).on('error', ({ code }) => console.log(code));
   ${code}`;
 
+test.each(['pod/watcher', 'node-1'])(
+  'after a pause of %s, overdue timers run before the data that has arrived',
+  async (target) => {
+    const beating = `import { createServer } from 'node:net';
+    createServer((peer) => setInterval(() => peer.write('x'), 100)).listen(80);`;
+    const watcher = client(`const timeout = setTimeout(() => console.log('timer'), 1000);
+    socket.on('data', () => timeout.refresh()).setTimeout(1500, () => console.log('socket'));`);
+    const { cluster, after } = await start({ sink: beating, watcher });
+    expect(await after(2_000)).toBe('');
+    await cluster.pause(target);
+    await cluster.sleep(3_000);
+    await cluster.resume(target);
+    expect((await after(500)).split('\n').sort()).toEqual(['socket', 'timer']);
+  },
+);
+
+test('each process has its own origin for performance.now and hrtime', async () => {
+  const clocks = `console.log(JSON.stringify({
+    nowMs: performance.now(),
+    errorMs: Math.abs(performance.timeOrigin + performance.now() - Date.now()),
+    bootMs: Date.now() - Number(process.hrtime.bigint()) / 1e6,
+  }));
+  setInterval(() => {}, 60_000);`;
+  const { after } = await start({ one: clocks, other: clocks });
+  const [one, other] = [JSON.parse(await after(500, 'one')), JSON.parse(await after(0, 'other'))];
+  expect(Math.max(one.nowMs, other.nowMs)).toBeLessThan(100);
+  expect(Math.max(one.errorMs, other.errorMs)).toBeLessThan(1);
+  expect(Math.abs(one.bootMs - other.bootMs)).toBeGreaterThan(10_000);
+});
+
 test('a partition holds bytes in silence, and they arrive in order after the heal', async () => {
   const writing = client('for (const digit of [1, 2, 3]) setTimeout(() => socket.write(String(digit)), digit * 1000);');
   const { cluster, after } = await start({ sink, writing });
