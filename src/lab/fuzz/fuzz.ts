@@ -33,6 +33,7 @@ import type { FuzzGenerator } from './core/feedback.ts';
 import { Fuzzer } from './core/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from './core/report.ts';
 import { fuzzReport } from './core/report.ts';
+import { checkDeterminism, type FinishedRun } from './determinism-check.ts';
 import { type FailureDestination, Findings } from './findings.ts';
 import { generatorFor } from './setups.ts';
 
@@ -116,6 +117,7 @@ export async function fuzzWith(
   const startedMs = performance.now();
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;
+  let first: FinishedRun | undefined;
   const progress = (): FuzzProgress => {
     const seconds = (performance.now() - startedMs) / 1_000;
     const quietSeconds = (performance.now() - newPointMs) / 1_000;
@@ -132,15 +134,37 @@ export async function fuzzWith(
       counts.situations = fuzzer.points.size;
       counts.runs += 1;
       if (result.trace === null) counts.endless += 1;
+      else first ??= { trial: withNeededLayers(trial, result), trace: result.trace };
       findings.add(withNeededLayers(trial, result), result, counts.runs);
       options.onProgress?.(progress());
     },
   });
+  const rerun: TrialRunner['run'] = async (task) => {
+    const result = await runner.run(task);
+    if (result.verdict.outcome === 'violated') findings.add(task.trial, result, counts.runs);
+    return result;
+  };
+  // A failure has reruns of its own.
+  const checked = findings.violated.size > 0 || signal?.aborted ? undefined : first;
+  const divergence = checked === undefined ? [] : await checkDeterminism(checked, rerun).catch(unlessAborted(signal));
   await findings.reduced();
   const gaps = fuzzer.gaps();
   const cutShort = counts.runs < (runs ?? 0) ? [`the search ended after ${counts.runs} of ${runs} runs`] : [];
   const doubts = [...gaps.doubts, ...cutShort];
-  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), { ...gaps, doubts });
+  const warnings = [...gaps.warnings, ...divergence];
+  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), {
+    ...gaps,
+    doubts,
+    warnings,
+  });
+}
+
+/** A search that is stopped still reports what it has found. */
+function unlessAborted(signal: AbortSignal | undefined): (error: unknown) => readonly never[] {
+  return (error) => {
+    if (signal?.aborted === true) return [];
+    throw error;
+  };
 }
 
 /** A test that has worked once and then rejects, as `setup` can with another seed, has an undecided run. */

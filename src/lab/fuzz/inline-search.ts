@@ -9,6 +9,7 @@ import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
 import { rerunFailure } from '../engine/rerun.ts';
+import { notDeterministic } from '../replay/core/divergence.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { recordedView } from '../replay/recorded-view.ts';
 import { saveTracePage } from '../replay/trace-page.ts';
@@ -74,7 +75,8 @@ async function runSearch({
     return [report.text, ...(recorded.trace === trial.trace ? pageLines(page, recorded) : [])].join('\n');
   }
   if (!report.ok) return report.text;
-  for (const note of clusterNote(report)) onNote?.(note);
+  const divergence = report.warnings.filter((warning) => warning.startsWith(notDeterministic));
+  for (const note of [...clusterNote(report), ...divergence]) onNote?.(note);
   return null;
 }
 

@@ -8,14 +8,14 @@ import { linkPackages, temporaryProject } from '../../integration/platform/loadi
 
 const bare = { kubernetes: false, masters: 1, seconds: 0.2 } as const;
 
-async function reportOf(makeRun: (run: number) => OwnWorkload): Promise<string> {
+async function reportOf(makeRun: (run: number) => OwnWorkload, runs = 1): Promise<string> {
   const folder = temporaryProject({});
-  let runs = 0;
-  const makeTest = () => ({ ...bare, workloads: [{ run: makeRun((runs += 1)), rate: 10 }] });
+  let made = 0;
+  const makeTest = () => ({ ...bare, workloads: [{ run: makeRun((made += 1)), rate: 10 }] });
   const { signal } = new AbortController();
-  return (
-    (await searchInline({ name: 'test', makeTest, runs: 1, seed: 1, folder, page: join(folder, 'page'), signal })) ?? ''
-  );
+  const notes: string[] = [];
+  const search = { name: 'test', makeTest, runs, seed: 1, folder, page: join(folder, 'page'), signal };
+  return (await searchInline({ ...search, onNote: (note) => notes.push(note) })) ?? notes.join('\n');
 }
 
 const failingWith =
@@ -42,6 +42,17 @@ test('state that survives a run is reported with the first difference, and the e
   expectTraceOfError(report);
   expect(report).toMatch(
     /not deterministic.*\nTwo reruns first differ in message \d+:\n.*job\/run-.*\n.*job\/run-.*\nLikely cause: the code up to \S+rerun\.test\.ts:\d+ uses state/,
+  );
+});
+
+test('a search without a failure repeats a run, and shows the first difference', async () => {
+  const putting =
+    (id: () => string): OwnWorkload =>
+    ({ cluster }) =>
+      cluster.store.put(`job/${id()}`, 'done');
+  expect(await reportOf(() => putting(() => crypto.randomUUID()), 3)).not.toContain('deterministic');
+  expect(await reportOf((run) => putting(() => `run-${run}`), 3)).toMatch(
+    /not deterministic.*\nTwo reruns first differ in message \d+:\n.*job\/run-.*\n.*job\/run-/,
   );
 });
 

@@ -56,7 +56,7 @@ export interface FuzzGaps {
   readonly checks: readonly AppliedCheck[];
   /** The timing profiles that the runs used. */
   readonly profiles?: readonly string[];
-  /** The warnings of the verdicts. */
+  /** The warnings of the verdicts, and one if a repeated run had another trace. */
   readonly warnings: readonly string[];
   /** The reasons why the search is inconclusive, such as `no fault was injected`. */
   readonly doubts: readonly string[];

@@ -9,6 +9,7 @@ export interface RepeatedRun {
   readonly warning: string | undefined;
 }
 
+export const notDeterministic = 'This test is not deterministic: the same seed gave another run.';
 const shownMax = 100;
 
 /** Returns the lines of a report. `runs` are at least two reruns of a run that they did not all repeat. */
@@ -17,8 +18,8 @@ export function divergenceLines(runs: readonly RepeatedRun[]): readonly string[]
   const difference = others.map((other) => firstDifference(one ?? [], other)).find((each) => each !== null);
   const warning = runs.find((run) => run.warning !== undefined)?.warning;
   return [
-    'This test is not deterministic: the same seed gave another run.',
-    ...(difference?.lines ?? ['Its reruns agree with each other, but not with the run that failed.']),
+    notDeterministic,
+    ...(difference?.lines ?? ['Its reruns agree with each other, but not with the original run.']),
     `Likely cause: ${warning ?? otherCause(difference?.line)}.`,
   ];
 }
