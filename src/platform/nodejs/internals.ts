@@ -24,6 +24,10 @@ export interface InternalSocket extends Socket {
   _unrefTimer(): void;
 }
 
+export interface InternalServer {
+  _listen2(host: string | null, port: number | null, family: number | null, ...rest: unknown[]): void;
+}
+
 export interface InternalChildProcess extends ChildProcess {
   spawn(options: { readonly envPairs?: readonly string[]; readonly detached: boolean }): number;
 }
@@ -108,6 +112,11 @@ export const internals = {
       socket.close();
       return handle;
     },
+  },
+  servers: {
+    neededFor: 'the network of worker pods',
+    names: ['_listen2'],
+    sample: () => Object.create(builtIn('node:net').Server.prototype),
   },
   'child processes': {
     neededFor: 'the child processes of worker pods',

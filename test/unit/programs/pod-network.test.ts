@@ -16,21 +16,21 @@ const done = (): void => {};
 
 describe('listen', () => {
   test.each<[string, readonly unknown[], readonly unknown[]]>([
-    ['nothing', [], [{ port: 0, host: own }]],
-    ['a callback', [done], [{ port: 0, host: own }, done]],
-    ['a port', [80], [{ port: 80, host: own }]],
-    ['a port as text', ['80', done], [{ port: '80', host: own }, done]],
+    ['nothing', [], [{ port: 0 }]],
+    ['a callback', [done], [{ port: 0 }, done]],
+    ['a port', [80], [{ port: 80 }]],
+    ['a port as text', ['80', done], [{ port: '80' }, done]],
     ['everywhere', [80, '0.0.0.0', done], [{ port: 80, host: own }, done]],
     ['everywhere, IPv6', [80, '::'], [{ port: 80, host: own }]],
     ['localhost with a backlog', [80, 'localhost', 5, done], [{ port: 80, host: own, backlog: 5 }, done]],
-    ['a backlog without a host', [80, 5], [{ port: 80, host: own, backlog: 5 }]],
+    ['a backlog without a host', [80, 5], [{ port: 80, backlog: 5 }]],
     ['loopback', [80, '127.0.0.1'], [{ port: 80, host: own }]],
     ['its own name', [80, 'web-0'], [{ port: 80, host: own }]],
     ['another address means it', [80, '10.1.2.3'], [{ port: 80, host: '10.1.2.3' }]],
     [
       'options, of which others stay',
       [{ port: 80, exclusive: true, ipv6Only: true }, done],
-      [{ port: 80, host: own, exclusive: true, ipv6Only: false }, done],
+      [{ port: 80, exclusive: true, ipv6Only: false }, done],
     ],
     [
       'options of another address',
@@ -40,7 +40,7 @@ describe('listen', () => {
     [
       'a port takes precedence over a path',
       [{ port: 80, path: '/run/s' }],
-      [{ port: 80, path: '/run/s', host: own, ipv6Only: false }],
+      [{ port: 80, path: '/run/s', ipv6Only: false }],
     ],
     ['a path', ['/run/s', done], ['/run/s', done]],
     ['a path in options', [{ path: '/run/s' }], [{ path: '/run/s' }]],
@@ -115,13 +115,23 @@ describe('datagrams', () => {
 // Elsewhere a machine has one address of loopback.
 describe.runIf(has('loopbackNetwork'))('a thread that is confined', () => {
   const streams = { listen: Server.prototype.listen, connect: Socket.prototype.connect };
+  const _listen2: unknown = Reflect.get(Server.prototype, '_listen2');
   const { bind, connect, send } = Datagrams.prototype;
   beforeEach(() => confineToPod(own, 'web-0'));
   afterEach(() => {
-    Server.prototype.listen = streams.listen;
+    Object.assign(Server.prototype, { listen: streams.listen, _listen2 });
     Socket.prototype.connect = streams.connect;
     Object.assign(Datagrams.prototype, { bind, connect, send });
   });
+
+  test.each([[[]], [[0]], [[{ port: 0, ipv6Only: true }]]])(
+    'listen(...%j) has the address of the pod at once',
+    (args) => {
+      const server = new Server().listen(...args);
+      expect(server.address()).toMatchObject({ address: own });
+      server.close();
+    },
+  );
 
   test('a port in use is retried until it is free', async () => {
     const holder = new Server().listen(0);

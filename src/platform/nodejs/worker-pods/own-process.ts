@@ -17,9 +17,16 @@ export function becomeProcess({ mark }: ContainerStartup, port: MessagePort): vo
     tell({ type: 'thread', isRunning: true });
     worker.once('exit', () => tell({ type: 'thread', isRunning: false }));
   });
+  process.on('uncaughtExceptionMonitor', failUnlessHandled);
   replace(threads, 'isMainThread', true);
   replace(threads, 'parentPort', null);
   replace(threads, 'workerData', null);
+}
+
+/** Unlike a process, a thread would end with 0 after an error in an `exit` listener. */
+function failUnlessHandled(): void {
+  const isHandled = process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback();
+  if (!isHandled) process.exitCode ??= 1;
 }
 
 function keepOwnSignals(): void {

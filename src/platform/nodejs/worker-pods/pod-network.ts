@@ -13,7 +13,8 @@
  * use the original calls of Node.js.
  */
 import { Socket as Datagrams } from 'node:dgram';
-import { Server, Socket } from 'node:net';
+import { isIP, Server, Socket } from 'node:net';
+import { type InternalServer, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
 
 const anywhere: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
@@ -60,14 +61,17 @@ export class PodNetwork {
     if (isOptions(first)) {
       if (!('port' in first) || first['fd'] !== undefined || (first['path'] && !isPortNumber(first['port'])))
         return args;
-      const host = this.listenHost(first['host']);
-      return [{ ...first, host, ...(host === this.#address ? { ipv6Only: false } : {}) }, ...args.slice(1)];
+      const isAtPod = this.listenHost(first['host']) === this.#address;
+      return [
+        { ...first, ...this.#hostOption(first['host']), ...(isAtPod ? { ipv6Only: false } : {}) },
+        ...args.slice(1),
+      ];
     }
     const isPort = first === undefined || first === null || typeof first === 'function' || isPortNumber(first);
     if (!isPort) return args;
     const port = isPortNumber(first) ? first : 0;
     const backlog = args.slice(1, 3).find((each) => typeof each === 'number');
-    const options = { port, host: this.listenHost(second), ...(backlog === undefined ? {} : { backlog }) };
+    const options = { port, ...this.#hostOption(second), ...(backlog === undefined ? {} : { backlog }) };
     const callback = args.at(-1);
     return typeof callback === 'function' ? [options, callback] : [options];
   }
@@ -125,6 +129,11 @@ export class PodNetwork {
     return [...args.slice(0, at + 1), host, ...(typeof callback === 'function' ? [callback] : [])];
   }
 
+  /** Without a host, Node.js binds before `listen` returns. `confineStreams` then fills it in. */
+  #hostOption(host: unknown): { readonly host?: unknown } {
+    return typeof host === 'string' && host !== '' ? { host: this.listenHost(host) } : {};
+  }
+
   #isPod(host: unknown): boolean {
     if (typeof host !== 'string') return true;
     return anywhere.has(host) || host === 'localhost' || host === '::1' || host === this.#hostname;
@@ -147,6 +156,14 @@ function confineStreams(network: PodNetwork): void {
     onceListening(this, notePort);
     return Reflect.apply(listen, this, network.listenArguments(args)) as Server;
   } as typeof listen);
+  const servers = requireInternals('servers') as InternalServer;
+  const { _listen2: bind } = servers;
+  replace(servers, '_listen2', function (this: Server, host, port, family, ...rest): void {
+    // Paths, handles and descriptors have no family.
+    if (host !== null || family !== 4) return bind.call(this, host, port, family, ...rest);
+    const own = network.listenHost(host) as string;
+    bind.call(this, own, port, isIP(own), ...rest);
+  });
   const { connect } = Socket.prototype;
   replace(Socket.prototype, 'connect', function (this: Socket, ...args: unknown[]): Socket {
     return Reflect.apply(connect, this, network.connectArguments(args)) as Socket;

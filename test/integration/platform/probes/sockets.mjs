@@ -29,6 +29,7 @@ export default {
     client.end('é');
     return [(await buffer(peer)).toString('hex'), client.bytesWritten, peer.bytesRead];
   },
+  'port without waiting': () => typeof createServer().listen(0).address()?.port,
   async onread() {
     const seen = [];
     const callback = (length, bytes) => {
