@@ -27,6 +27,10 @@ export class NativeObjects {
     }
     // `remove` reads the other parsers of the list, so none is closed earlier.
     for (const parser of this.#parsers.splice(0)) parser.close();
-    for (const stream of this.#streams.splice(0)) stream.deref()?.destroy();
+    for (const reference of this.#streams.splice(0)) {
+      const stream = reference.deref();
+      // A cancelled write can still make Node.js reset the stream, which aborts the real process once it is destroyed.
+      if (stream !== undefined) Object.assign(stream, { rstStream() {} }).destroy();
+    }
   }
 }
