@@ -24,6 +24,7 @@ import type { ProcessNetwork } from './net/process-network.ts';
 import { notSimulated } from './not-simulated.ts';
 import { observedConnect, observerClass, ownChannels, ownHooks } from './observers.ts';
 import { threadStreamClass } from './thread-stream.ts';
+import { ownDeprecate, warningEmitter } from './warnings.ts';
 
 export interface ContainerParts extends FileListener, FsTiming {
   readonly process: SimulatedProcess;
@@ -52,7 +53,7 @@ const modules: Readonly<Record<string, Create>> = {
   'node:os': osOf,
   'node:module': (parts) => parts.modules.module.class,
   'node:console'(parts) {
-    const { stdout, stderr } = builtInOf(parts, 'node:process') as NodeJS.Process;
+    const { stdout, stderr } = ownProcess(parts);
     return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
   },
   'node:fs': (parts) => fsModule(new FsCalls(parts.files, new Descriptors(parts.files, parts)), parts),
@@ -95,14 +96,15 @@ const members: Readonly<Record<string, Create>> = {
   'node:inspector/promises': () => refusals(['open'], 'the inspector'),
   'node:path': (parts) => submodules(parts, 'node:path', ['posix', 'win32']),
   'node:perf_hooks': (parts) => ({
-    PerformanceObserver: observerClass(parts.process, (builtInOf(parts, 'node:process') as NodeJS.Process).emitWarning),
+    PerformanceObserver: observerClass(parts.process, ownProcess(parts).emitWarning),
     eventLoopUtilization: machine.eventLoopUtilization,
     monitorEventLoopDelay: machine.monitorEventLoopDelay,
   }),
   'node:readline': (parts) => submodules(parts, 'node:readline', ['promises']),
   'node:timers': (parts) => submodules(parts, 'node:timers', ['promises']),
   'node:trace_events': () => refusals(['createTracing'], 'trace events'),
-  'node:util': (parts) => submodules(parts, 'node:util', ['types']),
+  'node:util': (parts) =>
+    Object.assign(submodules(parts, 'node:util', ['types']), { deprecate: ownDeprecate(() => ownProcess(parts)) }),
   'node:v8': () => ({
     ...machine.heapValues,
     ...refusals(['getHeapSnapshot', 'writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit'], 'heap snapshots'),
@@ -125,6 +127,10 @@ export function builtInOf(parts: ContainerParts, url: string): object | undefine
   if (create !== undefined) return parts.network.singleton(url, () => create(parts));
   const real = url.startsWith('node:') ? realModule(url) : undefined;
   return real && parts.network.singleton(url, () => viewOf(real, (members[url] ?? byTable(url, real))?.(parts)));
+}
+
+function ownProcess(parts: ContainerParts): NodeJS.Process {
+  return builtInOf(parts, 'node:process') as NodeJS.Process;
 }
 
 /** Refuses all functions of a module that is refused as a whole, or is newer than the table. */
@@ -231,7 +237,7 @@ function processOf(parts: ContainerParts): object {
     uptime: () => (performance.now() - startMs) / 1_000,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
     cpuUsage: () => ({ user: 0, system: 0 }),
-    emitWarning: (warning: unknown) => output('stderr', Buffer.from(`(node:1) Warning: ${warning}\n`)),
+    emitWarning: warningEmitter(() => ownProcess(parts)),
     exit: (code?: number): never => realProcess.exit((own.exitCode = code ?? own.exitCode)),
     abort: () => raise('SIGABRT'),
     kill(pid: number, signal?: string | number): true {
@@ -268,6 +274,8 @@ function osOf({ hostname, address }: ContainerParts): object {
     tmpdir: () => process.env['TMPDIR'] ?? '/tmp',
     userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: '/root', shell: null }),
     networkInterfaces: () => ({ lo: card('127.0.0.1', true), eth0: card(address, false) }),
+    release: () => '6.1.0',
+    version: () => '#1 SMP',
     availableParallelism: () => 1,
     cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
     getPriority: () => 0,

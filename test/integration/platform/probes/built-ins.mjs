@@ -29,6 +29,23 @@ export default {
     channels.tracingChannel('own').traceSync(() => {});
     return [seen, channels.hasSubscribers('other'), channels.channel('own') instanceof channels.Channel];
   },
+  async warnings() {
+    const seen = [];
+    const listener = ({ name, message, code }) => message.startsWith('own') && seen.push([name, message, code]);
+    process.on('warning', listener);
+    // The log of a pod would have these lines, with another PID.
+    const { write } = process.stderr;
+    process.stderr.write = () => true;
+    process.emitWarning('own text');
+    process.emitWarning('own options', { type: 'LampWarning', code: 'LAMP' });
+    process.emitWarning(new RangeError('own error'));
+    const old = require('node:util').deprecate((number) => number + 1, 'own function', 'OLD');
+    seen.push(old(old(1)));
+    await new Promise((resolve) => setImmediate(resolve));
+    process.off('warning', listener);
+    process.stderr.write = write;
+    return seen;
+  },
   'async hooks'() {
     const types = [];
     const hook = createHook({ init: (_, type) => types.push(type) }).enable();
