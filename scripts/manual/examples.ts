@@ -14,6 +14,7 @@ const preparations: readonly (readonly [RegExp, string])[] = [
   [/configmap\/lamp/, `await create('ConfigMap', 'lamp');`],
   [/pod\/a'/, `await create('Pod', 'a');`],
   [/pod\/web-0/, `await create('Pod', 'web-0', 'shop');`],
+  [/podLog/, `await create('Pod', 'shop'); await cluster.waitFor('pod/shop', 'Ready');`],
   [/waitForNewLeader/, `await cluster.kill('master-0');`],
   [/promoteMaster/, 'await cluster.addMaster({ learner: true });'],
   [/cluster\.recover/, `await cluster.kill('master-0'); await cluster.kill('master-1');`],

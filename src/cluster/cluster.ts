@@ -209,7 +209,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Resolves with the log of a container, as `kubectl logs` prints it. Rejects with StatusError if the pod does not
    * exist, or if the container has not started yet or has no previous instance.
-   * @example console.log(await cluster.podLog('pod/web-0', { previous: true, tailLines: 20 }));
+   * @example console.log(await cluster.podLog('pod/shop', { tailLines: 20 }));
    */
   async podLog(pod: string, options: PodLogOptions = {}): Promise<string> {
     return readPodLog(this.api, this.#fabric, pod, options);
