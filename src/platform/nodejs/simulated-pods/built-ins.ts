@@ -237,6 +237,7 @@ function processOf(parts: ContainerParts): object {
     uptime: () => (performance.now() - startMs) / 1_000,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
     cpuUsage: () => ({ user: 0, system: 0 }),
+    emit: (event: string, ...args: unknown[]) => parts.process.events.emit(event, ...args),
     emitWarning: warningEmitter(() => ownProcess(parts)),
     exit: (code?: number): never => realProcess.exit((own.exitCode = code ?? own.exitCode)),
     abort: () => raise('SIGABRT'),

@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import {
   globalTable,
@@ -96,4 +96,13 @@ test('calls that would go below the simulated files are refused', async () => {
   ];
   const program = calls.map((call) => `try { ${call} } catch ({ code }) { console.log(code) }`).join('\n');
   expect(await logsOf(program)).toEqual([calls.map(() => 'ERR_NOT_SIMULATED').join('\n')]);
+});
+
+test('the events and warnings of a pod reach its own listeners and log, and not the process of the test', async () => {
+  const heard = vi.fn();
+  process.on('lamp', heard).on('warning', heard);
+  onTestFinished(() => void process.off('lamp', heard).off('warning', heard));
+  const [log] = await logsOf(`process.on('lamp', console.log).emit('lamp', 'on'); process.emitWarning('hot');`);
+  expect(log).toBe('on\n(node:1) Warning: hot');
+  expect(heard).not.toHaveBeenCalled();
 });
