@@ -123,7 +123,10 @@ function takeChange(
   if (former?.get !== undefined && now.get === undefined && known === undefined) return;
   const undo = (): unknown =>
     former ? Reflect.defineProperty(holder, key, former) : Reflect.deleteProperty(holder, key);
+  // A package that adds a member only if it is missing would skip that in all other containers.
+  const isAdded = former === undefined && !(key in Object(Object.getPrototypeOf(holder)));
   const changed = ofLanguage.get(holder);
+  if (changed === undefined && isAdded) return afterRun(undo);
   if (changed === undefined) {
     undo();
     (known ?? separate(holder, key, former, now)).set(process, now);

@@ -1,4 +1,5 @@
 /** A context of `node:vm` has its own `Date` and `Math`, which would read the machine. */
+import { types } from 'node:util';
 import vm from 'node:vm';
 
 const adaptation = `(now, random, given) => {
@@ -15,6 +16,8 @@ const adaptation = `(now, random, given) => {
 
 function createContext(sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context {
   if (typeof sandbox === 'object' && vm.isContext(sandbox)) return sandbox;
+  // A proxy decides itself which globals there are.
+  if (types.isProxy(sandbox)) return vm.createContext(sandbox, options);
   // What the sandbox brings along is simulated already.
   const given = { Date: 'Date' in Object(sandbox), Math: 'Math' in Object(sandbox) };
   const context = vm.createContext(sandbox, options);

@@ -57,7 +57,12 @@ export function monitorEventLoopDelay({ resolution = 10 } = {}): object {
     if (wanted) histogram.record(resolution * 1e6);
     return true;
   };
-  return Object.assign(histogram, { enable: switchTo(true), disable: switchTo(false) });
+  const empty = histogram.reset.bind(histogram);
+  const reset = (): void => {
+    empty();
+    if (isEnabled) histogram.record(resolution * 1e6);
+  };
+  return Object.assign(histogram, { enable: switchTo(true), disable: switchTo(false), reset });
 }
 
 /** For the objects that all code shares. */

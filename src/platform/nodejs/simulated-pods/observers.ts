@@ -61,7 +61,6 @@ export function ownHooks(process: SimulatedProcess): object {
   function createOwnHook(callbacks: HookCallbacks): object {
     // Node.js checks the arguments.
     createHook(callbacks);
-    const ids = new Set<number>();
     const call = (name: keyof HookCallbacks, args: unknown[]): void =>
       (callbacks[name] as ((...args: unknown[]) => void) | undefined)?.(...args);
     const ifOwn = (name: keyof HookCallbacks) => (id: number) => {
@@ -71,14 +70,12 @@ export function ownHooks(process: SimulatedProcess): object {
     const hook = createHook({
       init(id, ...rest) {
         if (currentSimulation()?.process !== process) return;
-        if (callbacks.destroy) ids.add(id);
         call('init', [id, ...rest]);
       },
       before: ifOwn('before'),
       after: ifOwn('after'),
       promiseResolve: ifOwn('promiseResolve'),
-      // Node.js calls it in no scope.
-      ...(callbacks.destroy && { destroy: (id: number) => ids.delete(id) && call('destroy', [id]) }),
+      // `destroy` is left out, because the garbage collector decides when it is called.
     });
     afterRun(() => hook.disable());
     return hook;

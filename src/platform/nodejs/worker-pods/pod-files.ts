@@ -5,6 +5,7 @@
  * starts use the original calls.
  */
 import fs from 'node:fs';
+import { join, relative } from 'node:path';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
@@ -31,8 +32,8 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
   symlink: ['reads', 'writes'],
 };
 
-/** These calls return a path. */
-const returnsPath: ReadonlySet<string> = new Set(['realpath', 'readlink', 'mkdtemp', 'mkdir']);
+/** These calls return paths. */
+const returnsPath: ReadonlySet<string> = new Set(['realpath', 'readlink', 'mkdtemp', 'mkdir', 'readdir']);
 
 /** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
 export function mountVolumes(volumes: PodPaths): void {
@@ -71,16 +72,34 @@ function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Cal
     }
     const passed = args.map((each, index) => found[index]?.host ?? each);
     if (!returnsPath.has(name)) return own.apply(this, passed);
-    const shown = (path: unknown): unknown => volumes.show(path, found[0]?.isThroughAlias);
+    const [first = null] = found;
+    const shown = (result: unknown): unknown =>
+      Array.isArray(result) && first !== null
+        ? withGivenParents(result, first)
+        : volumes.show(result, first?.isThroughAlias);
     if (style === 'sync') return shown(own.apply(this, passed));
     if (style === 'promise') return (own.apply(this, passed) as Promise<unknown>).then(shown);
     return own.call(this, ...passed.slice(0, -1), (error: unknown, path: unknown) => callback(error, shown(path)));
   };
 }
 
+/** With the path on the machine, a program that removes the entries of a folder would reach the files of the user. */
+function withGivenParents(entries: readonly unknown[], { given, host }: MountedPath): readonly unknown[] {
+  for (const entry of entries) {
+    if (!(entry instanceof fs.Dirent)) continue;
+    const below = relative(host, String(entry.parentPath));
+    const parentPath = below === '' ? given : join(given, below);
+    Object.assign(entry, { parentPath }, Object.hasOwn(entry, 'path') && { path: parentPath });
+  }
+  return entries;
+}
+
 function accessOf(name: string, index: number, args: readonly unknown[]): Access {
   // A link must not lead to the project, because the program can write through it.
-  if (index === 0 && /^(?:rename|cp|link|symlink)$/.test(name)) return 'moves';
+  if (index === 0 && /^(?:rename|link|symlink)$/.test(name)) return 'moves';
+  // These reach the entries of a folder by paths of the machine.
+  if (name === 'cp' || name === 'opendir') return 'moves';
+  if (name === 'readdir' && Reflect.get(Object(args[1]), 'recursive')) return 'walks';
   return changes(name, index, args) ? 'writes' : 'reads';
 }
 

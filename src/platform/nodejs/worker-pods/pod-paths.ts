@@ -76,7 +76,9 @@ export class PodPaths {
     if (given === '' || (isRelative && (!canBeRelative || this.workingDirectory === null))) return null;
     const whole = resolve(this.workingDirectory ?? '/', given);
     const path = this.#withoutAlias(whole);
-    const mounted = this.#inVolume(path);
+    // From the project, a path that climbs out of the test's folder can end in a volume by chance.
+    const isOfTest = given.startsWith('..') && this.#former(given, call) !== null;
+    const mounted = isOfTest ? null : this.#inVolume(path);
     const isThroughAlias = mounted === null && path !== whole;
     const inLayer = isThroughAlias ? this.#layer?.locate(path, access) : undefined;
     const host = mounted?.host ?? inLayer ?? this.#created(path) ?? this.#former(given, call) ?? path;

@@ -5,8 +5,8 @@
 import fs from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 
-/** `moves` needs all that is in a folder. */
-export type Access = 'reads' | 'writes' | 'moves';
+/** `moves` needs all that is in a folder, and `walks` only reads that. */
+export type Access = 'reads' | 'walks' | 'writes' | 'moves';
 
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';
@@ -27,6 +27,7 @@ export class ProjectLayer {
 
   /** Returns the place on the machine for a path in the project. It is in the layer unless the call only reads. */
   locate(path: string, access: Access): string {
+    if (access === 'walks') return this.locate(path, 'reads') === path ? path : this.locate(path, 'moves');
     if (this.#states.size === 0 && access === 'reads') return path;
     const rest = relative(this.#project, path);
     const own = join(this.folder, rest);

@@ -29,6 +29,21 @@ const project = writeWorkspace(folder, {
     fs.rmSync(__dirname + '/fixtures', { recursive: true, force: true });
     console.log(fs.readFileSync('fixtures/out.txt', 'utf8'), fs.existsSync(__dirname + '/fixtures'));`,
   'test/fixtures/in.txt': 'in',
+  'uploads/mine.txt': 'mine',
+  'archive/old.txt': 'old',
+  'template/index.html': 'new',
+  'public/index.html': 'old',
+  'public/sub/deep.txt': 'deep',
+  'entries.cjs': `const fs = require('node:fs');
+    const [upload] = fs.readdirSync('/app/uploads', { withFileTypes: true });
+    fs.unlinkSync(upload.parentPath + '/' + upload.name);
+    const folder = fs.opendirSync('/app/archive');
+    const old = folder.readSync();
+    folder.closeSync();
+    fs.unlinkSync(old.parentPath + '/' + old.name);
+    fs.cpSync('template', 'public', { recursive: true });
+    const all = fs.readdirSync('public', { recursive: true }).sort().join().replace('\\\\', '/');
+    console.log(upload.parentPath, fs.readFileSync('public/index.html', 'utf8'), all, fs.readFileSync('public/sub/deep.txt', 'utf8'));`,
   'wipe.cjs': `const fs = require('node:fs'); const read = (path) => fs.readFileSync(path, 'utf8');
     fs.appendFileSync('config/default.json', ' ');
     fs.renameSync('/work/test', 'moved');
@@ -175,6 +190,15 @@ describe.each([
     expect(readFileSync(join(project, 'config/default.json'), 'utf8')).toBe('{ "size": 3 }');
     const names = ['test/fixtures/in.txt', 'node_modules/linked/index.js', 'made.js'];
     expect(names.map((name) => existsSync(join(project, name)))).toEqual([true, true, false]);
+  });
+
+  test('the entries of a folder lead to the files of the container, also after a copy', async () => {
+    const log = await run({ container: { ...node('entries.cjs'), workingDir: '/app' } });
+    expect(log).toBe('/app/uploads new index.html,sub,sub/deep.txt deep\n');
+    expect(['uploads/mine.txt', 'archive/old.txt'].map((name) => existsSync(join(project, name)))).toEqual([
+      true,
+      true,
+    ]);
   });
 
   test('workingDir can be below the folder that the command names', async () => {

@@ -5,6 +5,7 @@ import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import {
@@ -105,4 +106,21 @@ test('the events and warnings of a pod reach its own listeners and log, and not 
   const [log] = await logsOf(`process.on('lamp', console.log).emit('lamp', 'on'); process.emitWarning('hot');`);
   expect(log).toBe('on\n(node:1) Warning: hot');
   expect(heard).not.toHaveBeenCalled();
+});
+
+test('a member that is added only if it is missing works in each container, and ends with the run', async () => {
+  const program = `const { prototype } = require('node:stream').Readable;
+    if (!('lamp' in prototype)) prototype.lamp = () => 'on';
+    console.log(process.stdin.lamp());`;
+  expect(await logsOf(program, program)).toEqual(['on', 'on']);
+  expect('lamp' in Readable.prototype).toBe(false);
+});
+
+test('a reset of the event loop delay leaves a number, and a sandbox can be a proxy', async () => {
+  const program = `const delay = require('node:perf_hooks').monitorEventLoopDelay();
+    delay.enable();
+    delay.reset();
+    const sandbox = new Proxy({ a: 1 }, { has: (own, key) => key in own, get: (own, key) => own[key] });
+    console.log(delay.mean > 0, require('node:vm').runInNewContext('a', sandbox));`;
+  expect(await logsOf(program)).toEqual(['true 1']);
 });
