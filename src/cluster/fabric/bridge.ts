@@ -237,8 +237,10 @@ export class Bridge {
   #respond(request: number, asked: Ask<MembershipProtocol>): void {
     const reply = (body: unknown): Effect[] => [{ type: 'reply', request, body }];
     const body: SpawnedBody = asked;
-    if (isStopRequest(body)) void this.removeActor(body.request).then(() => this.emit(reply(null)));
-    else void this.respond(asked).then((response) => this.emitted(reply(response)));
+    if (isStopRequest(body)) return void this.removeActor(body.request).then(() => this.emit(reply(null)));
+    // A simulation must let these Promises run before its time passes.
+    this.onDelivery();
+    void this.respond(asked).then((response) => this.emit(reply(response)));
   }
 
   #delivered(): readonly Effect[] {

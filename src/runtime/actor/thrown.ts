@@ -43,7 +43,8 @@ export function describeError(error: unknown, causes = causesMax): ThrownError {
 }
 
 /** Returns an Error with the name, message, stack and fields of the original, but not with its class. */
-export function reviveError({ message, cause, fields = [], ...described }: ThrownError): Error {
+export function reviveError(thrown: ThrownError): Error {
+  const { message, cause, fields = [], ...described } = thrown;
   const error = Object.assign(new Error(message, cause === undefined ? {} : { cause: reviveError(cause) }), described);
   for (const [key, encoded] of fields) {
     // Only the receiver's context could make a reference to an actor.

@@ -204,6 +204,7 @@ test('a paused target is resumed by the same name after the actors on its thread
     roster: { isRetired: () => false },
     isPod: () => false,
     masters: () => [],
+    etcdServers: () => ({}),
     nodes: () => [],
     tcpMembers: () => [],
   });

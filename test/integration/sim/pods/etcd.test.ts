@@ -49,6 +49,17 @@ test('deadlines, leases and watches follow the virtual clock', () =>
     client.close();
   }));
 
+test('a client adds a member, and the cluster can still be forked', () =>
+  onNetwork(async (cluster, endpoint) => {
+    const client = new Client(endpoint, {});
+    expect(await client.ask('MemberRemove', { id: 99 })).toBe('5 etcdserver: member not found');
+    await client.ask('MemberAdd', { peerUrls: ['https://extra:2380'] });
+    expect((await client.ask('MemberList')).members).toHaveLength(4);
+    client.close();
+    await using fork = await cluster.fork();
+    expect(fork.masters()).toHaveLength(4);
+  }));
+
 test('a master serves health checks, and answers no ping while it is paused', () =>
   onNetwork(async (cluster, endpoint) => {
     expect(await (await fetch(`${endpoint}/health`)).json()).toMatchObject({ health: 'true' });
