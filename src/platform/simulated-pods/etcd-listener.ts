@@ -4,7 +4,7 @@ import { etcdAdminName, etcdPodUser } from '../../base/etcd-service.ts';
 import type { GrpcCommand, GrpcEvent } from '../../runtime/ports/grpc-port.ts';
 import { addressOfEnd } from '../../runtime/ports/pod-faults.ts';
 import { type ConnectionHandlers, GrpcServer, type ListenCommand } from '../io/etcd/grpc-server.ts';
-import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
+import { EventLoop, type LoopOptions } from '../nodejs/simulated-process/event-loop.ts';
 import { startsHttp2 } from './http2/frame-reader.ts';
 
 export class EtcdListener {
@@ -19,7 +19,7 @@ export class EtcdListener {
     this.#server = new GrpcServer({ timers: globalThis, listen: (...args) => this.#listen(...args) }, (event) => {
       // The buffers of Node.js are views of a shared pool.
       const own = 'bytes' in event ? { ...event, bytes: new Uint8Array(event.bytes) } : event;
-      options.kernel.defer(() => emit(own));
+      options.simulation.defer(() => emit(own));
     });
   }
 
@@ -47,7 +47,7 @@ export class EtcdListener {
 
   /** Returns the name in the certificate that this client would have on threads. */
   #nameAt(address = ''): string {
-    const client = this.#options.kernel.network.stations.get(address.replace('::ffff:', ''));
+    const client = this.#options.simulation.network.hosts.get(address.replace('::ffff:', ''));
     return addressOfEnd(client?.end ?? '') === null ? etcdAdminName : etcdPodUser.name;
   }
 }

@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import type { ListenerCommand, ListenerEvent } from '../../kubernetes/ports/listener-port.ts';
 import { collectBody, headersOf } from '../io/http/incoming-request.ts';
-import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
+import { EventLoop, type LoopOptions } from '../nodejs/simulated-process/event-loop.ts';
 
 export const gatewayPort = 6_443;
 /** As in kube-apiserver. */
@@ -18,7 +18,7 @@ export class GatewayListener {
 
   constructor(options: LoopOptions, emit: (event: ListenerEvent) => void) {
     this.#options = options;
-    this.#emit = (event) => options.kernel.defer(() => emit(event));
+    this.#emit = (event) => options.simulation.defer(() => emit(event));
   }
 
   handle(command: ListenerCommand): void {
@@ -44,7 +44,7 @@ export class GatewayListener {
         server.close(() => this.#emit({ type: 'drained' }));
       };
       server.listen(gatewayPort);
-      this.#emit({ type: 'listening', host: this.#options.station.address, port: gatewayPort });
+      this.#emit({ type: 'listening', host: this.#options.host.address, port: gatewayPort });
     });
   }
 

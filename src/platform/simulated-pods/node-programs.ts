@@ -11,18 +11,18 @@ import {
   type ProgramsEvent,
   type ProgramsSettings,
 } from '../../kubernetes/ports/programs-port.ts';
-import type { Station } from '../../node/network/simulated/network.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
+import type { NetworkHost } from '../../simulated-os/network/network.ts';
 import { ConnectionProgram } from '../io/programs/connection-program.ts';
 import { placeProject, startOfProject } from '../io/programs/image-project.ts';
 import { findImage } from '../io/programs/images.ts';
 import { probeNetwork } from '../io/programs/network-probe.ts';
-import { ContainerProcess } from '../nodejs/simulated-pods/container-process.ts';
-import { EventLoop, type LoopOptions } from '../nodejs/simulated-pods/event-loop.ts';
-import { ContainerFiles } from '../nodejs/simulated-pods/files/container-files.ts';
-import { putFile } from '../nodejs/simulated-pods/files/project-files.ts';
-import { warnOfNodeFlags } from '../nodejs/simulated-pods/node-flags.ts';
-import { notSimulated } from '../nodejs/simulated-pods/not-simulated.ts';
+import { ContainerProcess } from '../nodejs/simulated-process/container-process.ts';
+import { EventLoop, type LoopOptions } from '../nodejs/simulated-process/event-loop.ts';
+import { ContainerFiles } from '../nodejs/simulated-process/files/container-files.ts';
+import { putFile } from '../nodejs/simulated-process/files/project-files.ts';
+import { warnOfNodeFlags } from '../nodejs/simulated-process/node-flags.ts';
+import { notSimulated } from '../nodejs/simulated-process/not-simulated.ts';
 import { NodeRoutes } from './node-routes.ts';
 import type { PodWorld } from './pod-world.ts';
 
@@ -43,7 +43,7 @@ export class NodePrograms {
   /** The kubelet's side of probes and forwarded ports. */
   readonly #kubelet: EventLoop;
   /** By the uid of the pod. */
-  readonly #stations = new Map<string, Station>();
+  readonly #hosts = new Map<string, NetworkHost>();
   readonly #roots = new Map<string, { readonly podUid: string; readonly files: ContainerFiles }>();
   readonly #running = new Map<number, { readonly process: ContainerProcess; readonly spec: ProgramSpec }>();
   readonly #connections = new Map<number, ConnectionProgram>();
@@ -53,7 +53,7 @@ export class NodePrograms {
     this.#world = world;
     this.#node = node;
     this.#address = must(node.settings.hostAddress, 'a simulated node has an address');
-    this.#routes = new NodeRoutes(world.random, world.kernel.nowMs);
+    this.#routes = new NodeRoutes(world.random, world.simulation.nowMs);
     const options = this.#loopOptions({ address: this.#address, end: null, name: null });
     this.#kubelet = new EventLoop({ ...options, router: (_, to, found) => found([to]) });
   }
@@ -85,13 +85,13 @@ export class NodePrograms {
 
   /** Ends all programs. Unless that is orderly, the node has lost its power. */
   close(isOrderly: boolean): void {
-    const { volumes, random, announcer, kernel } = this.#world;
+    const { volumes, random, tracer, simulation } = this.#world;
     this.#isClosed = true;
     this.#kubelet.end();
     for (const { process } of this.#running.values()) process.signal('SIGKILL');
-    for (const station of this.#stations.values()) station.isGone = true;
+    for (const host of this.#hosts.values()) host.isGone = true;
     for (const [uid, loss] of volumes.shutDown(this.#node.name, isOrderly, random))
-      kernel.defer(() => announcer.note(this.#stations.get(uid), 'lost', loss));
+      simulation.defer(() => tracer.note(this.#hosts.get(uid), 'lost', loss));
   }
 
   /** Returns true if the command is done, and false if it has another event or none. */
@@ -151,23 +151,23 @@ export class NodePrograms {
     }
   }
 
-  #stationOf({ podUid, pod, address: own }: ProgramSpec): Station {
+  #hostOf({ podUid, pod, address: own }: ProgramSpec): NetworkHost {
     const address = own ?? this.#address;
-    const known = this.#stations.get(podUid);
+    const known = this.#hosts.get(podUid);
     if (known?.address === address && known.isGone !== true) return known;
     const name = `pod/${pod?.name}${pod?.namespace === 'default' ? '' : ` in ${pod?.namespace}`}`;
-    const station = { address, end: podEnd(this.#node.name, address), name };
-    this.#stations.set(podUid, station);
-    this.#world.kernel.network.stations.set(address, station);
-    return station;
+    const host = { address, end: podEnd(this.#node.name, address), name };
+    this.#hosts.set(podUid, host);
+    this.#world.simulation.network.hosts.set(address, host);
+    return host;
   }
 
   /** The network of a pod ends with its last container. */
   #removeRoot(container: string): void {
     const uid = this.#roots.get(container)?.podUid ?? '';
-    const station = this.#stations.get(uid);
+    const host = this.#hosts.get(uid);
     this.#roots.delete(container);
-    if (station !== undefined) station.isGone = ![...this.#roots.values()].some(({ podUid }) => podUid === uid);
+    if (host !== undefined) host.isGone = ![...this.#roots.values()].some(({ podUid }) => podUid === uid);
   }
 
   #filesOf({
@@ -202,18 +202,18 @@ export class NodePrograms {
   /** The status of the pod has the reason, but a test that waits for something else would not show it. */
   #refusal(what: string, instead: string): Error {
     const error = notSimulated(what, `${instead}, or leave out the option simulated`);
-    this.#world.kernel.onLeak({ type: 'timing', caller: what, text: error.message });
+    this.#world.simulation.onLeak({ type: 'timing', caller: what, text: error.message });
     return error;
   }
 
   #start({ program, spec }: Command<'start'>): void {
-    const { announcer, kernel } = this.#world;
+    const { tracer, simulation } = this.#world;
     if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
     const url = this.#moduleOf(spec.image);
     const { files } = must(this.#roots.get(spec.container), 'a container has a root');
-    const station = this.#stationOf(spec);
+    const host = this.#hostOf(spec);
     const note = (type: 'log' | 'sync' | 'start' | 'exit', text: string): void =>
-      kernel.defer(() => announcer.note(station, type, text));
+      simulation.defer(() => tracer.note(host, type, text));
     const place = placeProject(url, spec, files.mountPaths);
     files.showProject(place);
     files.isRootReadOnly = spec.isRootReadOnly;
@@ -224,7 +224,7 @@ export class NodePrograms {
       start,
       place,
       files,
-      ...this.#loopOptions(station),
+      ...this.#loopOptions(host),
       synced: (path) => note('sync', path),
       output: (stream, bytes) => {
         note('log', Buffer.from(bytes).toString().trimEnd());
@@ -268,17 +268,17 @@ export class NodePrograms {
     this.#connections.set(program, opened);
   }
 
-  #loopOptions(station: Station): LoopOptions {
-    const { kernel, random } = this.#world;
+  #loopOptions(host: NetworkHost): LoopOptions {
+    const { simulation, random } = this.#world;
     const { clock, settings } = this.#node;
     const router: LoopOptions['router'] = (protocol, to, found) =>
       to.host === settings.apiService
-        ? found(this.#world.gatewaysFor(station))
-        : this.#routes.route(station.address, protocol, to, found);
-    return { kernel, clock, station, router, random: new Random(random.uint32(), station.address) };
+        ? found(this.#world.gatewaysFor(host))
+        : this.#routes.route(host.address, protocol, to, found);
+    return { simulation, clock, host, router, random: new Random(random.uint32(), host.address) };
   }
 
   #emit(event: ProgramsEvent): void {
-    this.#world.kernel.defer(() => this.#isClosed || this.#node.emit(event));
+    this.#world.simulation.defer(() => this.#isClosed || this.#node.emit(event));
   }
 }

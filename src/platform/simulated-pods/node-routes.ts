@@ -4,7 +4,7 @@ import { defaultServiceNetwork } from '../../base/service-network.ts';
 import { isPermitted, unlimited } from '../../kubernetes/ports/connection-rules.ts';
 import { type ConnectionLimits, type RouteChanges, routeKey } from '../../kubernetes/ports/routes.ts';
 import { RouteTable } from '../../node/network/route-table.ts';
-import type { Router } from '../../node/network/simulated/socket-stack.ts';
+import type { Router } from '../../simulated-os/network/socket-stack.ts';
 
 export class NodeRoutes {
   readonly #table: RouteTable;

@@ -1,8 +1,8 @@
 /** The volumes of all simulated pods. Those on a disk outlive the crash of their node, as far as they were synced. */
 import type { Random } from '../../base/random.ts';
 import type { VolumeContent } from '../../kubernetes/ports/programs-port.ts';
-import { projectFiles } from '../nodejs/simulated-pods/files/projected-files.ts';
-import { Volume } from '../nodejs/simulated-pods/files/volume.ts';
+import { projectFiles } from '../nodejs/simulated-process/files/projected-files.ts';
+import { Volume } from '../nodejs/simulated-process/files/volume.ts';
 
 export class PodVolumes {
   readonly #wallMs: () => number;

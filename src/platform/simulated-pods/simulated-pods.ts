@@ -6,25 +6,25 @@ import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { SimulatedPods, SocketClient, SocketCommand } from '../../kubernetes/ports/simulated-pods.ts';
-import { Network, type Station } from '../../node/network/simulated/network.ts';
-import { type Binding, type Router, SocketStack } from '../../node/network/simulated/socket-stack.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Port } from '../../runtime/actor/port.ts';
 import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
 import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import { Network, type NetworkHost } from '../../simulated-os/network/network.ts';
+import { type Binding, type Router, SocketStack } from '../../simulated-os/network/socket-stack.ts';
 import { inNextTurn } from '../nodejs/scopes/real-work.ts';
 import { unscoped } from '../nodejs/scopes/scope.ts';
 import { undoChangesOfPods } from '../nodejs/scopes/shared-objects.ts';
-import type { Kernel } from '../nodejs/simulated-pods/event-loop.ts';
-import { enterPodSimulation } from '../nodejs/simulated-pods/install.ts';
-import { Announcer } from './announcer.ts';
+import type { PodSimulation } from '../nodejs/simulated-process/event-loop.ts';
+import { enterPodSimulation } from '../nodejs/simulated-process/install.ts';
 import { EtcdListener } from './etcd-listener.ts';
 import { GatewayListener, gatewayPort } from './gateway-listener.ts';
 import { SimulatedNameServer } from './name-server.ts';
 import { NodePrograms } from './node-programs.ts';
 import type { NodeRoutes } from './node-routes.ts';
+import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
 
@@ -33,9 +33,9 @@ export function openSimulatedPods(universe: Universe, simulation: ScopeSimulatio
 }
 
 class Pods implements SimulatedPods, PodWorld {
-  readonly kernel: Kernel;
+  readonly simulation: PodSimulation;
   readonly random: Random;
-  readonly announcer: Announcer;
+  readonly tracer: PodTracer;
   readonly wallMs = (): number => this.#universe.wallMs;
   readonly volumes = new PodVolumes(this.wallMs);
   faults = noPodFaults;
@@ -44,7 +44,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly #universe: Universe;
   readonly #names = new SimulatedNameServer();
   readonly #nodes = new Set<NodePrograms>();
-  readonly #gateways = new Map<string, Station>();
+  readonly #gateways = new Map<string, NetworkHost>();
   readonly #clients = new Map<number, SocketStack>();
   /** The calls since the last event. A fork repeats those of clients first, so they have their own list. */
   readonly #calls = { ofClients: [] as (() => void)[], ofPods: [] as (() => void)[] };
@@ -55,16 +55,16 @@ class Pods implements SimulatedPods, PodWorld {
   constructor(universe: Universe, simulation: ScopeSimulation) {
     this.#universe = universe;
     this.random = universe.random;
-    this.announcer = new Announcer(universe);
+    this.tracer = new PodTracer(universe);
     const network = new Network<Binding>({
       random: this.random,
       nowMs: simulation.nowMs,
       schedule: (delayMs, run) => universe.schedule(delayMs, run),
       latencyMs: (from, to) => universe.latencyMs(from, to),
-      observe: this.announcer.observe,
+      observe: this.tracer.observe,
       resolve: this.#names.resolve,
     });
-    this.kernel = { network, defer: (call) => void this.#calls.ofPods.push(call), ...simulation };
+    this.simulation = { network, defer: (call) => void this.#calls.ofPods.push(call), ...simulation };
   }
 
   readonly openNames = this.#names.open;
@@ -81,42 +81,42 @@ class Pods implements SimulatedPods, PodWorld {
   };
 
   readonly openListener: SimulatedPods['openListener'] = (emit, { path }) => {
-    const { kernel } = this;
+    const { simulation } = this;
     const thread = this.#threadOf(path);
     const address = this.#gateways.get(path)?.address ?? addressIn('10.1', this.#gateways.size + 1);
-    const station: Station = { address, end: `${memberOf(path)}/apiserver`, name: path, serves: 'kubernetes' };
-    this.#gateways.set(path, station);
-    kernel.network.stations.set(address, station);
+    const host: NetworkHost = { address, end: `${memberOf(path)}/apiserver`, name: path, serves: 'kubernetes' };
+    this.#gateways.set(path, host);
+    simulation.network.hosts.set(address, host);
     const random = new Random(this.#universe.seed, path);
     return endingWith(
       thread,
-      new GatewayListener({ kernel, station, random, clock: thread.host.clock, router: nowhere }, emit),
+      new GatewayListener({ simulation, host, random, clock: thread.host.clock, router: nowhere }, emit),
     );
   };
 
   readonly openEtcd: SimulatedPods['openEtcd'] = (emit, { path }, { host: address }) => {
-    const { kernel } = this;
+    const { simulation } = this;
     const thread = this.#threadOf(path);
     const master = memberOf(path);
     // To clients, the replica and its API are one process.
-    const station: Station = { address, end: `${master}/store`, name: master, serves: 'etcd' };
-    kernel.network.stations.set(address, station);
+    const host: NetworkHost = { address, end: `${master}/store`, name: master, serves: 'etcd' };
+    simulation.network.hosts.set(address, host);
     const random = new Random(this.#universe.seed, path);
-    const listener = new EtcdListener({ kernel, station, random, clock: thread.host.clock, router: nowhere }, emit);
+    const listener = new EtcdListener({ simulation, host, random, clock: thread.host.clock, router: nowhere }, emit);
     // Otherwise a paused master would still answer the keep-alive pings of HTTP/2.
     thread.onPause = (isPaused) => listener.loop.setPaused(isPaused);
     return endingWith(thread, listener);
   };
 
   /** As with the balancer, a new connection goes to a master that works and that the pod can reach. */
-  gatewaysFor(client: Station): readonly SocketAddress[] {
+  gatewaysFor(client: NetworkHost): readonly SocketAddress[] {
     const all = this.random.shuffle([...this.#gateways]);
     const isRunning = (path: string): boolean =>
       this.#universe
         .threads()
         .some(({ name, host }) => host.cellAt(path)?.status === 'running' && !this.#universe.isPaused(name));
     const usable = all.filter(
-      ([path, gateway]) => isRunning(path) && !isBroken(this.kernel.network.link(client, gateway)),
+      ([path, gateway]) => isRunning(path) && !isBroken(this.simulation.network.link(client, gateway)),
     );
     return (usable.length > 0 ? usable : all).map(([, { address }]) => ({ host: address, port: gatewayPort }));
   }
@@ -127,7 +127,7 @@ class Pods implements SimulatedPods, PodWorld {
 
   setFaults(faults: PodFaults): void {
     this.faults = faults;
-    this.kernel.network.setRules(faults.rules);
+    this.simulation.network.setRules(faults.rules);
     for (const node of this.#nodes) node.applyPauses();
   }
 
@@ -159,12 +159,12 @@ class Pods implements SimulatedPods, PodWorld {
 
   #addClient(client: SocketClient): SocketStack {
     const { number, name } = client;
-    const station = { address: addressIn('10.2', number), end: name, name: `main/${name}` };
+    const host = { address: addressIn('10.2', number), end: name, name: `main/${name}` };
     const router: Router = (protocol, to, found) =>
       this.latestRoutes === undefined
-        ? found(this.kernel.network.stations.has(to.host) ? [to] : [])
-        : this.latestRoutes.route(station.address, protocol, to, found);
-    const stack = new SocketStack(this.kernel.network, station, router, (event) => this.toClient(client, event));
+        ? found(this.simulation.network.hosts.has(to.host) ? [to] : [])
+        : this.latestRoutes.route(host.address, protocol, to, found);
+    const stack = new SocketStack(this.simulation.network, host, router, (event) => this.toClient(client, event));
     this.#lastClient = Math.max(this.#lastClient, number);
     this.#clients.set(number, stack);
     return stack;

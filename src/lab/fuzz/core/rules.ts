@@ -1,5 +1,5 @@
 /**
- * A rule repeats one fault at many requests of one kind: a fate of the sender, a fate of the message, or both. The
+ * A rule repeats one fault at many requests of one kind: a fault of the sender, a fault of the message, or both. The
  * search sweeps all combinations, and also mixes them. What senders and receivers are is up to the `RequestKind`.
  */
 
@@ -37,7 +37,7 @@ interface Variant {
 
 const sender = 'that member';
 
-const fates = {
+const ruleFaults = {
   pause: ({ long }) => ({ pause: sender, for: long }),
   kill: ({ short }) => ({ kill: sender, for: short }),
   // A sender that is cut off goes on sending, which would prolong the fault without end.
@@ -53,10 +53,10 @@ const fates = {
   restartReceiver: ({ afterReply, restarted, short }) => ({ at: afterReply, kill: restarted, for: short }),
 } satisfies Record<string, (variant: Variant) => FaultTiming & FaultAction>;
 
-type Fate = keyof typeof fates;
+type RuleFault = keyof typeof ruleFaults;
 
 interface Rule {
-  readonly fates: readonly Fate[];
+  readonly faults: readonly RuleFault[];
   tries: number;
 }
 
@@ -110,8 +110,8 @@ export class Rules {
     const random = this.#random;
     const all = [...this.#kinds.values()].flatMap(({ kind, context, rules }) => {
       const rarity = kind.isRead || context.length > 0 ? rarerBy : 1;
-      // Pairs get twice the turns, because random faults also find most of what a single fate does.
-      return rules.map((rule) => ({ kind, context, rule, cost: ((rule.tries + 1) * rarity) / rule.fates.length }));
+      // Pairs get twice the turns, because random faults also find most of what a single fault does.
+      return rules.map((rule) => ({ kind, context, rule, cost: ((rule.tries + 1) * rarity) / rule.faults.length }));
     });
     const [due] = random.shuffle(all).toSorted((left, right) => left.cost - right.cost);
     if (due === undefined) return [];
@@ -129,10 +129,10 @@ export class Rules {
     const all = [...this.#kinds.values()];
     const draw = (): readonly FaultStep[] => {
       const first = random.pick(all);
-      const rule = random.shuffle(first.rules).find((each) => !each.fates.includes('duplicate'));
+      const rule = random.shuffle(first.rules).find((each) => !each.faults.includes('duplicate'));
       if (rule === undefined) return [];
       const share = random.pick([0, 0.5]);
-      const fitting = all.filter(({ rules }) => rules.some((each) => each.fates.join() === rule.fates.join()));
+      const fitting = all.filter(({ rules }) => rules.some((each) => each.faults.join() === rule.faults.join()));
       const chosen = fitting.filter((known) => known === first || random.chance(share));
       return this.#scattered(chosen, this.#between(1, mixedMax)).flatMap(({ kind, skip }) =>
         stepsOf(rule, this.#variant(kind, runMs, false), { skip }),
@@ -145,7 +145,7 @@ export class Rules {
   duplicates(): readonly FaultStep[] {
     const fitting = [...this.#kinds.values()].filter(({ kind }) => kind.canDuplicate);
     const chosen = fitting.length === 0 ? [] : this.#scattered(fitting, duplicatesMax);
-    return chosen.map(({ kind: { when }, skip }) => ({ when, skip, ...fates.duplicate() }));
+    return chosen.map(({ kind: { when }, skip }) => ({ when, skip, ...ruleFaults.duplicate() }));
   }
 
   /** Draws up to `count` distinct requests. Each kind has the same chance, however frequent it is. */
@@ -160,8 +160,8 @@ export class Rules {
 
   #rulesFor(kind: RequestKind): readonly Rule[] {
     const sample = this.#variant(kind, 1_000, true);
-    const isAllowed = (fate: Fate): boolean => !this.#excluded.some((fault) => fault in fates[fate](sample));
-    return combinationsFor(kind).flatMap((chosen) => (chosen.every(isAllowed) ? [{ fates: chosen, tries: 0 }] : []));
+    const isAllowed = (name: RuleFault): boolean => !this.#excluded.some((fault) => fault in ruleFaults[name](sample));
+    return combinationsFor(kind).flatMap((chosen) => (chosen.every(isAllowed) ? [{ faults: chosen, tries: 0 }] : []));
   }
 
   /** The first use of a rule outlasts a lease, restarts at once, and hits all replicas. */
@@ -192,9 +192,9 @@ function combinationsFor({
   canDuplicate,
   hasConnection,
   receivers,
-}: RequestKind): readonly (readonly Fate[])[] {
+}: RequestKind): readonly (readonly RuleFault[])[] {
   const end = canKillSender ? 'kill' : 'loseReply';
-  const all: Fate[][] = [['pause'], ['cut'], [end], ['hold']];
+  const all: RuleFault[][] = [['pause'], ['cut'], [end], ['hold']];
   if (canKillSender) all.push(['hold', 'kill']);
   if (canDuplicate) all.push(['duplicate']);
   if (receivers.length > 0) all.push(['restartReceiver'], ['restartReceiver', 'pause'], ['restartReceiver', end]);
@@ -204,7 +204,7 @@ function combinationsFor({
 }
 
 function stepsOf(rule: Rule, variant: Variant, occurrences: FaultTiming): readonly FaultStep[] {
-  return rule.fates.map((fate) => ({ when: variant.kind.when, ...occurrences, ...fates[fate](variant) }));
+  return rule.faults.map((name) => ({ when: variant.kind.when, ...occurrences, ...ruleFaults[name](variant) }));
 }
 
 function withFewDuplicates(steps: readonly FaultStep[]): readonly FaultStep[] {

@@ -12,7 +12,7 @@ import {
   globalTable,
   moduleTable,
   unsimulatedGlobals,
-} from '../../../../src/platform/nodejs/simulated-pods/built-in-table.ts';
+} from '../../../../src/platform/nodejs/simulated-process/built-in-table.ts';
 import { podLog } from '../../../pod-log.ts';
 import { temporaryProject } from '../loading/projects.ts';
 

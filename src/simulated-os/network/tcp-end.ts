@@ -2,12 +2,12 @@
  * One end of a simulated TCP connection. Segments keep their order, a partition holds them back in silence, and writes
  * are sometimes split. The timeouts are the defaults of Linux and libuv.
  */
-import { assert, must } from '../../../base/assert.ts';
-import { concatBytes } from '../../../base/bytes.ts';
-import type { SocketEventBody } from '../../../kubernetes/ports/simulated-pods.ts';
-import { isBroken } from '../../../runtime/ports/pod-faults.ts';
-import { keepAlive } from '../packet-times.ts';
-import type { Network, Station, TrafficObserver } from './network.ts';
+import { assert, must } from '../../base/assert.ts';
+import { concatBytes } from '../../base/bytes.ts';
+import type { SocketEventBody } from '../../kubernetes/ports/simulated-pods.ts';
+import { keepAlive } from '../../node/network/packet-times.ts';
+import { isBroken } from '../../runtime/ports/pod-faults.ts';
+import type { Network, NetworkHost, TrafficObserver } from './network.ts';
 
 interface Segment {
   readonly event: SocketEventBody;
@@ -24,7 +24,7 @@ const reset = { type: 'failed', code: 'ECONNRESET' } as const;
 
 export class TcpEnd {
   readonly #network: Network;
-  readonly #station: Station;
+  readonly #host: NetworkHost;
   readonly #observer: TrafficObserver;
   readonly #emit: (event: SocketEventBody) => void;
   readonly #written: Uint8Array[] = [];
@@ -38,9 +38,9 @@ export class TcpEnd {
   #hasSentEnd = false;
   #isClosed = false;
 
-  constructor(network: Network, station: Station, observer: TrafficObserver, emit: (event: SocketEventBody) => void) {
+  constructor(network: Network, host: NetworkHost, observer: TrafficObserver, emit: (event: SocketEventBody) => void) {
     this.#network = network;
-    this.#station = station;
+    this.#host = host;
     this.#observer = observer;
     this.#emit = emit;
     this.#heardMs = network.world.nowMs();
@@ -65,7 +65,7 @@ export class TcpEnd {
     const bytes = concatBytes(this.#written.splice(0));
     if (this.#isClosed || bytes.length === 0) return;
     const { random } = this.#network.world;
-    const { isLost, delayMs, arrived } = this.#observer.wrote(this.#station, this.#peer.#station, bytes, this.#isCut());
+    const { isLost, delayMs, arrived } = this.#observer.wrote(this.#host, this.#peer.#host, bytes, this.#isCut());
     // TCP cannot skip bytes, so they can only be lost with their connection.
     if (isLost) {
       this.close(true);
@@ -112,14 +112,14 @@ export class TcpEnd {
     const leftMs = this.#held === null ? this.#heardMs + this.#idleMs - nowMs() : this.#idleMs;
     if (leftMs > gapMs) return schedule(leftMs, () => this.#probe(0));
     if (unanswered === keepAlive.probes) return this.#receive({ type: 'failed', code: 'ETIMEDOUT' });
-    if (isBroken(this.#network.link(this.#station, this.#peer.#station)))
+    if (isBroken(this.#network.link(this.#host, this.#peer.#host)))
       return schedule(keepAlive.intervalMs, () => this.#probe(unanswered + 1));
     if (this.#peer.#isClosed) this.#peer.#send({ event: reset });
     schedule(this.#idleMs, () => this.#probe(0));
   }
 
   #isCut(): boolean {
-    return this.#network.link(this.#station, this.#peer.#station).out.drop === 1;
+    return this.#network.link(this.#host, this.#peer.#host).out.drop === 1;
   }
 
   #send(segment: Segment): void {
@@ -127,9 +127,9 @@ export class TcpEnd {
     const held = [segment];
     const mustWait = this.#isCut();
     this.#held = held;
-    this.#network.whenOpen(this.#station, this.#peer.#station, (travelMs) => {
+    this.#network.whenOpen(this.#host, this.#peer.#host, (travelMs) => {
       this.#held = null;
-      if (!mustWait || this.#station.isGone !== true) for (const each of held) this.#transmit(each, travelMs);
+      if (!mustWait || this.#host.isGone !== true) for (const each of held) this.#transmit(each, travelMs);
     });
     if (!mustWait) return;
     this.#network.world.schedule(retransmissionLimitMs, () => {
@@ -152,7 +152,7 @@ export class TcpEnd {
     if (this.#isClosed) return event.type === 'data' ? this.#send({ event: reset }) : undefined;
     this.#heardMs = this.#network.world.nowMs();
     if (event.type === 'failed' || (event.type === 'end' && !this.#hasSentEnd))
-      this.#observer.ended(this.#peer.#station, this.#station, event.type === 'end' ? 'close' : event.code);
+      this.#observer.ended(this.#peer.#host, this.#host, event.type === 'end' ? 'close' : event.code);
     this.#isClosed = event.type === 'failed';
     this.#emit(event);
   }

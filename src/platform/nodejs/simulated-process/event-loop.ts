@@ -1,11 +1,11 @@
 /** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
 import { Random } from '../../../base/random.ts';
 import type { SocketCommand } from '../../../kubernetes/ports/simulated-pods.ts';
-import type { Network, Station } from '../../../node/network/simulated/network.ts';
-import { type Binding, type Router, SocketStack } from '../../../node/network/simulated/socket-stack.ts';
 import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
+import type { Network, NetworkHost } from '../../../simulated-os/network/network.ts';
+import { type Binding, type Router, SocketStack } from '../../../simulated-os/network/socket-stack.ts';
 import { busyClock } from '../scopes/busy-clock.ts';
 import { Delays } from '../scopes/delays.ts';
 import { awaitImmediate } from '../scopes/finite-work.ts';
@@ -17,18 +17,18 @@ import { namesOf } from './net/names.ts';
 import { ProcessNetwork } from './net/process-network.ts';
 
 /** What all processes of a simulation share. */
-export interface Kernel extends ScopeSimulation {
+export interface PodSimulation extends ScopeSimulation {
   readonly network: Network<Binding>;
   /** Code runs between two events of the simulation. This carries out its calls in the next one, in their order. */
   readonly defer: (call: () => void) => void;
 }
 
 export interface LoopOptions {
-  readonly kernel: Kernel;
+  readonly simulation: PodSimulation;
   /** That of its machine, with the faults. */
   readonly clock: Pick<HostAccess, 'now' | 'after'>;
   readonly random: Random;
-  readonly station: Station;
+  readonly host: NetworkHost;
   readonly router: Router;
 }
 
@@ -56,7 +56,7 @@ const uptimeMs = { min: 60_000, max: 30 * 24 * 3_600_000 };
 export class EventLoop {
   readonly network: ProcessNetwork;
   readonly simulated: Simulated;
-  readonly #kernel: Kernel;
+  readonly #simulation: PodSimulation;
   readonly #scope: Scope;
   readonly #stack: SocketStack;
   readonly #delays: Delays;
@@ -69,8 +69,8 @@ export class EventLoop {
   #busyUntilMs = 0;
   #isAlive = true;
 
-  constructor({ kernel, clock, random, station, router }: LoopOptions, program?: LoopProgram) {
-    const stack = new SocketStack(kernel.network, station, router, (event) =>
+  constructor({ simulation, clock, random, host, router }: LoopOptions, program?: LoopProgram) {
+    const stack = new SocketStack(simulation.network, host, router, (event) =>
       this.#task(() => this.network.receive(event)),
     );
     const originMs = program === undefined ? 0 : Math.floor(clock.now().monotonicMs) - startupMs;
@@ -79,10 +79,10 @@ export class EventLoop {
       const leadMs = Math.max(0, this.#busyUntilMs - (monotonicMs - originMs));
       return { monotonicMs: monotonicMs - originMs + leadMs, wallMs: wallMs + leadMs } as ClockReading;
     };
-    this.#kernel = kernel;
+    this.#simulation = simulation;
     this.#stack = stack;
     this.#onIdle = program?.onIdle;
-    this.#delays = new Delays(() => read().monotonicMs, deferred(kernel, clock));
+    this.#delays = new Delays(() => read().monotonicMs, deferred(simulation, clock));
     this.#delays.loaded();
     this.network = new ProcessNetwork({
       send: (command) => this.#send(command),
@@ -95,7 +95,7 @@ export class EventLoop {
     });
     this.simulated = {
       // It is never over, so that what is left of a dead process cannot reach the real machine.
-      realm: { isOver: false, machine: this, nowMs: kernel.nowMs },
+      realm: { isOver: false, machine: this, nowMs: simulation.nowMs },
       process: program?.process ?? new SimulatedProcess({ isPod: true }),
       network: this.network,
       now: busyClock(read, (durationMs) => (this.#busyUntilMs = read().monotonicMs + durationMs)),
@@ -116,7 +116,7 @@ export class EventLoop {
     const onUncaught: Scope['onUncaught'] = (error, rejected) => {
       if (this.#isAlive && !(error instanceof ProcessExit)) program?.onUncaught(error, rejected);
     };
-    this.#scope = { simulated: this.simulated, onLeak: kernel.onLeak, ...(program && { onUncaught }) };
+    this.#scope = { simulated: this.simulated, onLeak: simulation.onLeak, ...(program && { onUncaught }) };
   }
 
   get isIdle(): boolean {
@@ -134,7 +134,7 @@ export class EventLoop {
 
   /** Runs code in a task of the process, at the current virtual time. */
   post(run: () => unknown): void {
-    this.#kernel.defer(() => this.#task(run));
+    this.#simulation.defer(() => this.#task(run));
   }
 
   /** As after SIGCONT, the overdue timers run before the process reads what has arrived meanwhile. */
@@ -142,7 +142,7 @@ export class EventLoop {
     const backlog = this.#backlog;
     this.#backlog = isPaused ? (backlog ?? []) : null;
     if (isPaused || backlog === null) return;
-    this.#kernel.defer(() => {
+    this.#simulation.defer(() => {
       for (const { run, isTimer } of backlog) if (isTimer) this.#task(run, true);
       // The scheduler of a machine that was paused, too, has not reported them yet.
       this.#delays.endOverdue();
@@ -169,17 +169,17 @@ export class EventLoop {
     this.network.abandon();
     this.#isAlive = false;
     this.#delays.close();
-    this.#kernel.defer(() => this.#stack.close());
+    this.#simulation.defer(() => this.#stack.close());
   }
 
   #send(command: SocketCommand): void {
     if (this.#stalled !== null) this.#stalled.push(command);
-    else if (this.#isAlive) this.#kernel.defer(() => this.#stack.handle(command));
+    else if (this.#isAlive) this.#simulation.defer(() => this.#stack.handle(command));
   }
 
   #task(run: () => unknown, isTimer = false): void {
     if (!this.#isAlive) return;
-    this.#kernel.willRun();
+    this.#simulation.willRun();
     inNextTurn(() => {
       if (this.#backlog !== null) this.#backlog.push({ run, isTimer });
       else if (this.#isAlive) scopes.run(this.#scope, attempt, run);
@@ -189,7 +189,7 @@ export class EventLoop {
 }
 
 /** A timer wakes the thread of its machine, which draws a random number. So it starts in an event, too. */
-function deferred({ defer }: Kernel, { after }: LoopOptions['clock']): HostAccess['after'] {
+function deferred({ defer }: PodSimulation, { after }: LoopOptions['clock']): HostAccess['after'] {
   return (delayMs, run) => {
     let cancel: (() => void) | undefined;
     let isCancelled = false;

@@ -1,12 +1,12 @@
 /** The network between simulated pods: who has which address and port, and when a packet arrives. */
-import type { Random } from '../../../base/random.ts';
-import type { NameAnswer, Question } from '../../../kubernetes/ports/name-server-port.ts';
-import { type RouteProtocol, routeKey, type SocketAddress } from '../../../kubernetes/ports/routes.ts';
-import { healthyLink, type Link, linkBetween, type PacketRule } from '../../../runtime/ports/pod-faults.ts';
-import { datagramDelayMs, segmentDelayMs } from '../packet-times.ts';
+import type { Random } from '../../base/random.ts';
+import type { NameAnswer, Question } from '../../kubernetes/ports/name-server-port.ts';
+import { type RouteProtocol, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
+import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
+import { healthyLink, type Link, linkBetween, type PacketRule } from '../../runtime/ports/pod-faults.ts';
 
 /** One owner of an address: a pod, a gateway, a kubelet or a client of a test. */
-export interface Station {
+export interface NetworkHost {
   readonly address: string;
   /** Its path in fault rules. Null if no fault reaches it, as with the probes of a kubelet. */
   readonly end: string | null;
@@ -19,7 +19,7 @@ export interface Station {
 }
 
 /** What the lab does to a write. */
-export interface Fate {
+export interface Delivery {
   readonly isLost: boolean;
   readonly delayMs: number;
   /** Is called when the write has reached the other side. */
@@ -29,9 +29,9 @@ export interface Fate {
 /** Sees the traffic of one connection. */
 export interface TrafficObserver {
   /** `isHeld` says that a partition keeps the bytes back. */
-  wrote(from: Station, to: Station, bytes: Uint8Array, isHeld: boolean): Fate;
+  wrote(from: NetworkHost, to: NetworkHost, bytes: Uint8Array, isHeld: boolean): Delivery;
   /** `how` is `close`, or the code of the error that `to` gets. */
-  ended(from: Station, to: Station, how: string): void;
+  ended(from: NetworkHost, to: NetworkHost, how: string): void;
 }
 
 export interface NetworkWorld {
@@ -50,7 +50,7 @@ const ephemeralPorts = { first: 32_768, last: 60_999 };
 export class Network<Binding = unknown> {
   readonly world: NetworkWorld;
   /** The last owner of each address. It stays after its end, because a partition does. */
-  readonly stations = new Map<string, Station>();
+  readonly hosts = new Map<string, NetworkHost>();
   readonly #bindings = new Map<string, Binding>();
   readonly #lastPorts = new Map<string, number>();
   #rules: readonly PacketRule[] = [];
@@ -65,7 +65,7 @@ export class Network<Binding = unknown> {
     for (const retry of this.#held.splice(0)) retry();
   }
 
-  link({ end: from }: Pick<Station, 'end'>, { end: to }: Pick<Station, 'end'>): Link {
+  link({ end: from }: Pick<NetworkHost, 'end'>, { end: to }: Pick<NetworkHost, 'end'>): Link {
     return from === null || to === null || this.#rules.length === 0 ? healthyLink : linkBetween(this.#rules, from, to);
   }
 
@@ -89,22 +89,22 @@ export class Network<Binding = unknown> {
   }
 
   /** Calls `send` with the travel time of a TCP segment, as soon as its direction is not cut. */
-  whenOpen(from: Station, to: Station, send: (delayMs: number) => void): void {
+  whenOpen(from: NetworkHost, to: NetworkHost, send: (delayMs: number) => void): void {
     const fault = this.link(from, to).out;
     if (fault.drop === 1) this.#held.push(() => this.whenOpen(from, to, send));
     else send(this.#latencyMs(from, to) + segmentDelayMs(fault, this.world.random));
   }
 
-  sendSegment(from: Station, to: Station, arrive: () => void): void {
+  sendSegment(from: NetworkHost, to: NetworkHost, arrive: () => void): void {
     this.whenOpen(from, to, (delayMs) => this.world.schedule(delayMs, arrive));
   }
 
-  sendDatagram(from: Pick<Station, 'end'>, to: Pick<Station, 'end'>, arrive: () => void, extraMs = 0): void {
+  sendDatagram(from: Pick<NetworkHost, 'end'>, to: Pick<NetworkHost, 'end'>, arrive: () => void, extraMs = 0): void {
     const delayMs = datagramDelayMs(this.link(from, to).out, this.world.random);
     if (delayMs !== null) this.world.schedule(this.#latencyMs(from, to) + delayMs + extraMs, arrive);
   }
 
-  #latencyMs(from: Pick<Station, 'end'>, to: Pick<Station, 'end'>): number {
+  #latencyMs(from: Pick<NetworkHost, 'end'>, to: Pick<NetworkHost, 'end'>): number {
     return this.world.latencyMs(from.end ?? '', to.end ?? '');
   }
 }

@@ -2,21 +2,22 @@
  * Gives what pods do the numbers of messages, so that triggers, traces and replays see it. The bytes stay in the
  * simulated network, and the inspectors get an envelope that describes them.
  */
-import type { Fate, Station, TrafficObserver } from '../../node/network/simulated/network.ts';
+
 import { type Envelope, operation } from '../../runtime/host/delivery/envelope.ts';
 import { undisturbed } from '../../runtime/host/faults/link-faults.ts';
 import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import type { Delivery, NetworkHost, TrafficObserver } from '../../simulated-os/network/network.ts';
 import { EtcdReader, type StreamTraffic } from './etcd-reader.ts';
 import { startsHttp2 } from './http2/frame-reader.ts';
 import { Secrets } from './secrets.ts';
 import { TrafficReader } from './traffic-reader.ts';
 
-type Read = (bytes: Buffer, sender: Station) => readonly StreamTraffic[];
+type Read = (bytes: Buffer, sender: NetworkHost) => readonly StreamTraffic[];
 
-const unchanged: Fate = { isLost: false, delayMs: 0 };
+const unchanged: Delivery = { isLost: false, delayMs: 0 };
 
-export class Announcer {
+export class PodTracer {
   readonly #universe: Universe;
   readonly #secrets = new Secrets();
   #lastRequest = 0;
@@ -45,23 +46,23 @@ export class Announcer {
         const bytes = Buffer.from(written.buffer, written.byteOffset, written.length);
         read ??= this.#readerFor(from, to, bytes);
         return together(
-          read(bytes, from).map((each) => this.#announce(from, to, { isHeld, ...each.traffic }, requestOf(each))),
+          read(bytes, from).map((each) => this.#record(from, to, { isHeld, ...each.traffic }, requestOf(each))),
         );
       },
       ended: (from, to, how) => {
         const head = how === 'close' && unanswered.size > 0 ? 'close without a reply' : how;
-        this.#announce(from, to, { type: 'connection', head }).arrived?.();
+        this.#record(from, to, { type: 'connection', head }).arrived?.();
       },
     };
   };
 
-  /** Announces something that happens within a pod. */
-  note(pod: Station | undefined, head: 'start' | 'exit' | 'log' | 'sync' | 'lost', text: string): void {
-    if (pod !== undefined) this.#announce(pod, pod, { type: 'note', head, payload: () => this.#secrets.redact(text) });
+  /** Records something that happens within a pod. */
+  note(pod: NetworkHost | undefined, head: 'start' | 'exit' | 'log' | 'sync' | 'lost', text: string): void {
+    if (pod !== undefined) this.#record(pod, pod, { type: 'note', head, payload: () => this.#secrets.redact(text) });
   }
 
   /** Chooses by the first write of a connection. The port of etcd's API also serves health checks over HTTP/1.1. */
-  #readerFor(from: Station, to: Station, first: Buffer): Read {
+  #readerFor(from: NetworkHost, to: NetworkHost, first: Buffer): Read {
     if (to.serves === 'etcd' && startsHttp2(first)) {
       const reader = new EtcdReader(this.#secrets);
       return (bytes, sender) => reader.read(bytes, sender === from);
@@ -74,7 +75,7 @@ export class Announcer {
     };
   }
 
-  #announce({ name: from }: Station, { name: to }: Station, traffic: Traffic, request = 0): Fate {
+  #record({ name: from }: NetworkHost, { name: to }: NetworkHost, traffic: Traffic, request = 0): Delivery {
     if (from === null || to === null) return unchanged;
     const { messages } = this.#universe;
     const body = new TrafficBody(traffic);
@@ -85,14 +86,14 @@ export class Announcer {
   }
 }
 
-/** The messages of one write share their fate. */
-function together(fates: readonly Fate[]): Fate {
-  if (fates.length <= 1) return fates[0] ?? unchanged;
+/** The messages of one write share their delivery. */
+function together(deliveries: readonly Delivery[]): Delivery {
+  if (deliveries.length <= 1) return deliveries[0] ?? unchanged;
   return {
-    isLost: fates.some(({ isLost }) => isLost),
-    delayMs: fates.reduce((most, { delayMs }) => Math.max(most, delayMs), 0),
+    isLost: deliveries.some(({ isLost }) => isLost),
+    delayMs: deliveries.reduce((most, { delayMs }) => Math.max(most, delayMs), 0),
     arrived: () => {
-      for (const { arrived } of fates) arrived?.();
+      for (const { arrived } of deliveries) arrived?.();
     },
   };
 }

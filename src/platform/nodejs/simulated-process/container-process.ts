@@ -41,7 +41,7 @@ export class ContainerProcess {
   #isLoaded = false;
 
   constructor(options: ContainerOptions) {
-    const { spec, start, place, files, station, random, output, synced } = options;
+    const { spec, start, place, files, host, random, output, synced } = options;
     this.#options = options;
     this.#process.env = asEnvironment(start.env);
     this.loop = new EventLoop(options, {
@@ -61,7 +61,7 @@ export class ContainerProcess {
         this.loop.stall(random.integer(syncMs.min, syncMs.max));
       },
       hostname: spec.hostname,
-      address: station.address,
+      address: host.address,
       network: this.loop.network,
       argv: ['node', fileURLToPath(start.url), ...start.args],
       execArgv: [...start.execArgv],
@@ -97,7 +97,7 @@ export class ContainerProcess {
   }
 
   #load(): void {
-    const { start, spec, station } = this.#options;
+    const { start, spec, host } = this.#options;
     const global = globalViewOf(this.#process);
     Object.assign(global, {
       process: this.#process.builtIn('node:process'),
@@ -105,7 +105,7 @@ export class ContainerProcess {
       FinalizationRegistry: NoFinalization,
       PerformanceObserver: Reflect.get(this.#process.builtIn('node:perf_hooks') ?? {}, 'PerformanceObserver'),
     });
-    const container = containerObject({ ...spec, args: start.args }, station.address);
+    const container = containerObject({ ...spec, args: start.args }, host.address);
     Object.assign(global, { container });
     // A collection must have no effect that a simulated program can see.
     if (start.flags.includes('--expose-gc')) Object.assign(global, { gc() {} });

@@ -1,9 +1,9 @@
 /** The sockets of one simulated process, as its kernel has them. They work while the process is paused. */
 
-import type { RouteProtocol, SocketAddress } from '../../../kubernetes/ports/routes.ts';
-import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
-import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
-import type { Network, Station } from './network.ts';
+import type { RouteProtocol, SocketAddress } from '../../kubernetes/ports/routes.ts';
+import type { SocketCommand, SocketEvent } from '../../kubernetes/ports/simulated-pods.ts';
+import { nameServerEnd } from '../../runtime/ports/pod-faults.ts';
+import type { Network, NetworkHost } from './network.ts';
 import { TcpEnd } from './tcp-end.ts';
 
 type Command<Type> = Extract<SocketCommand, { readonly type: Type }>;
@@ -27,7 +27,7 @@ const connectTimeoutMs = 127_000;
 const loopback = /^(127\.|0\.0\.0\.0$|::1?$)/;
 
 export class SocketStack {
-  readonly station: Station;
+  readonly host: NetworkHost;
   readonly #network: Network<Binding>;
   readonly #router: Router;
   readonly #emit: (event: SocketEvent) => void;
@@ -36,18 +36,18 @@ export class SocketStack {
   readonly #bound = new Map<number, () => void>();
   #lastAccepted = 0;
 
-  constructor(network: Network<Binding>, station: Station, router: Router, emit: (event: SocketEvent) => void) {
+  constructor(network: Network<Binding>, host: NetworkHost, router: Router, emit: (event: SocketEvent) => void) {
     this.#network = network;
-    this.station = station;
+    this.host = host;
     this.#router = router;
     this.#emit = emit;
   }
 
   /** Returns the port, or null if it is taken. 0 stands for a free one. */
   bind(socket: number, protocol: RouteProtocol, asked: number): number | null {
-    const { address: host } = this.station;
-    const port = asked || this.#network.ephemeralPort(host);
-    const unbind = this.#network.bind(protocol, { host, port }, { stack: this, socket });
+    const { address } = this.host;
+    const port = asked || this.#network.ephemeralPort(address);
+    const unbind = this.#network.bind(protocol, { host: address, port }, { stack: this, socket });
     if (unbind === null) return null;
     this.#bound.set(socket, unbind);
     return port;
@@ -91,7 +91,7 @@ export class SocketStack {
 
   #route(protocol: RouteProtocol, to: SocketAddress, found: Parameters<Router>[2]): void {
     const host = to.host.replace('::ffff:', '');
-    const { address } = this.station;
+    const { address } = this.host;
     if (loopback.test(host) || host === address) found([{ host: address, port: to.port }]);
     else this.#router(protocol, { host, port: to.port }, found);
   }
@@ -110,9 +110,9 @@ export class SocketStack {
   #attempt(command: Command<'connect'>, [to, ...others]: readonly SocketAddress[]): void {
     const { socket } = command;
     const network = this.#network;
-    const server = to && network.stations.get(to.host);
+    const server = to && network.hosts.get(to.host);
     if (to === undefined || server === undefined)
-      return network.sendSegment(this.station, this.station, () =>
+      return network.sendSegment(this.host, this.host, () =>
         this.#fail(socket, to === undefined ? 'ECONNREFUSED' : 'EHOSTUNREACH'),
       );
     const finish = (): void => {
@@ -120,24 +120,22 @@ export class SocketStack {
       const listener = network.boundAt('tcp', to);
       if (listener !== undefined) return this.#establish(command, to, listener);
       if (others.length > 0) return this.#attempt(command, others);
-      network.world.observe().ended(server, this.station, 'ECONNREFUSED');
+      network.world.observe().ended(server, this.host, 'ECONNREFUSED');
       this.#fail(socket, 'ECONNREFUSED');
     };
-    network.sendSegment(this.station, server, () => network.sendSegment(server, this.station, finish));
+    network.sendSegment(this.host, server, () => network.sendSegment(server, this.host, finish));
   }
 
   #establish({ socket, to: remote, alpn }: Command<'connect'>, to: SocketAddress, listener: Binding): void {
     const { stack: server } = listener;
-    const { address } = this.station;
+    const { address } = this.host;
     const local = {
       host: loopback.test(remote.host) ? '127.0.0.1' : address,
       port: this.#network.ephemeralPort(address),
     };
     const observer = this.#network.world.observe();
     const open = (stack: SocketStack, number: number): TcpEnd => {
-      const end = new TcpEnd(this.#network, stack.station, observer, (body) =>
-        stack.#emit({ socket: number, ...body }),
-      );
+      const end = new TcpEnd(this.#network, stack.host, observer, (body) => stack.#emit({ socket: number, ...body }));
       stack.#connections.set(number, end);
       return end;
     };
@@ -156,28 +154,28 @@ export class SocketStack {
   #query({ socket, question }: Command<'query'>): void {
     const network = this.#network;
     const server = { end: nameServerEnd };
-    network.sendDatagram(this.station, server, () =>
+    network.sendDatagram(this.host, server, () =>
       network.world.resolve(question, (answer) =>
-        network.sendDatagram(server, this.station, () => this.#emit({ type: 'answer', socket, answer })),
+        network.sendDatagram(server, this.host, () => this.#emit({ type: 'answer', socket, answer })),
       ),
     );
   }
 
   #sendDatagram({ fromPort, to: asked, bytes }: Command<'datagram'>): void {
     const network = this.#network;
-    const from = { host: loopback.test(asked.host) ? '127.0.0.1' : this.station.address, port: fromPort };
+    const from = { host: loopback.test(asked.host) ? '127.0.0.1' : this.host.address, port: fromPort };
     this.#route('udp', asked, (endpoints) => {
       const [to] = endpoints ?? [];
-      const receiver = to && network.stations.get(to.host);
+      const receiver = to && network.hosts.get(to.host);
       if (to === undefined || receiver === undefined) return;
-      const { isLost, delayMs, arrived } = network.world.observe().wrote(this.station, receiver, bytes, false);
+      const { isLost, delayMs, arrived } = network.world.observe().wrote(this.host, receiver, bytes, false);
       const arrive = (): void => {
         const binding = network.boundAt('udp', to);
         if (binding === undefined) return;
         arrived?.();
         binding.stack.#emit({ type: 'datagram', socket: binding.socket, from, bytes });
       };
-      if (!isLost) network.sendDatagram(this.station, receiver, arrive, delayMs);
+      if (!isLost) network.sendDatagram(this.host, receiver, arrive, delayMs);
     });
   }
 }
