@@ -3,8 +3,8 @@ import type { Random } from '../../base/random.ts';
 import type { PacketFault } from '../../runtime/ports/pod-faults.ts';
 
 /** The first and the longest retransmission timeout of Linux. */
-const retransmissionMinMs = 200;
-const retransmissionMaxMs = 120_000;
+export const retransmissionMinMs = 200;
+export const retransmissionMaxMs = 120_000;
 /** The probes that libuv asks for after the idle time of a connection. */
 export const keepAlive = { intervalMs: 1_000, probes: 10 } as const;
 

@@ -58,7 +58,7 @@ interface HttpConnections {
   expired(headersMs: number, requestMs: number): readonly HttpParser[];
 }
 
-type ConnectArguments = [{ readonly path?: string; readonly autoSelectFamily?: boolean }, (() => void) | null];
+type ConnectArguments = [{ readonly path?: string }, (() => void) | null];
 
 interface Internal {
   /** What does not work without it. */
@@ -152,6 +152,7 @@ export const internals = {
       'addRequest',
       'globalAgent',
       'kBufferCb',
+      'kReinitializeHandle',
       'owner_symbol',
       'expired',
       'undici',
@@ -165,6 +166,7 @@ export const internals = {
         addRequest: Reflect.get(builtIn('node:http').globalAgent, 'addRequest'),
         globalAgent: Reflect.get(httpAgentModule(), 'globalAgent'),
         kBufferCb: symbolOf(new (builtIn('node:net').Socket)(), 'kBufferCb'),
+        kReinitializeHandle: symbolOf(builtIn('node:net').Socket.prototype, 'kReinitializeHandle'),
         owner_symbol: ownerSymbol(),
         expired: connectionsOf(server)?.expired,
         undici: undiciSource(),
@@ -198,6 +200,17 @@ export function checkedPrototype(kind: string, { neededFor, sample, names }: Int
 
 export function setHandle(owner: object, handle: object): void {
   Object.assign(owner, { _handle: Object.assign(handle, { [ownerSymbol()]: owner }) });
+}
+
+/** If a name has several addresses, a socket gets a new native handle for each further one. This swaps those. */
+export function replaceNextHandles(socket: Socket, create: () => object): void {
+  const { prototype } = builtIn('node:net').Socket;
+  const key = symbolOf(prototype, 'kReinitializeHandle');
+  const value = (native: { close(): void }): void => {
+    native.close();
+    Reflect.get(prototype, key).call(socket, create());
+  };
+  Object.defineProperty(socket, key, { value, configurable: true });
 }
 
 /** Closes the native handle of a socket for datagrams, and gives it another one. */

@@ -89,7 +89,7 @@ export class NodePrograms {
     this.#isClosed = true;
     this.#kubelet.end();
     for (const { process } of this.#running.values()) process.signal('SIGKILL');
-    for (const host of this.#hosts.values()) host.isGone = true;
+    for (const host of this.#hosts.values()) host.down ??= isOrderly ? 'removal' : 'powerLoss';
     for (const [uid, loss] of volumes.shutDown(this.#node.name, isOrderly, random))
       simulation.defer(() => tracer.note(this.#hosts.get(uid), 'lost', loss));
   }
@@ -154,7 +154,7 @@ export class NodePrograms {
   #hostOf({ podUid, pod, address: own }: ProgramSpec): NetworkHost {
     const address = own ?? this.#address;
     const known = this.#hosts.get(podUid);
-    if (known?.address === address && known.isGone !== true) return known;
+    if (known?.address === address && known.down === undefined) return known;
     const name = `pod/${pod?.name}${pod?.namespace === 'default' ? '' : ` in ${pod?.namespace}`}`;
     const host = { address, end: podEnd(this.#node.name, address), name };
     this.#hosts.set(podUid, host);
@@ -162,12 +162,13 @@ export class NodePrograms {
     return host;
   }
 
-  /** The network of a pod ends with its last container. */
+  /** The network of a pod ends with its last container, unless it is that of the node. */
   #removeRoot(container: string): void {
     const uid = this.#roots.get(container)?.podUid ?? '';
     const host = this.#hosts.get(uid);
     this.#roots.delete(container);
-    if (host !== undefined) host.isGone = ![...this.#roots.values()].some(({ podUid }) => podUid === uid);
+    const isUsed = [...this.#roots.values()].some(({ podUid }) => podUid === uid);
+    if (host !== undefined && !isUsed && host.address !== this.#address) host.down = 'removal';
   }
 
   #filesOf({

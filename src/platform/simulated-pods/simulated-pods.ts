@@ -13,7 +13,7 @@ import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../runti
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import { Network, type NetworkHost } from '../../simulated-os/network/network.ts';
-import { type Binding, type Router, SocketStack } from '../../simulated-os/network/socket-stack.ts';
+import { type BoundSocket, type Router, SocketStack } from '../../simulated-os/network/socket-stack.ts';
 import { inNextTurn } from '../nodejs/scopes/real-work.ts';
 import { unscoped } from '../nodejs/scopes/scope.ts';
 import { undoChangesOfPods } from '../nodejs/scopes/shared-objects.ts';
@@ -56,7 +56,7 @@ class Pods implements SimulatedPods, PodWorld {
     this.#universe = universe;
     this.random = universe.random;
     this.tracer = new PodTracer(universe);
-    const network = new Network<Binding>({
+    const network = new Network<BoundSocket>({
       random: this.random,
       nowMs: simulation.nowMs,
       schedule: (delayMs, run) => universe.schedule(delayMs, run),
@@ -88,10 +88,8 @@ class Pods implements SimulatedPods, PodWorld {
     this.#gateways.set(path, host);
     simulation.network.hosts.set(address, host);
     const random = new Random(this.#universe.seed, path);
-    return endingWith(
-      thread,
-      new GatewayListener({ simulation, host, random, clock: thread.host.clock, router: nowhere }, emit),
-    );
+    const listener = new GatewayListener({ simulation, host, random, clock: thread.host.clock, router: nowhere }, emit);
+    return endingWith(thread, this.#onMaster(memberOf(path), host, listener));
   };
 
   readonly openEtcd: SimulatedPods['openEtcd'] = (emit, { path }, { host: address }) => {
@@ -105,7 +103,7 @@ class Pods implements SimulatedPods, PodWorld {
     const listener = new EtcdListener({ simulation, host, random, clock: thread.host.clock, router: nowhere }, emit);
     // Otherwise a paused master would still answer the keep-alive pings of HTTP/2.
     thread.onPause = (isPaused) => listener.loop.setPaused(isPaused);
-    return endingWith(thread, listener);
+    return endingWith(thread, this.#onMaster(master, host, listener));
   };
 
   /** As with the balancer, a new connection goes to a master that works and that the pod can reach. */
@@ -155,6 +153,20 @@ class Pods implements SimulatedPods, PodWorld {
     this.#undoChanges();
     inNextTurn(this.#leave);
     this.#leave = undefined;
+  }
+
+  /** If only a part of a master dies, its kernel closes the connections. If all its threads do, it has lost power. */
+  #onMaster(master: string, host: NetworkHost, listener: Port): Port {
+    return {
+      handle: (command) => listener.handle(command),
+      close: (isKilled) => {
+        // This comes after the last thread's death, but before the listener's sockets close.
+        this.simulation.defer(() => {
+          if (!this.#universe.threads().some(({ name }) => memberOf(name) === master)) host.down = 'powerLoss';
+        });
+        listener.close(isKilled);
+      },
+    };
   }
 
   #addClient(client: SocketClient): SocketStack {

@@ -1,11 +1,17 @@
-/** The network between simulated pods: who has which address and port, and when a packet arrives. */
+/**
+ * The network between simulated pods: who has which address, and whether and when a packet arrives. The model is in
+ * docs/reference/simulated-os.md.
+ */
 import type { Random } from '../../base/random.ts';
 import type { NameAnswer, Question } from '../../kubernetes/ports/name-server-port.ts';
-import { type RouteProtocol, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 import { healthyLink, type Link, linkBetween, type PacketRule } from '../../runtime/ports/pod-faults.ts';
+import { PortTable } from './port-table.ts';
 
-/** One owner of an address: a pod, a gateway, a kubelet or a client of a test. */
+/**
+ * One owner of an address: a pod, a gateway, a kubelet or a client of a test. A host that is down stays down: after a
+ * reboot, its address belongs to a new one, which knows none of its connections.
+ */
 export interface NetworkHost {
   readonly address: string;
   /** Its path in fault rules. Null if no fault reaches it, as with the probes of a kubelet. */
@@ -14,8 +20,8 @@ export interface NetworkHost {
   readonly name: string | null;
   /** The API that a master serves at this address. */
   readonly serves?: 'kubernetes' | 'etcd';
-  /** Set when its kernel has ended, with the pod or the node. What that has not sent yet is lost. */
-  isGone?: boolean;
+  /** Why it no longer sends or receives: its machine has lost power, or its pod has been removed. */
+  down?: 'powerLoss' | 'removal' | undefined;
 }
 
 /** What the lab does to a write. */
@@ -28,7 +34,7 @@ export interface Delivery {
 
 /** Sees the traffic of one connection. */
 export interface TrafficObserver {
-  /** `isHeld` says that a partition keeps the bytes back. */
+  /** `isHeld` says that the bytes cannot arrive before a retransmission. */
   wrote(from: NetworkHost, to: NetworkHost, bytes: Uint8Array, isHeld: boolean): Delivery;
   /** `how` is `close`, or the code of the error that `to` gets. */
   ended(from: NetworkHost, to: NetworkHost, how: string): void;
@@ -44,17 +50,13 @@ export interface NetworkWorld {
   readonly resolve: (question: Question, reply: (answer: NameAnswer) => void) => void;
 }
 
-const ephemeralPorts = { first: 32_768, last: 60_999 };
-
-/** `Binding` is what a bound port leads to. */
-export class Network<Binding = unknown> {
+/** `Owner` is what a bound port leads to. */
+export class Network<Owner = unknown> {
   readonly world: NetworkWorld;
   /** The last owner of each address. It stays after its end, because a partition does. */
   readonly hosts = new Map<string, NetworkHost>();
-  readonly #bindings = new Map<string, Binding>();
-  readonly #lastPorts = new Map<string, number>();
+  readonly #ports = new Map<string, PortTable<Owner>>();
   #rules: readonly PacketRule[] = [];
-  #held: (() => void)[] = [];
 
   constructor(world: NetworkWorld) {
     this.world = world;
@@ -62,41 +64,41 @@ export class Network<Binding = unknown> {
 
   setRules(rules: readonly PacketRule[]): void {
     this.#rules = rules;
-    for (const retry of this.#held.splice(0)) retry();
   }
 
   link({ end: from }: Pick<NetworkHost, 'end'>, { end: to }: Pick<NetworkHost, 'end'>): Link {
     return from === null || to === null || this.#rules.length === 0 ? healthyLink : linkBetween(this.#rules, from, to);
   }
 
-  /** Returns the function that frees the port, or null if it is taken. */
-  bind(protocol: RouteProtocol, at: SocketAddress, binding: Binding): (() => void) | null {
-    const key = routeKey({ protocol, ...at });
-    if (this.#bindings.has(key)) return null;
-    this.#bindings.set(key, binding);
-    return () => this.#bindings.get(key) === binding && this.#bindings.delete(key);
+  /** Returns the ports at an address. Pods in the network of their node share them. */
+  portsAt(address: string): PortTable<Owner> {
+    const ports = this.#ports.get(address) ?? new PortTable<Owner>(address);
+    this.#ports.set(address, ports);
+    return ports;
   }
 
-  boundAt(protocol: RouteProtocol, at: SocketAddress): Binding | undefined {
-    return this.#bindings.get(routeKey({ protocol, ...at }));
+  /** Returns the host that gets the packets for `host`: itself, its successor after a reboot, or none. */
+  receiverFor(host: NetworkHost): NetworkHost | undefined {
+    const owner = host.down === undefined ? host : this.hosts.get(host.address);
+    return owner?.down === undefined ? owner : undefined;
   }
 
-  ephemeralPort(address: string): number {
-    const last = this.#lastPorts.get(address) ?? ephemeralPorts.last;
-    const port = last === ephemeralPorts.last ? ephemeralPorts.first : last + 1;
-    this.#lastPorts.set(address, port);
-    return port;
+  /** Returns whether all packets in this direction are lost. */
+  isCut(from: NetworkHost, to: NetworkHost): boolean {
+    return from.down !== undefined || this.link(from, to).out.drop === 1;
   }
 
-  /** Calls `send` with the travel time of a TCP segment, as soon as its direction is not cut. */
-  whenOpen(from: NetworkHost, to: NetworkHost, send: (delayMs: number) => void): void {
-    const fault = this.link(from, to).out;
-    if (fault.drop === 1) this.#held.push(() => this.whenOpen(from, to, send));
-    else send(this.#latencyMs(from, to) + segmentDelayMs(fault, this.world.random));
+  /** Returns the travel time of a TCP segment, or null if its direction is cut. Random loss counts as delay. */
+  travelMs(from: NetworkHost, to: NetworkHost): number | null {
+    if (this.isCut(from, to)) return null;
+    return this.#latencyMs(from, to) + segmentDelayMs(this.link(from, to).out, this.world.random);
   }
 
-  sendSegment(from: NetworkHost, to: NetworkHost, arrive: () => void): void {
-    this.whenOpen(from, to, (delayMs) => this.world.schedule(delayMs, arrive));
+  /** Sends one segment without a place in a stream, such as a SYN. */
+  sendSegment(from: NetworkHost, to: NetworkHost, onArrival: () => void, onLoss?: () => void): void {
+    const travelMs = this.travelMs(from, to);
+    if (travelMs === null) onLoss?.();
+    else this.world.schedule(travelMs, onArrival);
   }
 
   sendDatagram(from: Pick<NetworkHost, 'end'>, to: Pick<NetworkHost, 'end'>, arrive: () => void, extraMs = 0): void {

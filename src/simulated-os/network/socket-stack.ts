@@ -1,14 +1,19 @@
 /** The sockets of one simulated process, as its kernel has them. They work while the process is paused. */
 
+import { assert } from '../../base/assert.ts';
 import type { RouteProtocol, SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { SocketCommand, SocketEvent } from '../../kubernetes/ports/simulated-pods.ts';
 import { nameServerEnd } from '../../runtime/ports/pod-faults.ts';
+import { canonical, destinationOf, isIpv6, isLoopback, isWildcard, shownBy, sourceFor } from './ip-address.ts';
 import type { Network, NetworkHost } from './network.ts';
-import { TcpEnd } from './tcp-end.ts';
+import type { BindError, Binding, BindRequest, PortTable } from './port-table.ts';
+import { sendSyn } from './tcp-handshake.ts';
+import { type SocketOwner, TcpSocket } from './tcp-socket.ts';
 
 type Command<Type> = Extract<SocketCommand, { readonly type: Type }>;
 
-export interface Binding {
+/** What a bound port leads to. */
+export interface BoundSocket {
   readonly stack: SocketStack;
   readonly socket: number;
 }
@@ -23,38 +28,40 @@ export type Router = (
   found: (endpoints: readonly SocketAddress[] | null) => void,
 ) => void;
 
-const connectTimeoutMs = 127_000;
-const loopback = /^(127\.|0\.0\.0\.0$|::1?$)/;
+/** A connection that is being opened. */
+interface Connecting extends Command<'connect'> {
+  readonly from: SocketAddress;
+}
 
 export class SocketStack {
   readonly host: NetworkHost;
-  readonly #network: Network<Binding>;
+  readonly #network: Network<BoundSocket>;
   readonly #router: Router;
   readonly #emit: (event: SocketEvent) => void;
-  readonly #connections = new Map<number, TcpEnd>();
+  readonly #connections = new Map<number, TcpSocket>();
   readonly #connecting = new Set<number>();
-  readonly #bound = new Map<number, () => void>();
+  readonly #bound = new Map<number, Binding<BoundSocket>>();
   #lastAccepted = 0;
 
-  constructor(network: Network<Binding>, host: NetworkHost, router: Router, emit: (event: SocketEvent) => void) {
+  constructor(network: Network<BoundSocket>, host: NetworkHost, router: Router, emit: (event: SocketEvent) => void) {
     this.#network = network;
     this.host = host;
     this.#router = router;
     this.#emit = emit;
   }
 
-  /** Returns the port, or null if it is taken. 0 stands for a free one. */
-  bind(socket: number, protocol: RouteProtocol, asked: number): number | null {
-    const { address } = this.host;
-    const port = asked || this.#network.ephemeralPort(address);
-    const unbind = this.#network.bind(protocol, { host: address, port }, { stack: this, socket });
-    if (unbind === null) return null;
-    this.#bound.set(socket, unbind);
-    return port;
+  /** Returns the port, which is a free one if the request has 0. */
+  bind(socket: number, request: BindRequest): number | BindError {
+    assert(!this.#bound.has(socket), 'a socket is bound once', { socket });
+    const binding = this.#ports.bind(request, { stack: this, socket });
+    if (typeof binding === 'string') return binding;
+    this.#bound.set(socket, binding);
+    return binding.port;
   }
 
   unbind(socket: number): void {
-    this.#bound.get(socket)?.();
+    const binding = this.#bound.get(socket);
+    if (binding !== undefined) this.#ports.unbind(binding);
     this.#bound.delete(socket);
   }
 
@@ -73,7 +80,7 @@ export class SocketStack {
       case 'reset':
         this.#connecting.delete(command.socket);
         this.#connections.delete(command.socket);
-        return connection?.close(command.type === 'reset');
+        return command.type === 'reset' ? connection?.reset() : connection?.close();
       case 'keepAlive':
         return connection?.setKeepAlive(command.idleMs);
       case 'query':
@@ -89,62 +96,83 @@ export class SocketStack {
     for (const socket of [...this.#connecting, ...this.#connections.keys()]) this.handle({ type: 'reset', socket });
   }
 
+  get #ports(): PortTable<BoundSocket> {
+    return this.#network.portsAt(this.host.address);
+  }
+
   #route(protocol: RouteProtocol, to: SocketAddress, found: Parameters<Router>[2]): void {
-    const host = to.host.replace('::ffff:', '');
-    const { address } = this.host;
-    if (loopback.test(host) || host === address) found([{ host: address, port: to.port }]);
-    else this.#router(protocol, { host, port: to.port }, found);
+    if (isLoopback(to.host) || to.host === this.host.address) found([to]);
+    else this.#router(protocol, to, found);
+  }
+
+  /** Returns the address from which a socket sends, or the error of connect(2) if it cannot. */
+  #sourceOf(socket: number, destination: string): { readonly host: string } | { readonly code: string } {
+    const bound = canonical(this.#bound.get(socket)?.host ?? '::');
+    const host = isWildcard(bound) ? sourceFor(destination, this.host.address) : bound;
+    if (isLoopback(destination)) return { host };
+    if (isIpv6(destination)) return { code: 'ENETUNREACH' };
+    return isLoopback(host) && destination !== this.host.address ? { code: 'EINVAL' } : { host };
+  }
+
+  #hostAt(address: string): NetworkHost | undefined {
+    return isLoopback(address) || address === this.host.address ? this.host : this.#network.hosts.get(address);
+  }
+
+  #receiverOf(protocol: RouteProtocol, to: SocketAddress, fromPort: number): Binding<BoundSocket> | undefined {
+    const ports = isLoopback(to.host) ? this.#ports : this.#network.portsAt(to.host);
+    return ports.receiverOf(protocol, to, fromPort);
   }
 
   #connect(command: Command<'connect'>): void {
-    const { socket, to } = command;
+    const { socket } = command;
+    const to = { host: destinationOf(command.to.host), port: command.to.port };
+    const source = this.#sourceOf(socket, to.host);
     this.#connecting.add(socket);
-    this.#network.world.schedule(connectTimeoutMs, () => this.#fail(socket, 'ETIMEDOUT'));
+    if ('code' in source) return this.#fail(socket, source.code);
+    const from = { host: source.host, port: this.#bound.get(socket)?.port ?? this.#ports.ephemeralPort() };
     this.#route('tcp', to, (endpoints) => {
       // As on threads, a forbidden connection times out without the wait.
       if (endpoints === null) this.#fail(socket, 'ETIMEDOUT');
-      else this.#attempt(command, endpoints);
+      else this.#attempt({ ...command, from }, endpoints);
     });
   }
 
-  #attempt(command: Command<'connect'>, [to, ...others]: readonly SocketAddress[]): void {
-    const { socket } = command;
+  #attempt(connecting: Connecting, [to, ...others]: readonly SocketAddress[]): void {
+    const { socket, from } = connecting;
     const network = this.#network;
-    const server = to && network.hosts.get(to.host);
-    if (to === undefined || server === undefined)
-      return network.sendSegment(this.host, this.host, () =>
-        this.#fail(socket, to === undefined ? 'ECONNREFUSED' : 'EHOSTUNREACH'),
-      );
-    const finish = (): void => {
-      if (!this.#connecting.has(socket)) return;
-      const listener = network.boundAt('tcp', to);
-      if (listener !== undefined) return this.#establish(command, to, listener);
-      if (others.length > 0) return this.#attempt(command, others);
+    // kube-proxy rejects a connection to a Service without endpoints.
+    if (to === undefined) return network.sendSegment(this.host, this.host, () => this.#fail(socket, 'ECONNREFUSED'));
+    const isCancelled = (): boolean => !this.#connecting.has(socket);
+    const answered = (server: NetworkHost): void => {
+      if (isCancelled()) return;
+      const listener = this.#receiverOf('tcp', to, from.port);
+      if (listener !== undefined) return this.#establish(connecting, to, listener);
+      if (others.length > 0) return this.#attempt(connecting, others);
       network.world.observe().ended(server, this.host, 'ECONNREFUSED');
       this.#fail(socket, 'ECONNREFUSED');
     };
-    network.sendSegment(this.host, server, () => network.sendSegment(server, this.host, finish));
+    const failed = (code: string): void => this.#fail(socket, code);
+    sendSyn(network, { client: this.host, server: () => this.#hostAt(to.host), isCancelled, answered, failed });
   }
 
-  #establish({ socket, to: remote, alpn }: Command<'connect'>, to: SocketAddress, listener: Binding): void {
-    const { stack: server } = listener;
-    const { address } = this.host;
-    const local = {
-      host: loopback.test(remote.host) ? '127.0.0.1' : address,
-      port: this.#network.ephemeralPort(address),
-    };
-    const observer = this.#network.world.observe();
-    const open = (stack: SocketStack, number: number): TcpEnd => {
-      const end = new TcpEnd(this.#network, stack.host, observer, (body) => stack.#emit({ socket: number, ...body }));
-      stack.#connections.set(number, end);
-      return end;
-    };
+  #establish({ socket, from, to: asked, alpn }: Connecting, to: SocketAddress, listener: Binding<BoundSocket>): void {
+    const { stack: server, socket: listening } = listener.owner;
     server.#lastAccepted -= 1;
     const accepted = server.#lastAccepted;
+    const observer = this.#network.world.observe();
+    const [own, other] = TcpSocket.pair(this.#network, observer, this.#ownerOf(socket), server.#ownerOf(accepted));
     this.#connecting.delete(socket);
-    open(this, socket).join(open(server, accepted));
-    server.#emit({ type: 'accepted', socket: listener.socket, accepted, ends: { local: to, remote: local }, alpn });
-    this.#emit({ type: 'connected', socket, ends: { local, remote } });
+    this.#connections.set(socket, own);
+    server.#connections.set(accepted, other);
+    const atServer = { local: seenFrom(listener.host, to), remote: seenFrom(listener.host, from) };
+    const remote = { host: destinationOf(asked.host), port: asked.port };
+    const atClient = { local: seenFrom(asked.host, from), remote: seenFrom(asked.host, remote) };
+    server.#emit({ type: 'accepted', socket: listening, accepted, ends: atServer, alpn });
+    this.#emit({ type: 'connected', socket, ends: atClient });
+  }
+
+  #ownerOf(socket: number): SocketOwner {
+    return { host: this.host, emit: (body) => this.#emit({ socket, ...body }) };
   }
 
   #fail(socket: number, code: string): void {
@@ -161,21 +189,28 @@ export class SocketStack {
     );
   }
 
-  #sendDatagram({ fromPort, to: asked, bytes }: Command<'datagram'>): void {
+  #sendDatagram({ socket, fromPort, to: asked, bytes }: Command<'datagram'>): void {
     const network = this.#network;
-    const from = { host: loopback.test(asked.host) ? '127.0.0.1' : this.host.address, port: fromPort };
-    this.#route('udp', asked, (endpoints) => {
+    const destination = { host: destinationOf(asked.host), port: asked.port };
+    const source = this.#sourceOf(socket, destination.host);
+    if ('code' in source || this.host.down !== undefined) return;
+    this.#route('udp', destination, (endpoints) => {
       const [to] = endpoints ?? [];
-      const receiver = to && network.hosts.get(to.host);
+      const receiver = to && this.#hostAt(to.host);
       if (to === undefined || receiver === undefined) return;
       const { isLost, delayMs, arrived } = network.world.observe().wrote(this.host, receiver, bytes, false);
       const arrive = (): void => {
-        const binding = network.boundAt('udp', to);
+        const binding = this.#receiverOf('udp', to, fromPort);
         if (binding === undefined) return;
+        const from = seenFrom(binding.host, { host: source.host, port: fromPort });
         arrived?.();
-        binding.stack.#emit({ type: 'datagram', socket: binding.socket, from, bytes });
+        binding.owner.stack.#emit({ type: 'datagram', socket: binding.owner.socket, from, bytes });
       };
       if (!isLost) network.sendDatagram(this.host, receiver, arrive, delayMs);
     });
   }
+}
+
+function seenFrom(own: string, { host, port }: SocketAddress): SocketAddress {
+  return { host: shownBy(own, host), port };
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe } from 'vitest';
 import { tcpPeer, testPodConnections } from '../../pod-connections.ts';
 import { prober, testPodFaults } from '../../pod-fault-table.ts';
+import { tcpModel, testTcpModel } from '../../tcp-model.ts';
 import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 
@@ -19,6 +20,8 @@ describe.runIf(busybox !== undefined && containerBlocker() === null)('with the r
     return { container: { image, volumeMounts: [{ name: 'node', mountPath: '/node' }] }, spec: { volumes } };
   }
   testPodFaults('containers', containerOf, { registry: true });
-  if (process.env['SECOND_RUNS'] === 'yes')
+  if (process.env['SECOND_RUNS'] === 'yes') {
     testPodConnections('containers', (cluster) => containerOf(cluster, tcpPeer), { registry: true });
+    testTcpModel((cluster) => containerOf(cluster, tcpModel), { runtime: 'containers', registry: true });
+  }
 });

@@ -56,7 +56,7 @@ function faultText({ fault, lostTo, isUnsent, lateMs, isOverdue, issuedMs }: Run
 
 function heldText({ heldUntilMs }: RunMessage): string {
   if (heldUntilMs === undefined) return '';
-  return `(held by the partition${heldUntilMs === null ? ', and never read' : ` until ${seconds(heldUntilMs)}`})`;
+  return `(held back${heldUntilMs === null ? ', and never read' : ` until ${seconds(heldUntilMs)}`})`;
 }
 
 function failureText({ failure }: RunMessage): string {

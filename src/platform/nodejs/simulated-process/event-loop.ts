@@ -5,7 +5,7 @@ import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
 import type { Network, NetworkHost } from '../../../simulated-os/network/network.ts';
-import { type Binding, type Router, SocketStack } from '../../../simulated-os/network/socket-stack.ts';
+import { type BoundSocket, type Router, SocketStack } from '../../../simulated-os/network/socket-stack.ts';
 import { busyClock } from '../scopes/busy-clock.ts';
 import { Delays } from '../scopes/delays.ts';
 import { awaitImmediate } from '../scopes/finite-work.ts';
@@ -18,7 +18,7 @@ import { ProcessNetwork } from './net/process-network.ts';
 
 /** What all processes of a simulation share. */
 export interface PodSimulation extends ScopeSimulation {
-  readonly network: Network<Binding>;
+  readonly network: Network<BoundSocket>;
   /** Code runs between two events of the simulation. This carries out its calls in the next one, in their order. */
   readonly defer: (call: () => void) => void;
 }
@@ -89,7 +89,7 @@ export class EventLoop {
       hold: this.hold,
       names: (network) => namesOf(network, program?.readFile ?? (() => '')),
       ports: {
-        bind: (...port) => (this.#isAlive ? stack.bind(...port) : null),
+        bind: (...port) => (this.#isAlive ? stack.bind(...port) : 'EADDRINUSE'),
         unbind: (socket) => stack.unbind(socket),
       },
     });

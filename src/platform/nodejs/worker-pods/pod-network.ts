@@ -16,6 +16,7 @@ import { Socket as Datagrams } from 'node:dgram';
 import { isIP, Server, Socket } from 'node:net';
 import { type InternalServer, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
+import { type TcpHandle, tcpPrototype } from '../sockets/socket-handles.ts';
 
 const anywhere: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
 const machine = '127.0.0.1';
@@ -168,6 +169,12 @@ function confineStreams(network: PodNetwork): void {
   replace(Socket.prototype, 'connect', function (this: Socket, ...args: unknown[]): Socket {
     return Reflect.apply(connect, this, network.connectArguments(args)) as Socket;
   } as typeof connect);
+  // A name can stand for 127.0.0.1, too, as with `hostAliases`.
+  const handles = tcpPrototype();
+  const { connect: open } = handles;
+  replace(handles, 'connect', function (this: TcpHandle, request, host, port): number {
+    return open.call(this, request, host === machine ? (network.connectHost(host, port) as string) : host, port);
+  });
 }
 
 /** Sockets have this property, but the types of Node.js do not. */

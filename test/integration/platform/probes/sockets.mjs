@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, isIP } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { codeOf, errorOf, host, listening } from './tools.mjs';
@@ -20,6 +20,22 @@ export default {
     for (let index = 0; index < 200; index += 1) client.write(`${index},`);
     client.end();
     return text(peer);
+  },
+  'an address of another machine': () => codeOf(() => once(createServer().listen(0, '192.0.2.1'), 'listening')),
+  'a local address of another machine': () =>
+    codeOf(() => once(connect({ host, port: 1, localAddress: '192.0.2.1' }), 'connect')),
+  async 'each address of a name is tried'() {
+    const port = await listening(createServer());
+    const lookup = (_name, _options, done) =>
+      process.nextTick(
+        done,
+        null,
+        ['::1', host].map((address) => ({ address, family: isIP(address) })),
+      );
+    const client = connect({ host: 'both.invalid', port, lookup });
+    await once(client, 'connect');
+    const [error] = await once(connect({ host: 'both.invalid', port: 1, lookup }), 'error');
+    return [client.remoteFamily, error.name, error.errors.length];
   },
   async encodings() {
     const { client, peer } = await pair();

@@ -29,7 +29,7 @@ test('a double charge is triggered at its request, told, replayed, forked and pr
   using run = await failedRun('examples/services/shop-test.mjs', { faults: { steps } });
   expect(run.isSame).toBe(true);
   expect(run.text).toMatch(
-    /> pod\/bank\S+ +POST \/charges "order-2".*syncs.*held by the partition.*exits with code 137.*POST \/charges "order-2"/s,
+    /> pod\/bank\S+ +POST \/charges "order-2".*syncs.*held back.*exits with code 137.*POST \/charges "order-2"/s,
   );
   expect(run.text).not.toMatch(/> master-/);
   expect(run.about('order-2').text).toMatch(/isolate begins.*exits with code 137.*"order-2","order-2".* times\)/s);

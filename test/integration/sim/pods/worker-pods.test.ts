@@ -88,13 +88,13 @@ test('each process has its own origin for performance.now and hrtime', async () 
   expect(Math.abs(one.bootMs - other.bootMs)).toBeGreaterThan(10_000);
 });
 
-test('a partition holds bytes in silence, and they arrive in order after the heal', async () => {
+test('a partition holds bytes in silence, and they arrive in order with the next retransmission', async () => {
   const writing = client('for (const digit of [1, 2, 3]) setTimeout(() => socket.write(String(digit)), digit * 1000);');
   const { cluster, after } = await start({ sink, writing });
   await cluster.isolate('pod/sink');
   expect([await after(20_000), await after(0, 'sink')]).toEqual(['', '']);
   await cluster.heal();
-  expect(await after(100, 'sink')).toBe('1\n2\n3');
+  expect([await after(5_000, 'sink'), await after(2_000, 'sink')]).toEqual(['', '1\n2\n3']);
 });
 
 test.each([
@@ -108,7 +108,7 @@ test.each([
   await end(cluster);
   await cluster.sleep(3_000);
   await cluster.heal();
-  expect(await after(100, 'sink')).toBe(arrived);
+  expect(await after(10_000, 'sink')).toBe(arrived);
 });
 
 test('only keep-alive notices a node that dies behind a partition', async () => {

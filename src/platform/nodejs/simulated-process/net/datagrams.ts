@@ -13,6 +13,8 @@ import type { ProcessNetwork } from './process-network.ts';
 type Lookup = (host: string, family: number, done: (error: Error | null, address: string) => void) => void;
 
 const datagramBytesMax = 65_507;
+/** The flags of `uv_udp_bind`. */
+const bindFlags = { ipv6Only: 1, reuseAddress: 4, reusePort: 256 };
 
 export function datagramModule(network: ProcessNetwork): object {
   const createSocket = (...args: Parameters<typeof dgram.createSocket>): dgram.Socket => {
@@ -33,7 +35,6 @@ class DatagramHandle extends Handle {
   readonly setBroadcast = refuseGroups;
   readonly addMembership = refuseGroups;
   readonly #lookup: Lookup | undefined;
-  #local: SocketAddress | undefined;
   #peer: SocketAddress | undefined;
 
   constructor(network: ProcessNetwork, lookup: dgram.SocketOptions['lookup']) {
@@ -45,11 +46,10 @@ class DatagramHandle extends Handle {
     (this.#lookup ?? dns.lookup)(host || '127.0.0.1', 4, done);
   }
 
-  bind(host: string, asked: number): number {
-    const port = this.network.access.ports?.bind(this.socket, 'udp', Number(asked)) ?? null;
-    if (port === null) return errorNumber('EADDRINUSE');
-    this.#local = { host, port };
-    return 0;
+  bind(host: string, port: number, flags = 0): number {
+    const isIpv6Only = (flags & bindFlags.ipv6Only) !== 0;
+    const isShared = (flags & (bindFlags.reuseAddress | bindFlags.reusePort)) !== 0;
+    return this.bindTo({ protocol: 'udp', host, port: Number(port), isIpv6Only, isShared });
   }
 
   connect(host: string, port: number): number {
@@ -67,12 +67,12 @@ class DatagramHandle extends Handle {
     const bytes = Buffer.concat(list);
     if (bytes.length > datagramBytesMax) return errorNumber('EMSGSIZE');
     const to = this.#peer ?? { host, port };
-    this.network.access.send({ type: 'datagram', socket: this.socket, fromPort: this.#local?.port ?? 0, to, bytes });
+    this.network.access.send({ type: 'datagram', socket: this.socket, fromPort: this.bound?.port ?? 0, to, bytes });
     return bytes.length + 1;
   }
 
   getsockname(out: object): number {
-    return describe(out, this.#local);
+    return describe(out, this.bound);
   }
 
   getpeername(out: object): number {

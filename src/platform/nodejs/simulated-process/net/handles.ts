@@ -2,6 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { OnReadOpts } from 'node:net';
 import type { SocketEnds, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
+import type { BindRequest } from '../../../../simulated-os/network/port-table.ts';
 import { type InternalSocket, ownerOf } from '../../internals.ts';
 import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
 import type { ProcessNetwork, Receiver } from './process-network.ts';
@@ -11,10 +12,14 @@ type Done = (error?: Error) => void;
 /** The buffers of both kernels together. */
 const windowBytes = 512 * 1024;
 const keepAliveDefaultMs = 7_200_000;
+/** The flags of `uv_tcp_bind`. */
+const bindFlags = { ipv6Only: 1, reusePort: 2 };
 
 export abstract class Handle implements Receiver {
   protected readonly network: ProcessNetwork;
   protected readonly socket: number;
+  /** The address that `bindTo` has taken. */
+  protected bound: SocketEnds['local'] | undefined;
   readonly #context = new AsyncResource('SimulatedHandle');
   #release: (() => void) | undefined;
 
@@ -29,6 +34,14 @@ export abstract class Handle implements Receiver {
 
   protected get isOpen(): boolean {
     return this.network.receivers.has(this.socket);
+  }
+
+  /** Returns 0 or the number of an error. A client of a test has no ports, so its choice has no effect. */
+  protected bindTo(request: BindRequest): number {
+    const port = this.network.access.ports?.bind(this.socket, request) ?? request.port;
+    if (typeof port === 'string') return errorNumber(port);
+    this.bound = { host: request.host, port };
+    return 0;
   }
 
   receive(event: SocketEvent): void {
@@ -63,22 +76,20 @@ export abstract class Handle implements Receiver {
 export class ListenHandle extends Handle {
   /** Node.js sets this. */
   onconnection: (status: number, handle: StreamHandle) => void = () => {};
-  readonly #host: string;
-  #port: number;
+  readonly #request: BindRequest;
 
-  constructor(network: ProcessNetwork, host: string, port: number) {
+  constructor(network: ProcessNetwork, host: string, port: number, flags = 0) {
     super(network);
-    this.#host = host;
-    this.#port = port;
+    const isIpv6Only = (flags & bindFlags.ipv6Only) !== 0;
+    this.#request = { protocol: 'tcp', host, port, isIpv6Only, isShared: (flags & bindFlags.reusePort) !== 0 };
   }
 
   listen(): number {
-    this.#port = this.network.access.ports?.bind(this.socket, 'tcp', this.#port) ?? 0;
-    return this.#port === 0 ? errorNumber('EADDRINUSE') : 0;
+    return this.bound === undefined ? this.bindTo(this.#request) : 0;
   }
 
   getsockname(out: object): number {
-    return describe(out, { host: this.#host, port: this.#port });
+    return describe(out, this.bound);
   }
 
   protected take(event: SocketEvent): void {
@@ -112,9 +123,12 @@ export class StreamHandle extends Handle {
     return 0;
   }
 
+  bind(host: string, port = 0): number {
+    return this.bindTo({ protocol: 'tcp', host, port, isOutgoing: true });
+  }
+
   readonly connect6 = this.connect;
-  readonly bind = succeed;
-  readonly bind6 = succeed;
+  readonly bind6 = this.bind;
   readonly setNoDelay = succeed;
   readonly readStop = succeed;
 
@@ -145,7 +159,7 @@ export class StreamHandle extends Handle {
   }
 
   getsockname(out: object): number {
-    return describe(out, this.ends?.local);
+    return describe(out, this.ends?.local ?? this.bound);
   }
 
   getpeername(out: object): number {

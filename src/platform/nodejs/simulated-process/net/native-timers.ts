@@ -9,6 +9,11 @@ export class NativeTimers {
   isExpected = false;
   readonly #timers = new Set<NativeTimer>();
 
+  /** Returns whether Node.js has started a new timer for a socket: for its timeout, or to try its next address. */
+  isOfSocket(resource: object): boolean {
+    return this.isExpected || (resource as NativeTimer)._onTimeout.name === 'internalConnectMultipleTimeout';
+  }
+
   /** Must be called before Node.js has scheduled the timer. */
   adopt(resource: object): void {
     const timer = resource as NativeTimer;

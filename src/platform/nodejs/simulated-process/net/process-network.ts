@@ -1,8 +1,8 @@
 /** The network as one simulated process has it: a pod, or a client of a test. */
 
-import type { RouteProtocol } from '../../../../kubernetes/ports/routes.ts';
 import type { SocketCommand, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import type { PodNames } from '../../../../programs/container/pod-names.ts';
+import type { BindError, BindRequest } from '../../../../simulated-os/network/port-table.ts';
 import type { Http2StreamHandle } from '../../internals.ts';
 import { inNextTurn } from '../../scopes/real-work.ts';
 import type { SimulatedNetwork } from '../../scopes/scope.ts';
@@ -16,7 +16,7 @@ export interface NetworkAccess {
   readonly names: (network: ProcessNetwork) => PodNames;
   /** Absent for a client, which cannot listen. */
   readonly ports?: {
-    bind(socket: number, protocol: RouteProtocol, port: number): number | null;
+    bind(socket: number, request: BindRequest): number | BindError;
     unbind(socket: number): void;
   };
 }
@@ -66,10 +66,11 @@ export class ProcessNetwork implements SimulatedNetwork {
     this.usesHttp2 ||= type === 'HTTP2SESSION';
     if (type === 'HTTP2STREAM') this.natives.addStream(resource as Http2StreamHandle);
     // The library has real timers in the scope of a client, but none in that of a pod.
-    const isOwn = type === 'Timeout' && (this.access.ports !== undefined || this.timers.isExpected);
+    const isOwn = type === 'Timeout' && (this.access.ports !== undefined || this.timers.isOfSocket(resource));
     if (isOwn) this.timers.adopt(resource);
     // Each request has dozens of ticks, and their stacks are only needed for real sockets.
-    return isOwn || type === 'TickObject';
+    // The only native handle of TCP is the one for a second address, which is replaced at once.
+    return isOwn || type === 'TickObject' || type === 'TCPWRAP';
   }
 
   abandon(): void {

@@ -4,7 +4,13 @@
  */
 import net from 'node:net';
 import tls from 'node:tls';
-import { type InternalSocket, normalizeConnectArguments, onreadOf, setHandle } from '../../internals.ts';
+import {
+  type InternalSocket,
+  normalizeConnectArguments,
+  onreadOf,
+  replaceNextHandles,
+  setHandle,
+} from '../../internals.ts';
 import type { Restore } from '../../patch.ts';
 import { patch } from '../../scopes/scoped-patch.ts';
 import { notSimulated } from '../not-simulated.ts';
@@ -45,7 +51,10 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
         timers.isExpected = false;
       }
     }),
-    onNetwork<net.Server>(net.Server.prototype, '_listen2', (network, [host, port, family], real, server) => {
+    onNetwork<net.Server>(net.Server.prototype, '_listen2', (network, args, real, server) => {
+      // Without a host, Node.js listens at all addresses of both families.
+      if (!args[0] && args[2] !== -1) args.splice(0, 3, '::', args[1], 6);
+      const [host, port, family, , , flags] = args;
       if (family === -1) throw notSimulated('Unix sockets', 'listen at a port');
       if (network.access.ports === undefined) throw notSimulated('a server of its test', 'run that server in a pod');
       if (!adaptedServers.has(server)) {
@@ -53,7 +62,7 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
         adapt(server);
       }
       adaptedServers.add(server);
-      setHandle(server, new ListenHandle(network, (host as string | null) ?? '::', port as number));
+      setHandle(server, new ListenHandle(network, host as string, port as number, flags as number | undefined));
       return real();
     }),
     onNetwork(tls, 'connect', (_, args) => connectWithoutHandshake(args)),
@@ -63,13 +72,15 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
 function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
   const normalized = normalizeConnectArguments(args);
   if (normalized[0].path) throw notSimulated('Unix sockets', 'connect to a port');
-  // For a second address, Node.js would create a real handle.
-  normalized[0] = { ...normalized[0], autoSelectFamily: false };
   args.splice(0, args.length, normalized);
   socket._undestroy();
   const handle = socket._handle ?? new StreamHandle(network);
   setHandle(socket, handle);
   if (handle instanceof StreamHandle) handle.onreadOption = onreadOf(socket);
+  replaceNextHandles(socket, () => {
+    const { alpn, onreadOption } = socket._handle as StreamHandle;
+    return Object.assign(new StreamHandle(network), { alpn, onreadOption });
+  });
   Object.defineProperty(socket, '_writeGeneric', { value: writeInAnyScope, configurable: true, writable: true });
   try {
     return real();
