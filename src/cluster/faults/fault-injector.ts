@@ -347,11 +347,15 @@ export class FaultInjector {
    */
   async #disturbDisks(targets: readonly string[], fault: Omit<DiskFault, 'of'>): Promise<Heal> {
     const { faults } = this.#sources;
-    const stores = targets.flatMap((name) => faults.partsOf(name).filter((path) => path === storePath(memberOf(path))));
-    if (stores.length === 0)
-      throw new NotInjectedError(`${targets[0]} has no disk: only the store replicas of masters have one`);
+    const members = targets.filter((name) => !faults.pods.isPod(name));
+    const stores = members.flatMap((name) => faults.partsOf(name).filter((path) => path === storePath(memberOf(path))));
+    const disks = [...stores, ...faults.pods.volumesOf(faults.nodesIn(members), targets)];
+    if (disks.length === 0)
+      throw new NotInjectedError(
+        `${targets[0]} has no disk: only the store replicas of masters have one, and worker pods in a simulation`,
+      );
     const { slowerByMs, isFull, failure } = fault;
-    const heal = await this.#disturbHosts({ disks: stores.map((of) => ({ of, slowerByMs, isFull, failure })) });
+    const heal = await this.#disturbHosts({ disks: disks.map((of) => ({ of, slowerByMs, isFull, failure })) });
     return async (world) => {
       await heal(world);
       for (const path of stores) await world.held.revive(path);

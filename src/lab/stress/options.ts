@@ -143,7 +143,7 @@ const stressFields: Fields<StressOptions> = {
   failureFile: file,
 };
 
-export const faultKindList: Check = listOf(oneOf(...faultNames));
+export const faultKindList: Check = listOf(oneOf(...faultNames, 'powerFailure'));
 export const stressOptions: Check = exactFields({}, stressFields);
 export const testOptions: Check = exactFields(
   {},

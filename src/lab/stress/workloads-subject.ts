@@ -27,9 +27,9 @@ interface SearchOptions {
   readonly wholeCluster?: boolean;
   /**
    * The kinds of faults that `fuzz` must not inject, such as `['duplicate', 'reorder']` for actors that rely on
-   * at-most-once, ordered delivery.
+   * at-most-once, ordered delivery. `powerFailure` leaves out the kills of nodes, and keeps those of processes.
    */
-  readonly excludeFaults?: readonly FaultName[];
+  readonly excludeFaults?: readonly (FaultName | 'powerFailure')[];
 }
 
 export type TestOptions = StressOptions & ClusterOptions & SearchOptions;
@@ -53,7 +53,7 @@ function runTest(
   { faults, signal, onFaultTime, onOperation, changesMessages, scope, moduleErrors$ }: SubjectContext,
 ): Promise<SubjectResult> {
   // A saved failure can have faults that the test has excluded since.
-  const allowed = faults && withoutFaults(faults, test.excludeFaults);
+  const allowed = faults && withoutFaults(faults, test.excludeFaults, cluster.nodes());
   const placed = allowed?.steps.length ? allowed : null;
   const run = new StressRun(cluster, test, {
     placed,

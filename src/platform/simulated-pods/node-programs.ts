@@ -12,6 +12,7 @@ import {
   type ProgramsSettings,
 } from '../../kubernetes/ports/programs-port.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
+import { describeOperation } from '../../simulated-os/disk/change.ts';
 import type { NetworkHost } from '../../simulated-os/network/network.ts';
 import { ConnectionProgram } from '../io/programs/connection-program.ts';
 import { placeProject, startOfProject } from '../io/programs/image-project.ts';
@@ -24,6 +25,7 @@ import { putFile } from '../nodejs/simulated-process/files/project-files.ts';
 import { warnOfNodeFlags } from '../nodejs/simulated-process/node-flags.ts';
 import { notSimulated } from '../nodejs/simulated-process/not-simulated.ts';
 import { NodeRoutes } from './node-routes.ts';
+import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
@@ -38,6 +40,7 @@ export interface NodeOptions {
 export class NodePrograms {
   readonly #world: PodWorld;
   readonly #node: NodeOptions;
+  readonly #machine: Machine;
   readonly #address: string;
   readonly #routes: NodeRoutes;
   /** The kubelet's side of probes and forwarded ports. */
@@ -52,6 +55,7 @@ export class NodePrograms {
   constructor(world: PodWorld, node: NodeOptions) {
     this.#world = world;
     this.#node = node;
+    this.#machine = { machine: node.name, wallMs: () => node.clock.now().wallMs };
     this.#address = must(node.settings.hostAddress, 'a simulated node has an address');
     this.#routes = new NodeRoutes(world.random, world.simulation.nowMs);
     const options = this.#loopOptions({ address: this.#address, end: null, name: null });
@@ -85,19 +89,21 @@ export class NodePrograms {
 
   /** Ends all programs. Unless that is orderly, the node has lost its power. */
   close(isOrderly: boolean): void {
-    const { volumes, random, tracer, simulation } = this.#world;
+    const { volumes, tracer, simulation } = this.#world;
     this.#isClosed = true;
     this.#kubelet.end();
     for (const { process } of this.#running.values()) process.signal('SIGKILL');
     for (const host of this.#hosts.values()) host.down ??= isOrderly ? 'removal' : 'powerLoss';
-    for (const [uid, loss] of volumes.shutDown(this.#node.name, isOrderly, random))
-      simulation.defer(() => tracer.note(this.#hosts.get(uid), 'lost', loss));
+    for (const { caller, text, isPossibleOnExt4 } of volumes.shutDown(this.#node.name, isOrderly))
+      simulation.defer(() =>
+        tracer.note(this.#hosts.get(caller.owner), isPossibleOnExt4 ? 'lost' : 'lostBeyondExt4', text),
+      );
   }
 
   /** Returns true if the command is done, and false if it has another event or none. */
   #change(command: ProgramsCommand): boolean {
     const { volumes } = this.#world;
-    if (command.type === 'setVolume') volumes.set(this.#node.name, command.podUid, command.name, command.content);
+    if (command.type === 'setVolume') volumes.set(this.#machine, command.podUid, command.name, command.content);
     else if (command.type === 'removeVolumes') volumes.remove(command.podUid);
     else if (command.type === 'makeFolder')
       this.#roots.set(command.container, { podUid: command.podUid, files: this.#filesOf(command) });
@@ -176,9 +182,17 @@ export class NodePrograms {
     mounts,
     files: extra,
   }: Pick<Command<'makeFolder'>, 'podUid' | 'mounts' | 'files'>): ContainerFiles {
-    const { volumes, wallMs } = this.#world;
-    const files = new ContainerFiles(wallMs);
-    for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), wallMs());
+    const { volumes, tracer, simulation } = this.#world;
+    const calls = volumes.callsOf({
+      owner: podUid,
+      defer: simulation.defer,
+      announce: ({ type, path }) => tracer.note(this.#hosts.get(podUid), type, path),
+      interrupted: (operation) =>
+        simulation.defer(() => tracer.note(this.#hosts.get(podUid), 'interrupted', describeOperation(operation))),
+      ...this.#machine,
+    });
+    const files = new ContainerFiles(calls, simulation.nowMs);
+    for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
     for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
       const volume = volumes.get(podUid, name);
       if (volume === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
@@ -213,7 +227,7 @@ export class NodePrograms {
     const url = this.#moduleOf(spec.image);
     const { files } = must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
-    const note = (type: 'log' | 'sync' | 'start' | 'exit', text: string): void =>
+    const note = (type: 'log' | 'start' | 'exit', text: string): void =>
       simulation.defer(() => tracer.note(host, type, text));
     const place = placeProject(url, spec, files.mountPaths);
     files.showProject(place);
@@ -226,7 +240,6 @@ export class NodePrograms {
       place,
       files,
       ...this.#loopOptions(host),
-      synced: (path) => note('sync', path),
       output: (stream, bytes) => {
         note('log', Buffer.from(bytes).toString().trimEnd());
         this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });

@@ -7,12 +7,15 @@ import { type Envelope, operation } from '../../runtime/host/delivery/envelope.t
 import { undisturbed } from '../../runtime/host/faults/link-faults.ts';
 import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
+import type { FileOperation } from '../../simulated-os/disk/change.ts';
 import type { Delivery, NetworkHost, TrafficObserver } from '../../simulated-os/network/network.ts';
 import { EtcdReader, type StreamTraffic } from './etcd-reader.ts';
 import { startsHttp2 } from './http2/frame-reader.ts';
 import { Secrets } from './secrets.ts';
 import { TrafficReader } from './traffic-reader.ts';
 
+type NoteHead = 'start' | 'exit' | 'log';
+type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 type Read = (bytes: Buffer, sender: NetworkHost) => readonly StreamTraffic[];
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
@@ -56,9 +59,10 @@ export class PodTracer {
     };
   };
 
-  /** Records something that happens within a pod. */
-  note(pod: NetworkHost | undefined, head: 'start' | 'exit' | 'log' | 'sync' | 'lost', text: string): void {
-    if (pod !== undefined) this.#record(pod, pod, { type: 'note', head, payload: () => this.#secrets.redact(text) });
+  /** Records something that happens within a pod. Returns the time for which a fault holds it up. */
+  note(pod: NetworkHost | undefined, head: NoteHead | DiskNoteHead, text: string): number {
+    const traffic: Traffic = { type: 'note', head, payload: () => this.#secrets.redact(text) };
+    return pod === undefined ? 0 : this.#record(pod, pod, traffic).delayMs;
   }
 
   /** Chooses by the first write of a connection. The port of etcd's API also serves health checks over HTTP/1.1. */

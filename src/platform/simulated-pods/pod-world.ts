@@ -11,7 +11,6 @@ import type { PodVolumes } from './pod-volumes.ts';
 export interface PodWorld {
   readonly simulation: PodSimulation;
   readonly random: Random;
-  readonly wallMs: () => number;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
   readonly faults: PodFaults;

@@ -36,8 +36,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly simulation: PodSimulation;
   readonly random: Random;
   readonly tracer: PodTracer;
-  readonly wallMs = (): number => this.#universe.wallMs;
-  readonly volumes = new PodVolumes(this.wallMs);
+  readonly volumes: PodVolumes;
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
@@ -55,6 +54,7 @@ class Pods implements SimulatedPods, PodWorld {
   constructor(universe: Universe, simulation: ScopeSimulation) {
     this.#universe = universe;
     this.random = universe.random;
+    this.volumes = new PodVolumes(universe);
     this.tracer = new PodTracer(universe);
     const network = new Network<BoundSocket>({
       random: this.random,

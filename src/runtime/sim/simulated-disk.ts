@@ -1,17 +1,18 @@
 /**
- * Simulates the disk of an actor and the effects of a crash. Bytes are in the page cache when their command begins, and
- * durable when it completes. A crash in between keeps them up to a random byte. Or it keeps them up to a sector, after
- * which the file has zeros, because some file systems extend a file before they write its blocks. Deletions since the
- * last sync can be undone, the latest first. Synced data survives. A sync takes time and can fail. The disk belongs to
- * a path, and remains when the actor there is restarted.
+ * Simulates the Disk port of an actor on a `Volume`. Bytes are in the page cache when their command begins, and durable
+ * when it completes, so a crash in between tears them. Deletions since the last sync can be undone. A sync takes time
+ * and can fail. The disk belongs to a path, and remains when the actor there is restarted.
  */
 
 import { assert, must, unreachable } from '../../base/assert.ts';
-import { concatBytes, lengthOfParts } from '../../base/bytes.ts';
+import { lengthOfParts } from '../../base/bytes.ts';
 import type { Random } from '../../base/random.ts';
+import type { Caller } from '../../simulated-os/disk/change.ts';
+import { type FileInode, writeAt } from '../../simulated-os/disk/inode.ts';
+import { drawTornAppends } from '../../simulated-os/disk/torn-append.ts';
+import { Volume } from '../../simulated-os/disk/volume.ts';
 import type { Port } from '../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../ports/disk-port.ts';
-import { tear } from './tearing.ts';
 
 export interface DiskFaults {
   readonly latencyMinMs: number;
@@ -26,12 +27,7 @@ export interface DiskFaults {
 /** How often a write to a full disk is tried again. */
 const fullRetryMs = 20;
 
-interface SimulatedFile {
-  /** Stored in pieces, because joining them at each sync would take quadratic time. */
-  durable: Uint8Array[];
-  /** The bytes that were appended since the last sync. */
-  volatile: Uint8Array[];
-}
+const caller: Caller = { machine: '', owner: '', wallMs: 0 };
 
 /** Calls `effect` after `delayMs` of virtual time. */
 export type Schedule = (delayMs: number, effect: () => void) => void;
@@ -40,9 +36,7 @@ export class SimulatedDisk {
   #faults: DiskFaults = { latencyMinMs: 0.05, latencyMaxMs: 1, syncFailure: 0, tornZeros: 0.3, isFull: false };
   /** Informs the actor with the open disk whether there is enough space. */
   #tellSpace: () => void = () => {};
-  readonly #files = new Map<string, SimulatedFile>();
-  /** The files that were deleted since the last sync, in order. */
-  #deleted: { readonly name: string; readonly file: SimulatedFile }[] = [];
+  #volume = emptyVolume();
   /** The parts of a file whose last part has not come yet. */
   #draft: Uint8Array[] = [];
   readonly #random: Random;
@@ -67,12 +61,16 @@ export class SimulatedDisk {
 
   /** Returns the current content of all files, by name. */
   contents(): ReadonlyMap<string, Uint8Array> {
-    return new Map([...this.#files.keys()].map((name) => [name, must(this.#read(name), 'a listed file')]));
+    return new Map(
+      [...this.#volume.root.children.keys()].map((name) => [name, must(this.#read(name), 'a listed file')]),
+    );
   }
 
   /** Writes a whole file durably, for a program. */
   put(name: string, chunks: readonly Uint8Array[]): void {
-    this.#files.set(name, { durable: [concatBytes(chunks)], volatile: [] });
+    const file = this.#volume.root.device.newFile(0);
+    for (const chunk of chunks) writeAt(file, file.size, chunk);
+    this.#link(name, file);
   }
 
   /** See Random.reseed. */
@@ -132,22 +130,15 @@ export class SimulatedDisk {
   /** Crashes the machine. Unsynced bytes are kept up to a random point of each file. */
   crash(): void {
     this.#epoch += 1;
-    for (const file of this.#files.values()) {
-      if (file.volatile.length === 0) continue;
-      const durableBytes = file.durable.reduce((total, { length }) => total + length, 0);
-      file.durable.push(tear(concatBytes(file.volatile), durableBytes, this.#random, this.faults.tornZeros));
-      file.volatile = [];
-    }
-    const undone = this.#deleted.slice(this.#random.integer(0, this.#deleted.length));
-    for (const { name, file } of undone) if (!this.#files.has(name)) this.#files.set(name, file);
-    this.#deleted = [];
+    const { root } = this.#volume;
+    const { tornZeros } = this.#faults;
+    this.#volume.losePower(caller.machine, (unsynced) => drawTornAppends(unsynced, root, tornZeros, this.#random));
   }
 
   /** Deletes everything, as when the machine is replaced. */
   wipe(): void {
     this.#epoch += 1;
-    this.#deleted = [];
-    this.#files.clear();
+    this.#volume = emptyVolume();
   }
 
   #latencyMs(): number {
@@ -161,17 +152,17 @@ export class SimulatedDisk {
    */
   #begin(command: DiskCommand): void {
     if (command.type !== 'append' && command.type !== 'create') return;
-    const known = command.type === 'append' ? this.#files.get(command.file) : undefined;
-    const file = known ?? { durable: [], volatile: [] };
-    this.#files.set(command.file, file);
-    file.volatile.push(command.bytes.slice());
+    const known = command.type === 'append' ? this.#fileOf(command.file) : undefined;
+    const file = known ?? this.#volume.root.device.newFile(0);
+    if (known === undefined) this.#link(command.file, file);
+    this.#volume.complete(this.#volume.write(caller, command.file, file, file.size, command.bytes));
   }
 
   #complete(command: DiskCommand): DiskEvent {
     const { id } = command;
     switch (command.type) {
       case 'list':
-        return { type: 'listed', id, files: [...this.#files.keys()].sort() };
+        return { type: 'listed', id, files: [...this.#volume.root.children.keys()].sort() };
       case 'read':
         return { type: 'read', id, bytes: this.#read(command.file) };
       case 'append':
@@ -185,16 +176,14 @@ export class SimulatedDisk {
         // If the bytes before are not durable, they stay so.
         return this.#durableBytes(command.file) < command.from ? { type: 'done', id } : this.#sync(command.file, id);
       case 'truncate': {
-        const kept = must(this.#read(command.file), 'a file to cut').slice(0, command.bytes);
-        this.#files.set(command.file, { durable: [kept], volatile: [] });
+        const file = must(this.#fileOf(command.file), 'a file to cut');
+        this.#volume.complete(this.#volume.truncate(caller, command.file, file, Math.min(file.size, command.bytes)));
+        this.#volume.beginSync(file).end();
         return { type: 'done', id };
       }
-      case 'delete': {
-        const file = this.#files.get(command.file);
-        if (file !== undefined) this.#deleted.push({ name: command.file, file });
-        this.#files.delete(command.file);
+      case 'delete':
+        if (this.#fileOf(command.file) !== undefined) this.#link(command.file, undefined);
         return { type: 'done', id };
-      }
       default:
         return unreachable(command);
     }
@@ -208,26 +197,39 @@ export class SimulatedDisk {
       if (!part.isLast) return;
     }
     this.put(file, part === undefined ? chunks : this.#draft.splice(0));
-    this.#deleted = [];
+    this.#volume.beginSync(this.#volume.root).end();
   }
 
   #sync(name: string, id: number): DiskEvent {
-    const file = must(this.#files.get(name), 'a file to sync');
+    const file = must(this.#fileOf(name), 'a file to sync');
     if (this.#random.chance(this.faults.syncFailure)) return failed(id);
-    file.durable.push(...file.volatile);
-    file.volatile = [];
-    this.#deleted = [];
+    for (const inode of [file, this.#volume.root]) this.#volume.beginSync(inode).end();
     return { type: 'done', id };
   }
 
+  #link(name: string, file: FileInode | undefined): void {
+    const operation = { type: file === undefined ? 'delete' : 'create', path: name } as const;
+    this.#volume.complete(this.#volume.link(caller, operation, [[this.#volume.root, name, file]]));
+  }
+
   #durableBytes(name: string): number {
-    return this.#files.get(name)?.durable.reduce((total, { length }) => total + length, 0) ?? 0;
+    const file = this.#fileOf(name);
+    return file === undefined ? 0 : this.#volume.syncedSizeOf(file);
   }
 
   #read(name: string): Uint8Array | null {
-    const file = this.#files.get(name);
-    return file === undefined ? null : concatBytes([...file.durable, ...file.volatile]);
+    const file = this.#fileOf(name);
+    return file === undefined ? null : file.bytes.slice(0, file.size);
   }
+
+  #fileOf(name: string): FileInode | undefined {
+    return this.#volume.root.children.get(name) as FileInode | undefined;
+  }
+}
+
+/** Its time stands still, so that the store can never rely on the kernel's writeback. */
+function emptyVolume(): Volume {
+  return new Volume({ device: 1, medium: 'disk', nowMs: () => 0, createdAtMs: 0 });
 }
 
 /** Optional replacements do not wait for space. They fail at once. */

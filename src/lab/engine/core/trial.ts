@@ -56,10 +56,22 @@ export function clusterFaults({ seed, steps }: TrialPlan): FaultPlan | null {
   return faults.length === 0 ? null : { seed: seed ?? 1, steps: faults };
 }
 
-/** Returns a trial or a plan without its faults of these kinds. */
-export function withoutFaults<Plan extends Pick<Trial, 'steps'>>(plan: Plan, kinds: readonly FaultName[] = []): Plan {
-  return { ...plan, steps: plan.steps.filter((step) => !kinds.some((kind) => kind in step)) };
+/** A kind of fault, or `powerFailure` for only those kills that hit a node. */
+export type ExcludedFault = FaultName | 'powerFailure';
+
+/** Returns a trial or a plan without its faults of these kinds. `nodes` are the names that nodes are known to have. */
+export function withoutFaults<Plan extends Pick<Trial, 'steps'>>(
+  plan: Plan,
+  kinds: readonly ExcludedFault[] = [],
+  nodes: readonly string[] = [],
+): Plan {
+  const isNode = (target: string): boolean => nodes.includes(target) || nodeTarget.test(target);
+  const isOfKind = (step: TrialStep, kind: ExcludedFault): boolean =>
+    kind === 'powerFailure' ? 'kill' in step && [step.kill].flat().some(isNode) : kind in step;
+  return { ...plan, steps: plan.steps.filter((step) => !kinds.some((kind) => isOfKind(step, kind))) };
 }
+
+const nodeTarget = /^(node-\d+(\/runtime)?$|(random|every|\S+ of) nodes?\b)/;
 
 export function messageChanges({ steps }: Pick<Trial, 'steps'>): readonly MessageChange[] {
   return steps.filter(isMessageChange);

@@ -4,8 +4,8 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep, FaultTiming, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
+import type { ExcludedFault } from '../../engine/core/trial.ts';
 
 /** The requests of a run that fire the same trigger, and what can happen to them. */
 export interface RequestKind {
@@ -20,6 +20,8 @@ export interface RequestKind {
   readonly canDuplicate: boolean;
   /** Its sender learns of a loss, and may send it again to a receiver that has restarted. */
   readonly hasConnection?: boolean;
+  /** A system call of its receivers, which can only be held while they are killed. */
+  readonly isFileOperation?: boolean;
   /** The receiver and its replicas, if they are under test. */
   readonly receivers: readonly string[];
   /** The target from which a sender is cut off, or null for everything. */
@@ -80,11 +82,11 @@ export const takeoverMs = 300;
 
 export class Rules {
   readonly #random: Random;
-  readonly #excluded: readonly FaultName[];
+  readonly #excluded: readonly ExcludedFault[];
   readonly #kinds = new Map<FaultTrigger, KnownKind>();
   #ttlMs = 0;
 
-  constructor(random: Random, excluded: readonly FaultName[] = []) {
+  constructor(random: Random, excluded: readonly ExcludedFault[] = []) {
     this.#random = random;
     this.#excluded = excluded;
   }
@@ -191,8 +193,10 @@ function combinationsFor({
   canKillSender,
   canDuplicate,
   hasConnection,
+  isFileOperation,
   receivers,
 }: RequestKind): readonly (readonly RuleFault[])[] {
+  if (isFileOperation) return [['hold', 'restartReceiver']];
   const end = canKillSender ? 'kill' : 'loseReply';
   const all: RuleFault[][] = [['pause'], ['cut'], [end], ['hold']];
   if (canKillSender) all.push(['hold', 'kill']);

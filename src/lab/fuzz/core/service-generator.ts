@@ -44,7 +44,10 @@ export class ServiceGenerator implements FuzzGenerator {
 
   get aims(): readonly string[] {
     if (this.#quiet?.services.pods.length === 0 && this.#quiet.services.etcdMasters.length > 0) return [];
-    return serviceAims.filter((aim) => !this.#setup.excluded?.some((fault) => aim.startsWith(`${fault} `)));
+    const starts = (this.#setup.excluded ?? []).map((fault) =>
+      fault === 'powerFailure' ? 'kill of a node' : `${fault} `,
+    );
+    return serviceAims.filter((aim) => !starts.some((start) => aim.startsWith(start)));
   }
 
   matters(): boolean {
@@ -73,7 +76,11 @@ export class ServiceGenerator implements FuzzGenerator {
       aimed.length > 0
         ? aimed.map((step) => this.#withTargets(step, services))
         : drawIncidents(services, this.#incidents++, runMs, this.#random);
-    return withoutFaults({ seed, ...base, steps }, excluded);
+    return withoutFaults(
+      { seed, ...base, steps },
+      excluded,
+      services.pods.map(({ node }) => node),
+    );
   }
 
   learn(trial: Trial, feedback: Feedback): void {
@@ -88,7 +95,9 @@ export class ServiceGenerator implements FuzzGenerator {
   /** The rules know pods by their positions. Half of their restarts hit the node, and so the unsynced data. */
   #withTargets(step: FaultStep, { pods }: Services): FaultStep {
     if (!('kill' in step) || !Array.isArray(step.kill)) return step;
-    const target = this.#random.pick(['name', 'node'] as const);
+    const target = this.#setup.excluded?.includes('powerFailure')
+      ? 'name'
+      : this.#random.pick(['name', 'node'] as const);
     const targetOf = (receiver: string): string | undefined =>
       /^\d+$/.test(receiver) ? pods[Number(receiver) % pods.length]?.[target] : receiver;
     return { ...step, overlap: false, kill: [...new Set(step.kill.flatMap((receiver) => targetOf(receiver) ?? []))] };
@@ -96,7 +105,7 @@ export class ServiceGenerator implements FuzzGenerator {
 }
 
 function kindsOf({ pods, etcdMasters, requests, leaseMs }: Services): readonly RequestKind[] {
-  return requests.map(({ when, count, receivers }) => ({
+  return requests.map(({ when, count, receivers, isFileOperation }) => ({
     when: when as FaultTrigger,
     count,
     replyMs,
@@ -105,6 +114,7 @@ function kindsOf({ pods, etcdMasters, requests, leaseMs }: Services): readonly R
     canKillSender: when.startsWith('any pod'),
     canDuplicate: false,
     hasConnection: true,
+    isFileOperation,
     receivers: [
       ...pods.flatMap(({ name }, index) => (receivers.includes(name) ? [String(index)] : [])),
       ...etcdMasters.filter((master) => receivers.includes(master)),

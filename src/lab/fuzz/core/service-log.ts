@@ -1,5 +1,5 @@
 /** Records which pods a run has, and what they and their clients send, so that later runs can aim faults at them. */
-import { nameOfTraffic, senderOfTraffic } from '../../../cluster/faults/core/requests.ts';
+import { isFileOperation, nameOfTraffic, senderOfTraffic } from '../../../cluster/faults/core/requests.ts';
 import { requestForm } from '../../../cluster/faults/core/triggers.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
@@ -8,6 +8,8 @@ export interface ServiceRequest {
   /** Such as `any pod sends POST /charges`. */
   readonly when: string;
   count: number;
+  /** Its receiver is the pod that makes it. */
+  readonly isFileOperation: boolean;
   /** The pods and masters that have got it. */
   readonly receivers: string[];
 }
@@ -25,6 +27,7 @@ export interface Services {
 }
 
 const requestsMax = 100;
+const aimedFileOperations = ['write', 'rename', 'sync'];
 
 export class ServiceLog {
   readonly #nodes = new Map<string, string>();
@@ -55,6 +58,8 @@ export class ServiceLog {
     const sender = senderOfTraffic(from);
     const name = nameOfTraffic(traffic);
     if (sender === null || name === null) return;
+    // A crash before these shows a file that is half rewritten, or not yet durable.
+    if (isFileOperation(traffic) && !aimedFileOperations.includes(traffic.head)) return;
     const isToPod = this.#nodes.has(to);
     this.#usesApi ||= to.endsWith('/gateway');
     const isToEtcd = name.startsWith('etcd ');
@@ -63,7 +68,12 @@ export class ServiceLog {
     const when = `any ${sender === from ? 'pod' : 'client'} sends ${name}`;
     if (!this.#isFaultTime || !requestForm.test(when)) return;
     if (sender !== from) this.#clients.add(sender);
-    const request = this.#requests.get(when) ?? { when, count: 0, receivers: [] };
+    const request = this.#requests.get(when) ?? {
+      when,
+      count: 0,
+      isFileOperation: isFileOperation(traffic),
+      receivers: [],
+    };
     if (this.#requests.size < requestsMax) this.#requests.set(when, request);
     request.count += 1;
     if ((isToPod || isToEtcd) && !request.receivers.includes(to)) request.receivers.push(to);

@@ -54,7 +54,7 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   /** The test has built-in workloads. */
   readonly testsCluster?: boolean;
   /** The faults that the test need not survive. */
-  readonly excluded?: readonly FaultName[] | undefined;
+  readonly excluded?: readonly (FaultName | 'powerFailure')[] | undefined;
 }
 
 /** A run that has ended. */

@@ -18,6 +18,7 @@ import { EventLoop, type LoopOptions } from './event-loop.ts';
 import { diskOf } from './files/container-disk.ts';
 import type { ContainerFiles } from './files/container-files.ts';
 import type { FileListener } from './files/descriptors.ts';
+import { threadPool } from './files/thread-pool.ts';
 import { NoFinalization } from './net/fetch.ts';
 import { notSimulated } from './not-simulated.ts';
 
@@ -31,7 +32,6 @@ export interface ContainerOptions extends LoopOptions, FileListener {
 
 /** The exit codes of Node.js. */
 const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13 };
-const syncMs = { min: 1, max: 5 };
 
 export class ContainerProcess {
   readonly loop: EventLoop;
@@ -39,15 +39,17 @@ export class ContainerProcess {
   readonly #process = new SimulatedProcess({ isPod: true, builtIn: (url) => builtInOf(this.#parts, url) });
   readonly #parts: ContainerParts;
   #isLoaded = false;
+  #hasExited = false;
 
   constructor(options: ContainerOptions) {
-    const { spec, start, place, files, host, random, output, synced } = options;
+    const { spec, start, place, files, host, random, output } = options;
     this.#options = options;
     this.#process.env = asEnvironment(start.env);
     this.loop = new EventLoop(options, {
       process: this.#process,
       name: spec.podUid,
       readFile: (path) => files.text(path),
+      calls: files.calls,
       onUncaught: (error, rejected) => this.#uncaught(error, rejected),
       onExit: (code) => this.#exit(code),
       onIdle: () => this.#finish(),
@@ -56,10 +58,6 @@ export class ContainerProcess {
     this.#parts = {
       process: this.#process,
       files,
-      synced: (path) => {
-        synced(path);
-        this.loop.stall(random.integer(syncMs.min, syncMs.max));
-      },
       hostname: spec.hostname,
       address: host.address,
       network: this.loop.network,
@@ -71,17 +69,17 @@ export class ContainerProcess {
         url: start.url,
         refuseAddOn,
       }),
-      output: (stream, bytes) => isAlive() && output(stream, bytes),
+      output(stream, bytes) {
+        const copy = new Uint8Array(bytes);
+        if (isAlive()) files.calls.mainThread.afterCalls(() => output(stream, copy));
+      },
       raise: (signal) => {
+        // The code has got this far, so the signal interrupts none of its calls.
+        files.calls.mainThread.completeThrough();
         this.signal(signal);
         this.#parts.assertAlive();
       },
-      // Concurrent calls end in any order, as they do on the threads of libuv.
-      wait: (isSync) =>
-        new Promise((resolve) => {
-          if (isSync) setTimeout(resolve, random.integer(syncMs.min, syncMs.max));
-          else setImmediate(random.chance(0.5) ? resolve : () => void setImmediate(resolve));
-        }),
+      ...threadPool(files.calls, this.loop, random),
       assertAlive() {
         if (!isAlive()) throw new ProcessExit(0);
       },
@@ -144,7 +142,7 @@ export class ContainerProcess {
       if (events.emit('uncaughtException', error, origin)) return;
     } catch (second) {
       this.#print(second);
-      return this.#die(exitCodes.inHandler);
+      return this.#end(exitCodes.inHandler);
     }
     this.#print(error);
     try {
@@ -156,8 +154,15 @@ export class ContainerProcess {
   }
 
   #exit(defaultCode: number): void {
-    this.loop.endStall();
-    this.#die(Number(process.exitCode ?? defaultCode) & 0xff);
+    this.#end(Number(process.exitCode ?? defaultCode) & 0xff);
+  }
+
+  /** Stops the code. The process is there until its blocking calls have returned, so it can still be killed in them. */
+  #end(exitCode: number): void {
+    if (!this.loop.simulated.isAlive()) return;
+    const { mainThread } = this.#options.files.calls;
+    if (mainThread.isBlocked) this.loop.end();
+    mainThread.afterCalls(() => this.#die(exitCode));
   }
 
   #print(error: unknown): void {
@@ -165,7 +170,9 @@ export class ContainerProcess {
   }
 
   #die(exitCode: number): void {
-    if (!this.loop.simulated.isAlive()) return;
+    if (this.#hasExited) return;
+    this.#hasExited = true;
+    this.#options.files.calls.kill();
     this.loop.end();
     this.#options.exited(exitCode);
   }

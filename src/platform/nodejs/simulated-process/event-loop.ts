@@ -4,6 +4,7 @@ import type { SocketCommand } from '../../../kubernetes/ports/simulated-pods.ts'
 import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
+import type { SystemCalls } from '../../../simulated-os/disk/system-calls.ts';
 import type { Network, NetworkHost } from '../../../simulated-os/network/network.ts';
 import { type BoundSocket, type Router, SocketStack } from '../../../simulated-os/network/socket-stack.ts';
 import { busyClock } from '../scopes/busy-clock.ts';
@@ -38,6 +39,7 @@ export interface LoopProgram {
   /** Differs between programs that start at the same time. */
   readonly name: string;
   readonly readFile: (path: string) => string;
+  readonly calls: SystemCalls;
   readonly onUncaught: NonNullable<Scope['onUncaught']>;
   readonly onExit: (code: number) => void;
   /** Is called when nothing keeps the loop alive. */
@@ -61,10 +63,11 @@ export class EventLoop {
   readonly #stack: SocketStack;
   readonly #delays: Delays;
   readonly #onIdle: (() => void) | undefined;
-  /** The tasks that wait for the end of a pause. Null while it runs. */
-  #backlog: Task[] | null = null;
-  /** The calls that wait for the end of a sync. Null if there is none. */
-  #stalled: SocketCommand[] | null = null;
+  readonly #calls: SystemCalls | undefined;
+  /** The tasks that wait for the end of a pause, or of a blocking call. */
+  readonly #backlog: Task[] = [];
+  #isPaused = false;
+  #wasLastTaskTimer = false;
   #holds = 0;
   #busyUntilMs = 0;
   #isAlive = true;
@@ -79,6 +82,11 @@ export class EventLoop {
       const leadMs = Math.max(0, this.#busyUntilMs - (monotonicMs - originMs));
       return { monotonicMs: monotonicMs - originMs + leadMs, wallMs: wallMs + leadMs } as ClockReading;
     };
+    const spend = (durationMs: number): number => (this.#busyUntilMs = read().monotonicMs + durationMs);
+    // After a callback for I/O, the timers have their turn, and the other way round.
+    const resume = (): void => this.#resume(!this.#wasLastTaskTimer);
+    this.#calls = program?.calls;
+    program?.calls.attach({ wallMs: () => read().wallMs, spend, resume });
     this.#simulation = simulation;
     this.#stack = stack;
     this.#onIdle = program?.onIdle;
@@ -98,7 +106,7 @@ export class EventLoop {
       realm: { isOver: false, machine: this, nowMs: simulation.nowMs },
       process: program?.process ?? new SimulatedProcess({ isPod: true }),
       network: this.network,
-      now: busyClock(read, (durationMs) => (this.#busyUntilMs = read().monotonicMs + durationMs)),
+      now: busyClock(read, spend),
       ...(program && {
         uptimeAtOriginMs: new Random(Math.abs(originMs), program.name).integer(uptimeMs.min, uptimeMs.max),
       }),
@@ -139,50 +147,48 @@ export class EventLoop {
 
   /** As after SIGCONT, the overdue timers run before the process reads what has arrived meanwhile. */
   setPaused(isPaused: boolean): void {
-    const backlog = this.#backlog;
-    this.#backlog = isPaused ? (backlog ?? []) : null;
-    if (isPaused || backlog === null) return;
-    this.#simulation.defer(() => {
-      for (const { run, isTimer } of backlog) if (isTimer) this.#task(run, true);
-      // The scheduler of a machine that was paused, too, has not reported them yet.
-      this.#delays.endOverdue();
-      for (const { run, isTimer } of backlog) if (!isTimer) this.#task(run);
-    });
+    const wasPaused = this.#isPaused;
+    this.#isPaused = isPaused;
+    this.#calls?.setPaused(isPaused);
+    if (wasPaused && !isPaused) this.#simulation.defer(() => this.#resume(true));
   }
 
-  /** Code cannot block for virtual time. Instead, what it sends next leaves later, so that a kill can come between. */
-  stall(durationMs: number): void {
-    if (this.#stalled !== null) return;
-    this.#stalled = [];
-    this.#delays.after(durationMs, () => this.endStall());
-  }
-
-  endStall(): void {
-    const commands = this.#stalled ?? [];
-    this.#stalled = null;
-    for (const command of commands) this.#send(command);
-  }
-
-  /** Ends its timers and closes its sockets, without running any of its code. */
+  /** Ends its timers and closes its sockets, without running any of its code. What it has sent leaves first. */
   end(): void {
-    this.#stalled = null;
-    this.network.abandon();
+    if (this.#isAlive) this.network.abandon();
     this.#isAlive = false;
     this.#delays.close();
-    this.#simulation.defer(() => this.#stack.close());
+    this.#afterCalls(() => this.#stack.close());
   }
 
   #send(command: SocketCommand): void {
-    if (this.#stalled !== null) this.#stalled.push(command);
-    else if (this.#isAlive) this.#simulation.defer(() => this.#stack.handle(command));
+    if (this.#isAlive) this.#afterCalls(() => this.#stack.handle(command));
+  }
+
+  /** The code runs ahead of its blocking calls, but nobody else may notice that. */
+  #afterCalls(run: () => void): void {
+    if (this.#calls === undefined) this.#simulation.defer(run);
+    else this.#calls.mainThread.afterCalls(() => this.#simulation.defer(run));
+  }
+
+  #resume(hasTimersFirst: boolean): void {
+    const backlog = this.#backlog.splice(0);
+    const isFirst = ({ isTimer }: Task): boolean => isTimer && hasTimersFirst;
+    for (const { run } of backlog.filter(isFirst)) this.#task(run, true);
+    // The scheduler of a machine that was paused, too, has not reported them yet.
+    if (hasTimersFirst) this.#delays.endOverdue();
+    for (const task of backlog) if (!isFirst(task)) this.#task(task.run, task.isTimer);
   }
 
   #task(run: () => unknown, isTimer = false): void {
     if (!this.#isAlive) return;
     this.#simulation.willRun();
     inNextTurn(() => {
-      if (this.#backlog !== null) this.#backlog.push({ run, isTimer });
-      else if (this.#isAlive) scopes.run(this.#scope, attempt, run);
+      if (this.#isPaused || this.#calls?.mainThread.isBlocked) this.#backlog.push({ run, isTimer });
+      else if (this.#isAlive) {
+        this.#wasLastTaskTimer = isTimer;
+        scopes.run(this.#scope, attempt, run);
+      }
       if (this.network.usesHttp2) awaitImmediate(this.simulated);
     });
   }

@@ -9,7 +9,7 @@ import type { OpenPort, Port } from '../../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../../ports/disk-port.ts';
 
 export interface DiskFault {
-  /** The member or actor that uses the disk. */
+  /** The member or actor that uses the disk, or the result of `volumesOf`. */
   readonly of: string;
   /** The additional time for each command. */
   readonly slowerByMs: number;
@@ -19,9 +19,15 @@ export interface DiskFault {
   readonly failure: number;
 }
 
-/** Returns the members whose disks these faults fill. */
+/** Returns the path by which a fault names the volumes of a simulated pod, or those of all pods of a node. */
+export function volumesOf(node: string, podUid?: string): string {
+  return podUid === undefined ? `${node}/volumes` : `${node}/volumes/${podUid}`;
+}
+
+/** Returns the members whose actors have disks that these faults fill. */
 export function fullDisksOf(faults: readonly DiskFault[]): readonly string[] {
-  return [...new Set(faults.filter(({ isFull }) => isFull).map(({ of }) => memberOf(of)))].sort();
+  const full = faults.filter(({ isFull, of }) => isFull && !isWithin(of, volumesOf(memberOf(of))));
+  return [...new Set(full.map(({ of }) => memberOf(of)))].sort();
 }
 
 export interface FaultyDiskOptions {

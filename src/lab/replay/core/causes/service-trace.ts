@@ -7,6 +7,7 @@ import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
 import { seconds } from '../lines.ts';
+import { lossBeyondExt4 } from '../messages/pod-messages.ts';
 import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
@@ -16,10 +17,15 @@ import { mentions, termsOf, vaguenessOf } from './terms.ts';
 type Exchange = readonly [RunMessage, RunMessage?];
 
 /** How many exchanges are shown for each reason. */
-const shownMax = { named: 8, disturbed: 5, processes: 8, logs: 6, changes: 8 };
+const shownMax = { named: 8, disturbed: 5, processes: 8, losses: 6, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
-const processEvents: ReadonlySet<string> = new Set(['starts', 'exits', 'loses']);
+const processEvents: ReadonlySet<string> = new Set(['starts', 'exits']);
+
+const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
+const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);
+const ext4Remark =
+  'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. POSIX allows it.';
 
 /** Returns null if no pod has done anything. */
 export function explainService(record: RunRecord, violation: RunViolation, end: number): Explanation | null {
@@ -56,12 +62,16 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       shownMax.processes,
     ),
     ...nearest(
+      all.filter(([{ type }]) => losses.has(type)),
+      shownMax.losses,
+    ),
+    ...nearest(
       bounds(([{ type }]) => type === 'logs'),
       shownMax.logs,
     ),
     ...changes.toSorted(([one], [other]) => one.number - other.number).slice(0, shownMax.changes),
   ]);
-  const messages = [...new Set([...chosen].flatMap((exchange) => withSyncs(exchange, traffic)))];
+  const messages = [...new Set([...chosen].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   const suffixes = new Map(series.flatMap((same) => suffixesOf(same, chosen)));
   const advice = `To list all about a name or a pod, replay with --about ${term ?? 'NAME'}`;
   return {
@@ -74,7 +84,10 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       suffixes,
     },
     subject: { has: () => true },
-    foot: [`(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`],
+    foot: [
+      ...(traffic.some(({ type }) => type === lossBeyondExt4) ? [ext4Remark] : []),
+      `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`,
+    ],
   };
 }
 
@@ -88,7 +101,9 @@ export function inServiceContext(
 ): Pick<Explanation['selection'], 'messages' | 'suffixes' | 'hasAllFaults'> | null {
   if (!about.some(({ traffic }) => traffic !== undefined)) return null;
   const between = record.messages.slice(about[0]?.number, about.at(-1)?.number);
-  const restarts = between.filter(({ traffic, type }) => traffic === 'note' && processEvents.has(type));
+  const restarts = between.filter(
+    ({ traffic, type }) => traffic === 'note' && (processEvents.has(type) || losses.has(type)),
+  );
   const replyOf = (message?: RunMessage): string | undefined =>
     message?.traffic === 'response'
       ? [message.from, message.to, message.fault, message.parts[0]?.content].join()
@@ -150,13 +165,13 @@ function isDisturbed(exchange: Exchange): boolean {
   return exchange.some((each) => each?.fault !== undefined || each?.heldUntilMs !== undefined);
 }
 
-/** A reader must see whether a receiver has synced before its reply, or has done the work without one. */
-function withSyncs([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
+/** A reader must see what a receiver has written and synced before its reply, or has done without one. */
+function withFileChanges([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
   if (request.traffic !== 'request') return [request];
   const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);
   const end = (reply ?? later.find((message) => message.traffic === 'request'))?.number ?? Infinity;
-  const syncs = later.filter(({ type, number }) => type === 'syncs' && number < end);
-  return reply === undefined ? [request, ...syncs.slice(0, 1)] : [request, ...syncs.slice(-2), reply];
+  const changes = later.filter(({ type, number }) => fileChanges.has(type) && number < end);
+  return reply === undefined ? [request, ...changes.slice(0, 4)] : [request, ...changes.slice(-4), reply];
 }
 
 function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): readonly (readonly [number, string])[] {

@@ -3,6 +3,9 @@ import type { Traffic } from '../../../../runtime/host/traffic.ts';
 import { shortened } from '../../../reports/core/format.ts';
 import { type Description, described, mention, withContent } from '../run-message.ts';
 
+/** The type of a loss that needs a file system with weaker guarantees than ext4. */
+export const lossBeyondExt4 = 'loses (not on ext4)';
+
 const lineMax = 160;
 const connectionEnds: Readonly<Record<string, string>> = {
   close: 'closes the connection',
@@ -15,8 +18,16 @@ const notes: Readonly<Record<string, string>> = {
   start: 'starts',
   exit: 'exits',
   log: 'logs',
+  create: 'creates',
+  delete: 'deletes',
+  rename: 'renames',
+  write: 'writes',
+  truncate: 'truncates',
+  setattr: 'sets the attributes of',
   sync: 'syncs',
+  interrupted: 'is stopped at',
   lost: 'loses',
+  lostBeyondExt4: lossBeyondExt4,
 };
 
 export function ofTraffic(

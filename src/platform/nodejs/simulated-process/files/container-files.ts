@@ -1,17 +1,12 @@
 /** The files of one simulated container: its root with its mounts, and the system calls that change their names. */
 import { dirname, isAbsolute, resolve } from 'node:path';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
-import {
-  addLink,
-  holds,
-  type MemoryFolder,
-  type MemoryNode,
-  memoryFolder,
-} from '../../../../programs/shell/memory-tree.ts';
+import { addLink, type FolderInode, holds, type Inode } from '../../../../simulated-os/disk/inode.ts';
+import type { SystemCalls } from '../../../../simulated-os/disk/system-calls.ts';
+import { Volume } from '../../../../simulated-os/disk/volume.ts';
 import { foldersAround, formerPathOf, withoutAlias } from '../../project-paths.ts';
 import { makeFolders, ProjectFiles, partsOf } from './project-files.ts';
 import { currentFolderOf } from './projected-files.ts';
-import { Volume } from './volume.ts';
 
 interface Mounted {
   readonly volume: Volume;
@@ -22,38 +17,42 @@ interface Mounted {
 export interface Located extends Mounted {
   /** Without links and dots. */
   readonly path: string;
-  readonly folder: MemoryFolder;
+  readonly folder: FolderInode;
   readonly name: string;
-  readonly node: MemoryNode | undefined;
+  readonly node: Inode | undefined;
 }
 
-export type Found<Node = MemoryNode> = Located & { readonly node: Node };
+export type Found<Node = Inode> = Located & { readonly node: Node };
 
 /** A failed system call. Its message is a code such as ENOENT. */
 export class Errno extends Error {}
 
 const linksMax = 40;
+/** The root and /dev have the device numbers up to this one. */
+export const ownDevices = 2;
 
 export class ContainerFiles {
   workingDirectory = '/';
   isRootReadOnly = false;
-  readonly wallMs: () => number;
+  readonly calls: SystemCalls;
   readonly #root: Volume;
   /** By path. */
-  readonly #mounts = new Map<string, Mounted & { readonly node: MemoryNode }>();
+  readonly #mounts = new Map<string, Mounted & { readonly node: Inode }>();
   /** By path. A volume around the project, such as one at /tmp, does not hide it. */
-  readonly #wayToProject = new Map<string, MemoryNode>();
+  readonly #wayToProject = new Map<string, Inode>();
   #project: ProjectFiles | undefined;
   #place: ProjectPlace | undefined;
 
-  constructor(wallMs: () => number) {
-    this.wallMs = wallMs;
-    this.#root = new Volume(wallMs);
+  constructor(calls: SystemCalls, nowMs: () => number) {
+    const layer = (device: number): Volume =>
+      new Volume({ device, medium: 'layer', nowMs, createdAtMs: calls.wallMs() });
+    this.calls = calls;
+    this.#root = layer(1);
     for (const name of ['tmp', 'root']) makeFolders(this.root, [name]);
-    this.mount('/dev', new Volume(wallMs), '', false);
+    this.mount('/dev', layer(ownDevices), '', false);
   }
 
-  get root(): MemoryFolder {
+  get root(): FolderInode {
     return this.#root.root;
   }
 
@@ -101,7 +100,7 @@ export class ContainerFiles {
   }
 
   /** Returns whether a file is an unchanged copy of one on the machine. */
-  isOfMachine(node: MemoryNode): boolean {
+  isOfMachine(node: Inode): boolean {
     return this.#project?.isUnchanged(node) === true;
   }
 
@@ -170,24 +169,25 @@ export class ContainerFiles {
   }
 
   createFile(at: Located, mode: number): Found {
-    const { store } = at.folder;
-    return this.add(at, { type: 'file', store, bytes: new Uint8Array(0), size: 0, mode, modifiedAtMs: this.wallMs() });
+    return this.add(at, at.folder.device.newFile(this.calls.wallMs(), mode));
   }
 
   createFolder(at: Located, mode: number): void {
-    this.add(at, memoryFolder(at.folder.store, this.wallMs(), mode));
+    this.add(at, at.folder.device.newFolder(this.calls.wallMs(), mode));
   }
 
-  add(at: Located, node: MemoryNode): Found {
+  add(at: Located, node: Inode): Found {
     if (at.node !== undefined) throw new Errno('EEXIST');
-    if (node.store !== at.folder.store) throw new Errno('EXDEV');
-    writable(at).link(`the creation of ${at.path}`, [[at.folder, at.name, node]], node);
+    if (node.device !== at.folder.device) throw new Errno('EXDEV');
+    // A folder needs a block, while an empty file only needs an inode.
+    if (node.type === 'folder' && this.calls.isFull(writable(at))) throw new Errno('ENOSPC');
+    this.calls.link(writable(at), { type: 'create', path: at.path }, [[at.folder, at.name, node]]);
     return { ...at, node };
   }
 
   remove(at: Found, isFolder: boolean): void {
     this.#checkReplaceable(at, isFolder);
-    writable(at).link(`the deletion of ${at.path}`, [[at.folder, at.name, undefined]]);
+    this.calls.link(writable(at), { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
   }
 
   rename(from: Found, to: Located): void {
@@ -197,13 +197,13 @@ export class ContainerFiles {
     if (holds(from.node, to.folder)) throw new Errno('EINVAL');
     this.#checkReplaceable(to, from.node.type === 'folder');
     writable(from);
-    writable(to).link(`the rename of ${from.path} to ${to.path}`, [
+    this.calls.link(writable(to), { type: 'rename', path: `${from.path} to ${to.path}` }, [
       [from.folder, from.name, undefined],
       [to.folder, to.name, from.node],
     ]);
   }
 
-  #attach(path: string, mounted: Mounted & { readonly node: MemoryNode }): void {
+  #attach(path: string, mounted: Mounted & { readonly node: Inode }): void {
     const parts = partsOf(path);
     if (mounted.node.type === 'folder') makeFolders(this.root, parts);
     else makeFolders(this.root, parts.slice(0, -1)).children.set(parts.at(-1) ?? '', mounted.node);
@@ -239,7 +239,9 @@ export class ContainerFiles {
       isReadOnly: way === undefined ? isReadOnly : this.isRootReadOnly,
       ...this.#mounts.get(path),
     };
-    if (child.node !== undefined) this.#project?.load(child.node);
+    if (child.node === undefined) return child;
+    this.#project?.load(child.node);
+    this.calls.observe(child.volume, child.node);
     return child;
   }
 }

@@ -36,7 +36,8 @@ function* copy(own: typeof fs, from: string, to: string, options: fs.CopyOptions
   const stat = dereference ? own.statSync : own.lstatSync;
   const source = stat(from);
   const former = stat(to, { throwIfNoEntry: false });
-  if (former?.ino === source.ino) throw copyError('CP_EINVAL', 'src and dest cannot be the same', to);
+  if (former?.ino === source.ino && former.dev === source.dev)
+    throw copyError('CP_EINVAL', 'src and dest cannot be the same', to);
   if (former !== undefined && former.isDirectory() !== source.isDirectory())
     throw copyError(
       source.isDirectory() ? 'CP_DIR_TO_NON_DIR' : 'CP_NON_DIR_TO_DIR',

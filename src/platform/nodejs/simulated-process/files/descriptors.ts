@@ -1,33 +1,35 @@
 /** The open files of one simulated container. */
 import { constants } from 'node:fs';
-import type { MemoryFile } from '../../../../programs/shell/memory-tree.ts';
+import type { FileInode } from '../../../../simulated-os/disk/inode.ts';
+import type { SyncOptions } from '../../../../simulated-os/disk/volume.ts';
 import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
-import { fileBytesMax } from './volume.ts';
 
 interface OpenFile extends Found {
   readonly flags: number;
   position: number;
+  /** The failed syncs of its file that it has reported, or that came before it was opened. */
+  failedSyncs: number;
 }
 
 export interface FileListener {
   readonly output: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void;
-  readonly synced: (path: string) => void;
 }
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = constants;
 /** Windows has no such flags. */
 const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
-const syncFlags = (constants.O_SYNC ?? 0x101000) | (constants.O_DSYNC ?? 0);
+const { O_SYNC = 0x101000, O_DSYNC = 0x1000 } = constants;
 const flagsOfLetters: Readonly<Record<string, number>> = {
   r: O_RDONLY,
   w: O_WRONLY | O_CREAT | O_TRUNC,
   a: O_WRONLY | O_CREAT | O_APPEND,
   x: O_EXCL,
-  s: syncFlags,
+  s: O_SYNC,
   '+': O_RDWR,
 };
 const standardStreams = ['/dev/null', '/dev/stdout', '/dev/stderr'];
 const umask = 0o022;
+const fileBytesMax = 256 * 1024 * 1024;
 
 export class Descriptors {
   readonly #files: ContainerFiles;
@@ -51,17 +53,18 @@ export class Descriptors {
     if (flags & O_DIRECTORY && found.node.type !== 'folder') throw new Errno('ENOTDIR');
     if (flags & (O_WRONLY | O_RDWR)) {
       const file = fileOf(found);
-      const volume = writable(found);
-      if (flags & O_TRUNC) volume.truncate(file, found.path, 0);
+      writable(found);
+      if (flags & O_TRUNC && !mustCreate) this.#files.calls.truncate(file, 0);
     }
     this.#last += 1;
-    this.#open.set(this.#last, { flags, position: 0, ...found });
+    this.#open.set(this.#last, { flags, position: 0, failedSyncs: found.volume.failedSyncsOf(found.node), ...found });
     return this.#last;
   }
 
   at(descriptor: number): OpenFile {
     const open = this.#open.get(descriptor);
     if (open === undefined) throw new Errno('EBADF');
+    this.#files.calls.observe(open.volume, open.node);
     return open;
   }
 
@@ -73,37 +76,44 @@ export class Descriptors {
   read(descriptor: number, length: number, position: number | null): Uint8Array {
     const open = this.at(descriptor);
     if (open.flags & O_WRONLY) throw new Errno('EBADF');
-    const { bytes, size } = fileOf(open);
+    const { bytes, size } = fileOf(open).node;
     const from = position ?? open.position;
     const read = bytes.subarray(from, Math.min(size, from + length));
     if (position === null) open.position += read.length;
     return read;
   }
 
+  /** Returns the number of bytes that were written, which is less than all if the disk is full. */
   write(descriptor: number, bytes: Uint8Array, position: number | null): number {
     const open = this.#writing(descriptor, 'EBADF');
     const stream = standardStreams.indexOf(open.path);
     if (stream > 0) this.#listener.output(stream === 1 ? 'stdout' : 'stderr', bytes);
     if (stream >= 0 || bytes.length === 0) return bytes.length;
     const file = fileOf(open);
-    const at = open.flags & O_APPEND ? file.size : (position ?? open.position);
+    const at = open.flags & O_APPEND ? file.node.size : (position ?? open.position);
     if (at + bytes.length > fileBytesMax) throw new Errno('EFBIG');
-    open.volume.write(file, open.path, at, bytes);
-    if (position === null) open.position = at + bytes.length;
-    if (open.flags & syncFlags) this.sync(descriptor);
-    return bytes.length;
+    const change = this.#files.calls.write(file, at, bytes);
+    if (!change?.bytes) throw new Errno('ENOSPC');
+    if (position === null) open.position = at + change.bytes.length;
+    if (open.flags & (O_SYNC | O_DSYNC))
+      this.sync(descriptor, { only: change, isDataOnly: (open.flags & O_SYNC) !== O_SYNC });
+    return change.bytes.length;
   }
 
   truncate(descriptor: number, size: number): void {
     const open = this.#writing(descriptor, 'EINVAL');
     if (size > fileBytesMax) throw new Errno('EFBIG');
-    open.volume.truncate(fileOf(open), open.path, Math.max(0, size));
+    this.#files.calls.truncate(fileOf(open), Math.max(0, size));
   }
 
-  sync(descriptor: number): void {
-    const { volume, node, path } = this.at(descriptor);
-    volume.sync(node);
-    if (!standardStreams.includes(path)) this.#listener.synced(path);
+  /** As in Linux, each descriptor reports a failed sync of its file once, whichever descriptor has caused it. */
+  sync(descriptor: number, options: Omit<SyncOptions, 'fails'> = {}): void {
+    const open = this.at(descriptor);
+    if (standardStreams.includes(open.path)) return;
+    this.#files.calls.sync(open, options);
+    const reported = open.failedSyncs;
+    open.failedSyncs = open.volume.failedSyncsOf(open.node);
+    if (open.failedSyncs > reported) throw new Errno('EIO');
   }
 
   #writing(descriptor: number, code: string): OpenFile {
@@ -113,9 +123,9 @@ export class Descriptors {
   }
 }
 
-function fileOf({ node }: Found): MemoryFile {
-  if (node.type !== 'file') throw new Errno('EISDIR');
-  return node;
+function fileOf(found: Found): Found<FileInode> {
+  if (found.node.type !== 'file') throw new Errno('EISDIR');
+  return found as Found<FileInode>;
 }
 
 function flagsOf(letters: string): number {

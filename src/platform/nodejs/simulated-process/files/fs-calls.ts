@@ -1,7 +1,7 @@
 /** Each call of `node:fs` once, in its synchronous form. The other styles are derived from these. */
 import { constants, type Dirent, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
+import type { Attributes } from '../../../../simulated-os/disk/inode.ts';
 import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
 import type { Descriptors } from './descriptors.ts';
 import {
@@ -23,8 +23,6 @@ import {
 export class FsCalls {
   readonly #files: ContainerFiles;
   readonly #open: Descriptors;
-  readonly #inodes = new WeakMap<MemoryNode, number>();
-  #lastInode = 0;
 
   constructor(files: ContainerFiles, descriptors: Descriptors) {
     this.#files = files;
@@ -67,6 +65,10 @@ export class FsCalls {
     this.#open.sync(descriptor);
   }
 
+  fdatasync(descriptor: number): void {
+    this.#open.sync(descriptor, { isDataOnly: true });
+  }
+
   truncate(target: unknown, size = 0): void {
     this.#using(target, 'r+', (descriptor) => this.#open.truncate(descriptor, size));
   }
@@ -81,7 +83,9 @@ export class FsCalls {
     const { encoding, flag = 'w', mode, flush } = optionsOf(given);
     const bytes = bytesOf(data, encoding);
     const write = (descriptor: number): void => {
-      this.#open.write(descriptor, bytes, null);
+      let written = 0;
+      do written += this.#open.write(descriptor, bytes.subarray(written), null);
+      while (written < bytes.length);
       if (flush) this.fsync(descriptor);
     };
     this.#using(target, flag, write, mode);
@@ -110,20 +114,24 @@ export class FsCalls {
   }
 
   chmod(target: unknown, mode: Mode): void {
-    this.#changing(target).mode = modeOf(mode);
+    this.#change(target, { mode: modeOf(mode) });
   }
 
-  /** All files belong to root. */
-  chown(target: unknown): void {
-    this.#changing(target);
+  /** An ID of -1 stays as it is. */
+  chown(target: unknown, uid: number, gid: number): void {
+    this.#change(target, { ...(uid !== -1 && { uid }), ...(gid !== -1 && { gid }) });
   }
 
-  utimes(target: unknown, _accessed: unknown, modified: Time): void {
-    this.#changing(target).modifiedAtMs = millisecondsOf(modified);
+  lchown(path: unknown, uid: number, gid: number): void {
+    this.#change(path, { ...(uid !== -1 && { uid }), ...(gid !== -1 && { gid }) }, false);
   }
 
-  lutimes(path: unknown, _accessed: unknown, modified: Time): void {
-    this.#changing(path, false).modifiedAtMs = millisecondsOf(modified);
+  utimes(target: unknown, accessed: Time, modified: Time): void {
+    this.#change(target, { accessedAtMs: millisecondsOf(accessed), modifiedAtMs: millisecondsOf(modified) });
+  }
+
+  lutimes(path: unknown, accessed: Time, modified: Time): void {
+    this.#change(path, { accessedAtMs: millisecondsOf(accessed), modifiedAtMs: millisecondsOf(modified) }, false);
   }
 
   /** With `recursive`, returns the first folder that it has created. */
@@ -207,14 +215,7 @@ export class FsCalls {
 
   symlink(target: unknown, path: unknown): void {
     const at = this.#files.locate(pathOf(path), false);
-    const { store } = at.folder;
-    this.#files.add(at, {
-      type: 'link',
-      store,
-      target: pathOf(target),
-      mode: 0o777,
-      modifiedAtMs: this.#files.wallMs(),
-    });
+    this.#files.add(at, at.folder.device.newLink(this.#files.calls.wallMs(), pathOf(target)));
   }
 
   readlink(path: unknown, options?: unknown): string | Buffer {
@@ -241,19 +242,16 @@ export class FsCalls {
     }
   }
 
-  #changing(target: unknown, follows = true): MemoryNode {
+  #change(target: unknown, attributes: Partial<Attributes>, follows = true): void {
     const found = this.#find(target, follows);
     writable(found);
-    return found.node;
+    this.#files.calls.setAttributes(found, attributes);
   }
 
   #stats(target: unknown, given: unknown, follows: boolean): Stats | undefined {
     const options = optionsOf(given);
     if (options.throwIfNoEntry === false && !this.#exists(target, follows)) return undefined;
-    const { node } = this.#find(target, follows);
-    const inode = this.#inodes.get(node) ?? ++this.#lastInode;
-    this.#inodes.set(node, inode);
-    return statsOf(node, inode, options);
+    return statsOf(this.#find(target, follows).node, options);
   }
 
   #using<Result>(target: unknown, flag: string | number, use: (descriptor: number) => Result, mode?: Mode): Result {

@@ -11,22 +11,23 @@ import { FsCalls } from './fs-calls.ts';
 import { bytesOf, fsError, isPath, optionsOf, pathOf } from './fs-values.ts';
 
 type AsyncCall = (...args: unknown[]) => Promise<unknown>;
+type NamedCall = (name: string, ...args: unknown[]) => Promise<unknown>;
 type Name = keyof FsCalls;
 
 export interface FsTiming {
-  /** Resolves after the time that a call takes. */
-  readonly wait: (isSync: boolean) => Promise<void>;
+  /** Resolves when a thread of libuv's pool takes up a call. */
+  readonly wait: () => Promise<void>;
+  /** Makes system calls on such a thread, and settles when they have returned. */
+  readonly inPool: <Result>(run: () => Result) => Promise<Result>;
   /** Throws if the process has died, because its last synchronous code still runs. */
   readonly assertAlive: () => void;
 }
 
 const aliases: Readonly<Record<string, Name>> = {
   fstat: 'stat',
-  fdatasync: 'fsync',
   ftruncate: 'truncate',
   fchmod: 'chmod',
   fchown: 'chown',
-  lchown: 'chown',
   futimes: 'utimes',
 };
 const names = [...Object.getOwnPropertyNames(FsCalls.prototype).slice(1), ...Object.keys(aliases)];
@@ -62,7 +63,7 @@ export function fsModule(calls: FsCalls, timing: FsTiming): typeof fs {
   const own = module as unknown as typeof fs;
   for (const realpath of [own.realpath, own.realpathSync]) Object.assign(realpath, { native: realpath });
   promises['open'] = async (...args: unknown[]) => new FileHandle((await call('open', ...args)) as number, call, own);
-  const { cp, cpSync } = copyFunctions(own, () => timing.wait(false));
+  const { cp, cpSync } = copyFunctions(own, timing.wait);
   Object.assign(module, { cp: withCallback(cp, 'cp'), cpSync });
   promises['cp'] = cp;
   const existsSync = (path: unknown): boolean =>
@@ -101,24 +102,26 @@ function synchronous(calls: FsCalls, name: string, { assertAlive }: FsTiming): C
   };
 }
 
-/** A call takes effect at its end, so a kill before that leaves nothing of it. */
-function asynchronous(now: Callback, name: string, { wait }: FsTiming): AsyncCall {
+/** A call waits for a thread, so a kill before that leaves nothing of it. */
+function asynchronous(now: Callback, name: string, { wait, inPool }: FsTiming): AsyncCall {
   return async (target, ...args) => {
     // A logger leaves this write to libuv, which has done it by the time the process exits.
     const isLog = name === 'write' && (target === 1 || target === 2);
-    if (!isLog) await wait(name.endsWith('sync'));
+    // A sync need not cover what is written after it was asked for.
+    const beginsAtOnce = isLog || name.endsWith('sync');
+    if (!beginsAtOnce) await wait();
     if (name === 'readFile') optionsOf(args[0]).signal?.throwIfAborted();
     if (name === 'read' && !ArrayBuffer.isView(args[0]))
       args.unshift((args[0] as { readonly buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(16_384));
-    const result = now(target, ...args);
-    if (isLog) await wait(false);
+    const result = await inPool(() => now(target, ...args));
+    if (beginsAtOnce) await wait();
     const [count, buffer = ''] = transfers[name] ?? [];
     return count === undefined ? result : { [count]: result, [buffer]: args[0] };
   };
 }
 
 /** As in Node.js, the file is empty between its opening and the write. */
-function writingInSteps(call: (name: string, ...args: unknown[]) => Promise<unknown>, name: string): AsyncCall {
+function writingInSteps(call: NamedCall, name: string): AsyncCall {
   return async (target, data, given) => {
     const { encoding, flag = name[0], mode, flush, signal } = optionsOf(given);
     const isStream =
@@ -127,12 +130,17 @@ function writingInSteps(call: (name: string, ...args: unknown[]) => Promise<unkn
     signal?.throwIfAborted();
     const descriptor = isPath(target) ? await call('open', target, flag, mode) : target;
     try {
-      for await (const chunk of chunks) await call('write', descriptor, bytesOf(chunk, encoding));
+      for await (const chunk of chunks) await writeAll(call, descriptor, bytesOf(chunk, encoding));
       if (flush) await call('fsync', descriptor);
     } finally {
       if (descriptor !== target) await call('close', descriptor);
     }
   };
+}
+
+async function writeAll(call: NamedCall, descriptor: unknown, bytes: Buffer): Promise<void> {
+  const { bytesWritten } = (await call('write', descriptor, bytes)) as { readonly bytesWritten: number };
+  if (bytesWritten < bytes.length) await writeAll(call, descriptor, bytes.subarray(bytesWritten));
 }
 
 function withCallback(later: AsyncCall, name: string): Callback {

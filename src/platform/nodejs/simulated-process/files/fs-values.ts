@@ -2,7 +2,7 @@
 import fs, { type Dirent, type Stats } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { getSystemErrorMap, inspect } from 'node:util';
-import type { MemoryNode } from '../../../../programs/shell/memory-tree.ts';
+import { type Inode, linkCountOf } from '../../../../simulated-os/disk/inode.ts';
 import { errorNumber } from '../../sockets/socket-handles.ts';
 
 export type Mode = number | string;
@@ -77,27 +77,33 @@ export function positionOf(given: unknown): number | null {
   return (typeof given === 'number' || typeof given === 'bigint') && given >= 0 ? Number(given) : null;
 }
 
-export function statsOf(node: MemoryNode, ino: number, { bigint }: FsOptions): Stats {
+export function statsOf(node: Inode, { bigint }: FsOptions): Stats {
   const size = node.type === 'folder' ? 4_096 : node.type === 'file' ? node.size : node.target.length;
   const mode = typeBits[node.type] | node.mode;
   const numbers = {
-    dev: 1,
+    dev: node.device.number,
     mode,
-    nlink: 1,
-    uid: 0,
-    gid: 0,
+    nlink: linkCountOf(node),
+    uid: node.uid,
+    gid: node.gid,
     rdev: 0,
     blksize: 4_096,
-    ino,
+    ino: node.number,
     size,
     blocks: Math.ceil(size / 512),
   };
   const stats: Record<string, unknown> = {};
   const convert = (value: number): unknown => (bigint ? BigInt(Math.floor(value)) : value);
   for (const [name, value] of Object.entries(numbers)) stats[name] = convert(value);
-  for (const time of ['atime', 'mtime', 'ctime', 'birthtime']) {
-    Object.assign(stats, { [time]: new Date(node.modifiedAtMs), [`${time}Ms`]: convert(node.modifiedAtMs) });
-    if (bigint) stats[`${time}Ns`] = BigInt(Math.floor(node.modifiedAtMs * 1_000)) * 1_000n;
+  const times = {
+    atime: node.accessedAtMs,
+    mtime: node.modifiedAtMs,
+    ctime: node.changedAtMs,
+    birthtime: node.createdAtMs,
+  };
+  for (const [time, atMs] of Object.entries(times)) {
+    Object.assign(stats, { [time]: new Date(atMs), [`${time}Ms`]: convert(atMs) });
+    if (bigint) stats[`${time}Ns`] = BigInt(Math.floor(atMs * 1_000)) * 1_000n;
   }
   // The methods compute with numbers.
   const methods = Object.assign(Object.create(fs.Stats.prototype), { mode });
@@ -105,7 +111,7 @@ export function statsOf(node: MemoryNode, ino: number, { bigint }: FsOptions): S
   return Object.setPrototypeOf(stats, methods);
 }
 
-export function entryOf(name: string | Buffer, { type }: MemoryNode, parent: string): Dirent {
+export function entryOf(name: string | Buffer, { type }: Inode, parent: string): Dirent {
   return Reflect.construct(fs.Dirent, [name, entryTypes[type], parent]);
 }
 

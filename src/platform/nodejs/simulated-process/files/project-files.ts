@@ -5,25 +5,18 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
-import {
-  addFile,
-  addFolder,
-  type MemoryFile,
-  type MemoryFolder,
-  type MemoryNode,
-  writeAt,
-} from '../../../../programs/shell/memory-tree.ts';
+import { addFile, addFolder, type FolderInode, type Inode, writeAt } from '../../../../simulated-os/disk/inode.ts';
 import { isWithin, packageFolderOf } from '../../project-paths.ts';
 import { unscoped } from '../../scopes/scope.ts';
 
 export class ProjectFiles {
-  readonly #root: MemoryFolder;
+  readonly #root: FolderInode;
   readonly #project: string;
-  readonly #unread = new WeakMap<MemoryNode, string>();
-  readonly #copies = new WeakSet<MemoryNode>();
+  readonly #unread = new WeakMap<Inode, string>();
+  readonly #copies = new WeakSet<Inode>();
   readonly #shown = new Set<string>();
 
-  constructor(root: MemoryFolder, project: string) {
+  constructor(root: FolderInode, project: string) {
     this.#root = root;
     this.#project = project;
     this.#show(project);
@@ -40,7 +33,7 @@ export class ProjectFiles {
     if (file !== undefined) this.#copy(file, path);
   }
 
-  isUnchanged(node: MemoryNode): boolean {
+  isUnchanged(node: Inode): boolean {
     return this.#copies.has(node) && node.modifiedAtMs === 0;
   }
 
@@ -52,11 +45,11 @@ export class ProjectFiles {
   }
 
   /** Must be called with each node before it is used. */
-  load(node: MemoryNode): void {
+  load(node: Inode): void {
     const path = this.#unread.get(node);
     if (path === undefined) return;
     this.#unread.delete(node);
-    if (node.type === 'file') writeAt(node, 0, readFileSync(path), 0);
+    if (node.type === 'file') writeAt(node, 0, readFileSync(path));
     else if (node.type === 'folder') unscoped(() => this.#list(node, path));
   }
 
@@ -65,12 +58,12 @@ export class ProjectFiles {
     if (existsSync(path)) this.#unread.set(makeFolders(this.#root, partsOf(path)), path);
   }
 
-  #copy(node: MemoryNode, path: string): void {
+  #copy(node: Inode, path: string): void {
     this.#unread.set(node, path);
     this.#copies.add(node);
   }
 
-  #list(folder: MemoryFolder, parent: string): void {
+  #list(folder: FolderInode, parent: string): void {
     const isPrivate = privateFiles();
     for (const entry of readdirSync(parent, { withFileTypes: true })) {
       const { name } = entry;
@@ -109,16 +102,16 @@ export function partsOf(path: string): string[] {
 }
 
 /** Returns the folder at a path, and creates what is missing. */
-export function makeFolders(root: MemoryFolder, parts: readonly string[]): MemoryFolder {
+export function makeFolders(root: FolderInode, parts: readonly string[]): FolderInode {
   return parts.reduce((folder, name) => {
     const child = folder.children.get(name);
-    return child?.type === 'folder' ? child : (addFolder(folder, name, root.modifiedAtMs) as MemoryFolder);
+    return child?.type === 'folder' ? child : addFolder(folder, name, root.modifiedAtMs);
   }, root);
 }
 
 /** Writes a file of the kubelet, which is durable at once. */
-export function putFile(root: MemoryFolder, path: string, bytes: Uint8Array, nowMs: number, mode?: number): void {
+export function putFile(root: FolderInode, path: string, bytes: Uint8Array, nowMs: number, mode?: number): void {
   const parts = partsOf(path);
   const name = parts.pop() ?? '';
-  writeAt(addFile(makeFolders(root, parts), name, nowMs, mode) as MemoryFile, 0, bytes, nowMs);
+  writeAt(addFile(makeFolders(root, parts), name, nowMs, mode), 0, bytes);
 }

@@ -3,15 +3,15 @@
  * of the volume is a link through that one. Models kubernetes pkg/volume/util/atomic_writer.go.
  */
 import type { VolumeContent } from '../../../../kubernetes/ports/programs-port.ts';
-import { addLink, type MemoryFolder, type MemoryNode } from '../../../../programs/shell/memory-tree.ts';
+import { addLink, type FolderInode, type Inode } from '../../../../simulated-os/disk/inode.ts';
 import { makeFolders, partsOf, putFile } from './project-files.ts';
 
 type Files = Extract<VolumeContent, { readonly type: 'files' }>['files'];
 
 const dataLink = '..data';
-const written = new WeakMap<MemoryFolder, { readonly files: Files; readonly count: number }>();
+const written = new WeakMap<FolderInode, { readonly files: Files; readonly count: number }>();
 
-export function projectFiles(root: MemoryFolder, files: Files, nowMs: number): void {
+export function projectFiles(root: FolderInode, files: Files, nowMs: number): void {
   const last = written.get(root);
   if (last !== undefined && areSame(last.files, files)) return;
   const count = (last?.count ?? 0) + 1;
@@ -27,8 +27,8 @@ export function projectFiles(root: MemoryFolder, files: Files, nowMs: number): v
 }
 
 /** Returns the folder that has the current files of a volume. A `subPath` stays with it, and so sees no update. */
-export function currentFolderOf(root: MemoryFolder): MemoryFolder {
-  const link: MemoryNode | undefined = written.has(root) ? root.children.get(dataLink) : undefined;
+export function currentFolderOf(root: FolderInode): FolderInode {
+  const link: Inode | undefined = written.has(root) ? root.children.get(dataLink) : undefined;
   return link?.type === 'link' ? makeFolders(root, [link.target]) : root;
 }
 
