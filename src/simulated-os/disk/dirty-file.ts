@@ -29,6 +29,10 @@ export class DirtyFile {
   readonly file: FileInode;
   /** The latest change, even if that is on the disk. */
   latest: DataChange;
+  /** ext4 would have written what was appended before this sequence number. See power-failure.ts. */
+  orderedBefore = 0;
+  /** The last change before a descriptor that had emptied the file was closed. */
+  lastOfRewrite: DataChange | undefined;
   #changes: DataChange[] = [];
   /** The pages whose writeback has failed, with what the disk has in their place. */
   readonly #failedPages = new Map<number, { readonly bytes: Uint8Array; readonly change: DataChange }>();

@@ -5,7 +5,8 @@
  * - One journal has the changes of names, attributes and sizes, so a crash keeps a prefix of them. Each sync that
  *   commits it covers all earlier ones, and it is committed every five seconds.
  * - Appended data is written before the size that shows it.
- * - The data of a file is written before a rename with which it replaces another file.
+ * - The data of a file is written before a rename with which it replaces another file. That of a file which was
+ *   emptied and rewritten is written with the first commit after it was closed.
  *
  * See table 1 of Pillai et al., "All File Systems Are Not Created Equal" (OSDI 2014), and ext4(5).
  */
@@ -53,10 +54,10 @@ export function drawSurvivors({ metadata, files, committed }: Unsynced, random: 
     const countTo = (isLast: (change: DataChange) => boolean): number => changes.findLastIndex(isLast) + 1;
     const synced = countTo(({ isSynced }) => isSynced);
     if (!isExt4) return drawData(dirty, random.integer(synced, changes.length), { isExt4, mayGrow: true }, random);
-    const renamedAt = replacedAt(dirty, kept);
+    const ordered = orderedBefore(dirty, kept);
     const min = Math.max(
       synced,
-      countTo(({ sequence, bytes }) => sequence < renamedAt || (bytes === null && sequence <= journalEnd)),
+      countTo(({ sequence, bytes }) => sequence < ordered || (bytes === null && sequence <= journalEnd)),
     );
     const max = Math.max(
       min,
@@ -109,9 +110,10 @@ function drawVersions({ changes }: DirtyFile, random: Random): Map<number, numbe
   return versions;
 }
 
-/** Returns the sequence number of the last of these renames with which a file has replaced another one, or 0. */
-function replacedAt({ file }: DirtyFile, metadata: readonly MetadataChange[]): number {
-  return metadata.findLast(({ replacement }) => replacement === file)?.sequence ?? 0;
+/** Returns the sequence number before which ext4 has written the appended data of a file, if these changes survive. */
+function orderedBefore(dirty: DirtyFile, metadata: readonly MetadataChange[]): number {
+  const rename = metadata.findLast(({ replacement }) => replacement === dirty.file);
+  return Math.max(dirty.orderedBefore, rename?.sequence ?? 0);
 }
 
 export interface Aftermath {
@@ -130,11 +132,11 @@ export function describeLosses({ kept, lost, damages, journalEnd }: Aftermath): 
     lossOf(same, '', !same.some(({ sequence }) => sequence <= journalEnd)),
   );
   const ofData = [...damages].flatMap(([dirty, all]) => {
-    const renamedAt = replacedAt(dirty, kept);
+    const ordered = orderedBefore(dirty, kept);
     const isPrevented = ({ isHole, change: { sequence, bytes, sizeBefore, sizeAfter } }: Damage): boolean =>
       isHole ||
       (bytes === null && sequence <= journalEnd) ||
-      (sequence < renamedAt && sizeAfter > Math.max(sizeBefore, dirty.file.size));
+      (sequence < ordered && sizeAfter > Math.max(sizeBefore, dirty.file.size));
     const changes = [...new Set(all.map(({ change }) => change))];
     const [first] = all;
     const sectors = unitsOf(first?.change.at ?? 0, first?.change.bytes?.length ?? 0, sectorBytes);

@@ -35,6 +35,6 @@ function tear(dirty: DirtyFile, zerosChance: number, random: Random): DataOutcom
   return {
     sizeVersion: changes.filter(({ sizeAfter }) => sizeAfter <= size).length,
     size,
-    versionOf: (sector) => (sector < unwrittenFrom ? changes.length : 0),
+    versionOf: (sector) => (sector < unwrittenFrom ? Infinity : 0),
   };
 }

@@ -134,6 +134,12 @@ export class Volume {
     return { end };
   }
 
+  /** Notes that a descriptor which had emptied a file was closed. That makes nothing durable, except on ext4. */
+  endRewrite(file: Inode): void {
+    const dirty = this.#dirty.get(file);
+    if (dirty !== undefined) dirty.lastOfRewrite = dirty.latest;
+  }
+
   /** Returns the size that a file had at its last sync. */
   syncedSizeOf(file: FileInode): number {
     return this.#dirty.get(file)?.sizeAt(0) ?? file.size;
@@ -165,9 +171,7 @@ export class Volume {
     this.#writeBackExpired();
     const metadata = this.#journal.changes.filter(({ caller }) => caller.machine === machine);
     const files = [...this.#dirty.values()].filter(({ latest }) => latest.caller.machine === machine);
-    const journaled = [...metadata, ...files.flatMap(({ changes }) => changes.filter(({ bytes }) => bytes === null))];
-    const old = journaled.filter(({ returnedAtMs }) => returnedAtMs <= this.#nowMs() - ext4CommitMs);
-    const committed = lastOf(old, this.#committed);
+    const committed = this.#commitByTime(metadata, files);
     const survivors = choose({ metadata, files, committed });
     const durable = this.#journal.withDependencies(survivors.metadata);
     const kept = metadata.filter((change) => durable.has(change));
@@ -236,6 +240,19 @@ export class Volume {
     return lastOf([...resizes, ...this.#journal.coveredBy(inode, this.#sequence, true)], 0);
   }
 
+  /** Returns up to which change ext4 has committed its journal by now, and notes the data that this has written. */
+  #commitByTime(metadata: readonly MetadataChange[], files: readonly DirtyFile[]): number {
+    const isOld = ({ returnedAtMs }: Change): boolean => returnedAtMs <= this.#nowMs() - ext4CommitMs;
+    const truncations = files.flatMap(({ changes }) => changes.filter(({ bytes }) => bytes === null));
+    const rewrites = files.flatMap(({ lastOfRewrite }) => lastOfRewrite ?? []);
+    const committed = lastOf([...metadata, ...truncations, ...rewrites].filter(isOld), this.#committed);
+    for (const dirty of files) {
+      const { sequence = Infinity } = dirty.lastOfRewrite ?? {};
+      if (sequence <= committed) dirty.orderedBefore = Math.max(dirty.orderedBefore, sequence + 1);
+    }
+    return committed;
+  }
+
   #writeBackExpired(): void {
     const nowMs = this.#nowMs();
     this.#writtenBackAtMs = nowMs;
@@ -251,6 +268,10 @@ export class Volume {
   }
 
   #makeDurable(changes: ReadonlySet<MetadataChange>): void {
+    for (const { replacement, sequence } of changes) {
+      const dirty = replacement && this.#dirty.get(replacement);
+      if (dirty !== undefined) dirty.orderedBefore = Math.max(dirty.orderedBefore, sequence);
+    }
     this.#journal.remove(new Set([...changes].filter(({ returnedAtMs }) => returnedAtMs < Infinity)));
     // No crash can bring back a file whose last name is gone from the disk, so its data no longer matters.
     for (const inode of [...changes].flatMap(({ inodes }) => inodes)) {

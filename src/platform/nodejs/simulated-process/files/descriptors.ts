@@ -6,6 +6,7 @@ import { type ContainerFiles, Errno, type Found, writable } from './container-fi
 
 interface OpenFile extends Found {
   readonly flags: number;
+  readonly hasTruncated: boolean;
   position: number;
   /** The failed syncs of its file that it has reported, or that came before it was opened. */
   failedSyncs: number;
@@ -51,13 +52,20 @@ export class Descriptors {
     const mustCreate = isExclusive || (flags & O_CREAT && located.node === undefined);
     const found = mustCreate ? this.#files.createFile(located, mode & ~umask) : this.#files.find(path);
     if (flags & O_DIRECTORY && found.node.type !== 'folder') throw new Errno('ENOTDIR');
+    const hasTruncated = Boolean(flags & (O_WRONLY | O_RDWR) && flags & O_TRUNC && !mustCreate);
     if (flags & (O_WRONLY | O_RDWR)) {
       const file = fileOf(found);
       writable(found);
-      if (flags & O_TRUNC && !mustCreate) this.#files.calls.truncate(file, 0);
+      if (hasTruncated) this.#files.calls.truncate(file, 0);
     }
     this.#last += 1;
-    this.#open.set(this.#last, { flags, position: 0, failedSyncs: found.volume.failedSyncsOf(found.node), ...found });
+    this.#open.set(this.#last, {
+      flags,
+      hasTruncated,
+      position: 0,
+      failedSyncs: found.volume.failedSyncsOf(found.node),
+      ...found,
+    });
     return this.#last;
   }
 
@@ -69,7 +77,9 @@ export class Descriptors {
   }
 
   close(descriptor: number): void {
-    if (!this.#open.delete(descriptor)) throw new Errno('EBADF');
+    const { volume, node, hasTruncated } = this.at(descriptor);
+    this.#open.delete(descriptor);
+    if (hasTruncated) volume.endRewrite(node);
   }
 
   /** Returns a view of the file. With `position` null, the call begins where the last one has ended. */
