@@ -93,6 +93,19 @@ test('the deletion of a pod syncs a claim but no host path, and a power failure 
   expect(await logAfter(5_000)).toBe('true false 0');
 });
 
+test('an inode has its links, its owner and its four times', async () => {
+  const { run, logAfter } = await start({
+    app: `fs.writeFileSync('a', ''); fs.mkdirSync('d/e', { recursive: true });
+      await new Promise((resolve) => setTimeout(resolve, 1_000));
+      fs.linkSync('a', 'b'); fs.chownSync('b', 7, -1); fs.utimesSync('b', 1, 2);
+      const { nlink, uid, gid, atimeMs, mtimeMs, ctimeMs, birthtimeMs } = fs.statSync('a');
+      console.log(nlink, fs.statSync('d').nlink, uid, gid, atimeMs, mtimeMs, Math.round((ctimeMs - birthtimeMs) / 1_000));
+      stay();`,
+  });
+  await run('app');
+  expect(await logAfter(1_500)).toBe('2 3 7 0 1000 2000 1');
+});
+
 test('disk faults and clock faults reach the volumes of a node or a pod', async () => {
   const { cluster, run, logAfter } = await start({
     app: `const attempt = (call) => { try { call(); return 'ok'; } catch ({ code }) { return code; } };
