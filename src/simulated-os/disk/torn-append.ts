@@ -18,8 +18,8 @@ export function drawTornAppends(
   const files = [...folder.children.values()].flatMap((inode) => unsynced.files.filter(({ file }) => file === inode));
   const outcomes = new Map(files.map((dirty) => [dirty, tear(dirty, zerosChance, random)]));
   const deletions = unsynced.metadata.filter(({ operation }) => operation.type === 'delete');
-  const undone = deletions.slice(random.integer(0, deletions.length));
-  return { metadata: unsynced.metadata.filter((change) => !undone.includes(change)), files: outcomes };
+  const undone = new Set(deletions.slice(random.integer(0, deletions.length)));
+  return { metadata: unsynced.metadata.filter((change) => !undone.has(change)), files: outcomes };
 }
 
 /** With `zerosChance`, the last sectors are zeros, because some file systems extend a file before they write it. */

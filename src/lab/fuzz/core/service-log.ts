@@ -27,7 +27,7 @@ export interface Services {
 }
 
 const requestsMax = 100;
-const aimedFileOperations = ['write', 'rename', 'sync'];
+const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync']);
 
 export class ServiceLog {
   readonly #nodes = new Map<string, string>();
@@ -59,7 +59,7 @@ export class ServiceLog {
     const name = nameOfTraffic(traffic);
     if (sender === null || name === null) return;
     // A crash before these shows a file that is half rewritten, or not yet durable.
-    if (isFileOperation(traffic) && !aimedFileOperations.includes(traffic.head)) return;
+    if (isFileOperation(traffic) && !aimedFileOperations.has(traffic.head)) return;
     const isToPod = this.#nodes.has(to);
     this.#usesApi ||= to.endsWith('/gateway');
     const isToEtcd = name.startsWith('etcd ');

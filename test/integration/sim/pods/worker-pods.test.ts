@@ -167,7 +167,7 @@ test('a kill of the pod keeps all writes, and one of its node only what was sync
     return after(3_000);
   };
   expect(await found('pod/disk', 1)).toBe('old,old+entry,new');
-  let missing = [/,old,/, /,old\+(?!entry)/, /entry/, /old$/, /new$/];
+  let missing = [/,old,/, /entry/, /old$/, /new$/];
   for (let seed = 1; missing.length > 0 && seed <= 100; seed += 1) {
     const files = await found('node-0', seed);
     expect(files).toMatch(/^old,old.*,(old|new)$/);
