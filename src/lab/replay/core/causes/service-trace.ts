@@ -25,7 +25,8 @@ const processEvents: ReadonlySet<string> = new Set(['starts', 'exits']);
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);
 const ext4Remark =
-  'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. POSIX allows it.';
+  'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. ' +
+  'POSIX allows it, and other losses of the unsynced data may cause the same failure on ext4.';
 
 /** Returns null if no pod has done anything. */
 export function explainService(record: RunRecord, violation: RunViolation, end: number): Explanation | null {
