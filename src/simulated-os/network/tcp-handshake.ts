@@ -1,4 +1,5 @@
 /** The opening of a TCP connection. A SYN without an answer is sent again, with the backoff of Linux. */
+import { backoffMs } from '../../base/backoff.ts';
 import type { Network, NetworkHost } from './network.ts';
 
 export interface Handshake {
@@ -23,7 +24,7 @@ export function sendSyn(network: Network, handshake: Handshake, retries = 0): vo
   const server = handshake.server();
   if (isCancelled()) return;
   if (server === undefined) return network.sendSegment(client, client, () => failed('EHOSTUNREACH'));
-  const dueMs = nowMs() + firstTimeoutMs * 2 ** retries;
+  const dueMs = nowMs() + backoffMs(retries, firstTimeoutMs, Infinity);
   const retry = (): void =>
     schedule(Math.max(0, dueMs - nowMs()), () =>
       retries === retriesMax ? failed('ETIMEDOUT') : sendSyn(network, handshake, retries + 1),

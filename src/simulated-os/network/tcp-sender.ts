@@ -7,6 +7,7 @@
  * for each segment.
  */
 import { assert } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import type { SocketEventBody } from '../../kubernetes/ports/simulated-pods.ts';
 import { retransmissionMaxMs, retransmissionMinMs } from '../../node/network/packet-times.ts';
 import type { Network, NetworkHost } from './network.ts';
@@ -124,7 +125,7 @@ export class TcpSender {
   #noteLoss({ sequence }: Segment, sentMs: number): void {
     if (this.#timer !== null || this.#countUpTo(sequence) === 0 || this.#from.down !== undefined) return;
     const { nowMs, schedule } = this.#network.world;
-    const timeoutMs = Math.min(retransmissionMinMs * 2 ** this.#retries, retransmissionMaxMs);
+    const timeoutMs = backoffMs(this.#retries, retransmissionMinMs, retransmissionMaxMs);
     const timer = {};
     this.#timer = timer;
     schedule(Math.max(0, sentMs + timeoutMs - nowMs()), () => this.#timer === timer && this.#onTimeout());
