@@ -89,6 +89,8 @@ export const faultTable: Readonly<Record<FaultName, Row>> = {
   delayWatches: { fields: { by: '100ms' }, hits: withServer },
   compact: { subject: 'history', hits: ['master'] },
   deletePods: { subject: 'every pod', hits: ['master'] },
+  rollout: { subject: 'deployment/missing', hits: [] },
+  drain: { hits: ['node'] },
   upgrade: { fields: { version: '1.33' }, hits: masters },
   addMasters: { subject: 1, hits: ['master'] },
   removeMasters: { hits: [...masters, 'down'] },

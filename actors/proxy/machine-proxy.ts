@@ -38,6 +38,7 @@ import { tell } from '../../src/runtime/actor/messages.ts';
 import { dialer$ } from './dialer.ts';
 import { podStates$, tunnels$ } from './distant-pods.ts';
 import { type KnownNodes, watchNodeNames, watchNodes } from './known-nodes.ts';
+import { withLateRemovals } from './late-removals.ts';
 import { finderOf, listen$ } from './listeners.ts';
 import type { Connect, ServiceWatch } from './service-watch.ts';
 
@@ -73,6 +74,7 @@ export function machineProxy(
       const hasOthers = Object.keys(present.pods).length > 0;
       return watch.routes$(ofMachine, hasOthers ? pods$ : of([]));
     }),
+    withLateRemovals(context),
   );
   const serviceAt = finderOf(watch, ofMachine, location);
   const silent$ = watch.states$.pipe(mergeMap((states) => states.flatMap(silentAddresses)));

@@ -43,6 +43,7 @@ import { tell } from '../../src/runtime/actor/messages.ts';
 import { replies } from '../../src/runtime/actor/serving.ts';
 import { tunnels$ } from './distant-pods.ts';
 import { watchNodes } from './known-nodes.ts';
+import { withLateRemovals } from './late-removals.ts';
 import { finderOf, listen$ } from './listeners.ts';
 import { connectionLimits$ } from './policy-watch.ts';
 import type { Connect, RoutesOf, ServiceWatch } from './service-watch.ts';
@@ -81,6 +82,7 @@ export function nodeProxy(
   const ofNode: RoutesOf = (state) => nodeRoutes(state, location);
   const portRoutes$ = tunnelsNow$.pipe(
     switchMap((tunnels) => watch.routes$((state) => withTunnels(ofNode(state), tunnels))),
+    withLateRemovals(context),
   );
   const areThere$ = tells(inputs$, 'nodePorts').pipe(
     map(({ exist }) => exist),
@@ -108,12 +110,16 @@ function programs$(
   inputs$: Observable<ProxyInput>,
   watch: ServiceWatch,
   around$: Observable<Pick<RouteChanges, 'limits' | 'tunnels'>>,
-  { args: proxy, self }: StreamContext<ProxyArgs>,
+  context: StreamContext<ProxyArgs>,
 ): Observable<Effect> {
+  const { args: proxy, self } = context;
   const runtime = runtimeOf(memberOf(self.path));
   const changes$ = watch
     .routes$((state) => podRoutes(state, proxy))
-    .pipe(map((changes) => plainChanges(changes, proxy)));
+    .pipe(
+      withLateRemovals(context),
+      map((changes) => plainChanges(changes, proxy)),
+    );
   // Programs can connect only after their limits and the tunnels are known.
   const reported$ = around$.pipe(
     mergeMap((around, index) => {

@@ -80,6 +80,10 @@ export const shortcutTable = {
     taken: 'If a pod of a Service or of a webhook refuses a connection, the next pod gets it.',
     real: 'The client gets the refusal.',
   },
+  gentleTermination: {
+    taken: 'A deleted pod leaves its Services before it gets SIGTERM, which ends a `worker` without a handler.',
+    real: 'It gets SIGTERM at once, and new connections for up to 1 s. As PID 1, a `worker` ignores it without a handler.',
+  },
 } as const satisfies Record<string, { readonly taken: string; readonly real: string }>;
 
 export type Shortcut = keyof typeof shortcutTable;
@@ -90,6 +94,15 @@ export interface ShortcutSettings {
 }
 
 export const allShortcuts = Object.keys(shortcutTable) as readonly Shortcut[];
+
+/** These hide a failure instead of shortening a wait, so no profile takes them if it simulates a user's service. */
+export const hidingShortcuts: readonly Shortcut[] = [
+  'repeatedWrites',
+  'repeatedReads',
+  'lastingCache',
+  'nextEndpoint',
+  'gentleTermination',
+];
 
 export function hasShortcut({ withoutShortcuts }: ShortcutSettings, name: Shortcut): boolean {
   return withoutShortcuts?.includes(name) !== true;

@@ -6,8 +6,7 @@ import { InvariantError, must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { errorResponse } from '../../control-plane/apiserver/objects/calls/handler-result.ts';
 import { internalError } from '../../kubernetes/api/status-errors.ts';
-import { isWithin, memberOf } from '../../runtime/actor/address.ts';
-import type { ClientLinkFault } from '../../runtime/fabric/client-links.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
 import { isSharedThread } from '../../runtime/fabric/topology.ts';
 import type { DiskFault } from '../../runtime/host/faults/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
@@ -17,16 +16,18 @@ import type { FaultReach } from '../fabric/fault-reach.ts';
 import type { FaultyClients } from '../fabric/faults.ts';
 import { type Faults, wholeCluster } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
-import { ownMember, partitionRules } from '../fabric/partitions.ts';
+import { partitionRules } from '../fabric/partitions.ts';
 import type { PodTarget } from '../fabric/pod-faults.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
-import { type LinkFault, type PlannedAction, sidesText } from './core/actions.ts';
+import { type PlannedAction, sidesText } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
+import { clientLinkFault, type LinksAction, linkRules } from './link-rules.ts';
+import { beginDrain, beginRollout, type Maintenance, type MaintenanceWorld } from './maintenance.ts';
 
 /** The parts of a cluster in which faults are injected and healed. */
-interface World {
+interface World extends MaintenanceWorld {
   readonly faults: Faults;
   readonly clients: FaultyClients;
   readonly held: HeldMembers;
@@ -43,18 +44,21 @@ export interface Injection {
   readonly sides?: string;
   readonly targets: readonly string[];
   readonly heal: Heal;
+  /** Present for a fault that proceeds in steps, and is not over before they are done. */
+  readonly advance?: Maintenance['advance'];
   /** Returns why the fault has no effect on the cluster as it is now, or null. */
   readonly futility?: (reach: FaultReach) => string | null;
   /** What it is meant to do to the programs in pods. Absent if it does not concern them, or always reaches them. */
   readonly onPods?: PodEffect;
 }
 
-export interface InjectorSources {
+export interface InjectorSources extends MaintenanceWorld {
   readonly faults: Faults;
   readonly clients: FaultyClients;
   readonly masters: Pick<Masters, 'add' | 'remove' | 'setVersion' | 'optionsOf'>;
   /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
   readonly membership: (needs: Needs) => Promise<Membership>;
+  readonly nodes: () => readonly string[];
   /** Ends the actors of a master as on SIGTERM. */
   readonly stopGracefully: (name: string) => Promise<void>;
   /** Compacts the store up to its newest revision. */
@@ -63,8 +67,6 @@ export interface InjectorSources {
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random, isGraceful: boolean) => Promise<readonly string[]>;
 }
-
-type LinksAction = Extract<PlannedAction, { type: 'links' }>;
 
 const neutralReason = 'a shift by 0 or a rate of 1 leaves the clock as it is: choose another value';
 const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
@@ -87,8 +89,8 @@ export class FaultInjector {
 
   constructor(sources: InjectorSources) {
     this.#sources = sources;
-    const { faults, masters } = sources;
-    this.#world = { faults, clients: sources.clients, masters, held: new HeldMembers(faults) };
+    const { faults, clients, masters, api, fabric } = sources;
+    this.#world = { faults, clients, api, fabric, masters, held: new HeldMembers(faults) };
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
@@ -101,6 +103,11 @@ export class FaultInjector {
   heal(injection: Injection): Promise<void> {
     this.#futile.delete(injection);
     return injection.heal(this.#world);
+  }
+
+  /** Takes the next step of a fault. Resolves with what is still missing, or null. */
+  async advance({ advance }: Injection, isDue: boolean): Promise<string | null> {
+    return (await advance?.(this.#world, isDue).catch(({ message }: Error) => message)) ?? null;
   }
 
   /** Returns why an active fault has had no effect so far, or null. */
@@ -258,6 +265,14 @@ export class FaultInjector {
         for (const choice of action.pods)
           targets.push(...(await this.#sources.deletePods(choice, random, action.isGraceful === true)));
         return { targets, heal: async () => {} };
+      }
+      case 'rollout':
+        return beginRollout(this.#world, action.controllers, random);
+      case 'drain': {
+        const targets = await this.#choose(action.targets, random);
+        const other = targets.find((name) => !this.#sources.nodes().includes(name));
+        if (other !== undefined) throw new NotInjectedError(`${other} is not a node, so it cannot be drained`);
+        return beginDrain(this.#world, targets);
       }
       case 'upgrade': {
         const targets = await this.#choose(action.targets, random);
@@ -444,37 +459,6 @@ export class FaultInjector {
 
 function isNeutral(action: PlannedAction): boolean {
   return action.type === 'clock' && action.offsetMs === 0 && action.rate === 1;
-}
-
-/** Makes one rule for each link, also for links between two of the targets. */
-function linkRules(
-  targets: readonly string[],
-  others: readonly string[] | null,
-  fault: LinkFault,
-  oneWay: boolean,
-): FaultRule[] {
-  if (others === null) {
-    const except = [ownMember];
-    const out = targets.map((from): FaultRule => ({ from, to: '*', except, ...fault }));
-    const back = targets.map((to): FaultRule => ({ from: '*', to, except: [...except, ...targets], ...fault }));
-    return oneWay ? out : [...out, ...back];
-  }
-  const pairs = targets.flatMap((from) =>
-    others.flatMap((to) => (oneWay ? [`${from} ${to}`] : [`${from} ${to}`, `${to} ${from}`])),
-  );
-  return [...new Set(pairs)].map((pair) => {
-    const [from = '', to = ''] = pair.split(' ');
-    return { from, to, ...fault };
-  });
-}
-
-function clientLinkFault(action: LinksAction, others: readonly string[] | null, random: Random): ClientLinkFault {
-  const { drop, delayMinMs = 0, delayMaxMs = 0 } = action.fault;
-  return (server, isRequest) => {
-    if ((action.oneWay && !isRequest) || others?.some((name) => isWithin(server, name)) === false) return 0;
-    if (drop !== undefined) return random.chance(drop) ? Infinity : 0;
-    return delayMinMs + (delayMaxMs - delayMinMs) * random.fraction();
-  };
 }
 
 function apiServerFaults(

@@ -63,7 +63,7 @@ export interface FaultPlanSources {
   readonly emit: (event: ClusterEvent) => void;
   readonly warn: (message: string) => void;
   readonly assertNotStopped: (call: string) => void;
-  readonly api: Pick<ApiClient, 'list' | 'delete' | 'watch'>;
+  readonly api: Pick<ApiClient, 'get' | 'list' | 'patch' | 'evict' | 'delete' | 'watch'>;
   readonly store: Pick<StoreClient, 'revision' | 'request'>;
 }
 

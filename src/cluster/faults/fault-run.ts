@@ -41,10 +41,16 @@ interface BegunFault {
   readonly untilMs: number | null;
 }
 
+type Outcome = Pick<InjectedFault, 'prevented' | 'healError'>;
+
 /** One time that the anchor of a step has happened. */
 interface Round extends Pick<Occurrence, 'member'> {
   readonly beganMs: number;
 }
+
+const advanceEveryMs = 250;
+/** How long a rollout, or a drain after its duration, may take. */
+const overtimeMinutes = 5;
 
 const notInjected: Injection = { targets: [], heal: async () => {} };
 
@@ -243,17 +249,19 @@ export class FaultRun {
     // The end can come while the fault is still being injected.
     const end$ = new ReplaySubject<Occurrence>(1);
     const listening = (step.until === null ? NEVER : this.#sources.occurrences$(step.until)).subscribe(end$);
-    let outcome: Pick<InjectedFault, 'prevented' | 'healError'> = { prevented: null };
+    let outcome: Outcome = { prevented: null };
     let missed: string | null = null;
     try {
       const { untilMs, ...begun } = known ?? (await this.#begin(step, { name, number, fromMs, random }));
       injection = begun.injection;
       if (injection.onPods !== undefined) missed = await this.#sources.injector.missedBy(step.fault, injection);
-      if (untilMs !== null) {
-        if (!this.#isAborted) outcome = { prevented: await this.#waitForEnd(name, untilMs, end$) };
+      if (untilMs !== null || injection.advance !== undefined) {
+        if (injection.advance !== undefined)
+          outcome = await this.#advanceToEnd(name, injection, untilMs ?? fromMs, end$);
+        else if (!this.#isAborted) outcome = { prevented: await this.#waitForEnd(name, untilMs ?? fromMs, end$) };
         if (this.#heals) {
           if (injection.onPods !== undefined) missed = await this.#sources.injector.missedBy(step.fault, injection);
-          outcome = { prevented: outcome.prevented ?? this.#sources.injector.futilityOf(injection) };
+          outcome = { ...outcome, prevented: outcome.prevented ?? this.#sources.injector.futilityOf(injection) };
           await this.#change(() => this.#sources.injector.heal(injection));
           this.#tell('faultHealed', step, injection);
         }
@@ -264,6 +272,33 @@ export class FaultRun {
     }
     listening.unsubscribe();
     this.#note(step, number, { targets: injection.targets, fromMs, ...outcome, ...(missed !== null && { missed }) });
+  }
+
+  /** Takes the steps of a fault until its duration is over and nothing is missing. */
+  async #advanceToEnd(
+    name: string,
+    injection: Injection,
+    untilMs: number,
+    end$: Observable<Occurrence>,
+  ): Promise<Outcome> {
+    const { fabric, injector } = this.#sources;
+    let dueMs = untilMs;
+    let outcome: Outcome = { prevented: null };
+    const endNow = (prevented: string | null): void => {
+      dueMs = Math.min(dueMs, fabric.trueMs());
+      outcome = { prevented };
+    };
+    end$.pipe(take(1)).subscribe({ next: () => endNow(null), error: ({ message }: Error) => endNow(message) });
+    for (let pauseMs = 0; ; pauseMs = advanceEveryMs) {
+      await this.#wait(`${name} advances`, fabric.trueMs() + pauseMs);
+      if (this.#isAborted) return outcome;
+      // Even the shortest fault takes one step in time.
+      const isDue = pauseMs > 0 && fabric.trueMs() >= dueMs;
+      const missing = await this.#change(() => injector.advance(injection, isDue));
+      if (isDue && missing === null) return outcome;
+      if (fabric.trueMs() > dueMs + overtimeMinutes * 60_000)
+        return { ...outcome, healError: `it was not complete after ${overtimeMinutes} minutes: ${missing}` };
+    }
   }
 
   /** Waits for the end of a fault. Resolves with the error of a trigger that cannot be watched, or with null. */
@@ -317,9 +352,13 @@ export class FaultRun {
     return this.#count - 1;
   }
 
-  #tell(type: 'faultBegan' | 'faultHealed', { fault, forMs }: PlannedStep, { targets, sides }: Injection): void {
+  #tell(
+    type: 'faultBegan' | 'faultHealed',
+    { fault, forMs }: PlannedStep,
+    { targets, sides, advance }: Injection,
+  ): void {
     const { emit, fabric } = this.#sources;
-    const instant = forMs === null && ({ isInstant: true } as const);
+    const instant = forMs === null && advance === undefined && ({ isInstant: true } as const);
     emit({ type, wallMs: fabric.wallMs(), fault, targets, ...instant, ...(sides !== undefined && { sides }) });
   }
 

@@ -57,7 +57,10 @@ export async function findPodsNamed(
   return choice.share === 1 ? pods : takeShare(pods, choice.share, pods.length, random());
 }
 
-async function listPods(api: Pick<ApiClient, 'list'>, { namespace, labels, name }: PodChoice): Promise<readonly Pod[]> {
+export async function listPods(
+  api: Pick<ApiClient, 'list'>,
+  { namespace, labels, name }: PodChoice,
+): Promise<readonly Pod[]> {
   const selector = labels === null ? {} : { selector: formatLabelSelector(labels) };
   const pods = await api.list<Pod>('pods', { namespace, ...selector });
   return pods.filter((pod) => name === undefined || nameOf(pod) === name);

@@ -1,4 +1,5 @@
 /** The timings of a cluster with many nodes. With those of the profile, its masters would only handle heartbeats. */
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { fastKubeletLimits, type KubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
 import { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './timing.ts';
 
@@ -32,8 +33,10 @@ export function forNodeCount(
   };
 }
 
-export function kubeletLimitsOf(name: ProfileName, { heartbeatFactor: factor }: TimingProfile): KubeletLimits {
-  const usual = name === 'fast' ? fastKubeletLimits : kubeletLimits;
+export function kubeletLimitsOf(name: ProfileName, timing: TimingProfile): KubeletLimits {
+  const { heartbeatFactor: factor } = timing;
+  const ofProfile = name === 'fast' ? fastKubeletLimits : kubeletLimits;
+  const usual = hasShortcut(timing, 'gentleTermination') ? ofProfile : { ...ofProfile, endpointDrainMs: 0 };
   if (factor === undefined) return usual;
   return {
     ...usual,

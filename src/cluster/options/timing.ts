@@ -4,7 +4,7 @@
  */
 
 import { argumentProblem, type Check, exactFields, number } from '../../base/argument-checks.ts';
-import { allShortcuts, hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
+import { allShortcuts, hasShortcut, hidingShortcuts, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { barrierTimeoutMs, storeWriteTimeoutMs } from '../../control-plane/apiserver/objects/limits.ts';
 import type { NodeGroupTiming } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
 import type { AutoscalerTiming } from '../../control-plane/controllers/podautoscaler/reconcile.ts';
@@ -207,6 +207,10 @@ export function takeoverMsOf(timing: TimingProfile): number {
   const leaseMs = hasShortcut(timing, 'earlyTakeover') ? 0 : timing.roleLeaseSeconds * 2_000;
   const reconnectMs = hasShortcut(timing, 'instantReconnect') ? 0 : reconnectMsMax;
   return reconnectMs + (timing.startupMs ?? 0) + leaseMs;
+}
+
+export function withoutHiddenFailures(timing: TimingProfile): TimingProfile {
+  return { ...timing, withoutShortcuts: [...new Set([...timing.withoutShortcuts, ...hidingShortcuts])] };
 }
 
 /** Adds the given settings of Raft, or returns why they do not fit together. */

@@ -25,6 +25,8 @@ export interface ProjectPlace {
 
 /** How Node.js starts a module. */
 export interface NodeStartup {
+  /** Default: `delivered`. */
+  readonly sigterm?: SigtermEffect;
   readonly execArgv: readonly string[];
   /** The options that the thread itself gets, and `--expose-gc`. */
   readonly flags: readonly string[];
@@ -167,3 +169,12 @@ export type FromContainer =
   | { readonly type: 'holds'; readonly memoryBytes: number }
   /** The program does not exist, and the thread ends. */
   | { readonly type: 'notFound'; readonly message: string };
+
+/**
+ * What the SIGTERM for a container does to its program.
+ * - `delivered`: its handlers run, and without one it ends.
+ * - `needsHandler`: the program is PID 1, so it goes on without one.
+ * - `ignoredByShell`: a shell is PID 1, and does not pass the signal on.
+ * - `endsShell`: it ends the shell that has started the program, and with it the container. No handler runs.
+ */
+export type SigtermEffect = 'delivered' | 'needsHandler' | 'ignoredByShell' | 'endsShell';

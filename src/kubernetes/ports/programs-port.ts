@@ -149,6 +149,8 @@ interface SharedSpec {
   readonly user: ProgramUser;
   /** A worker can then write only to its volumes, below /dev and to `messagePath`. */
   readonly isRootReadOnly: boolean;
+  /** The PID namespace is that of the pod or the node, so the program is not PID 1. */
+  readonly sharesProcesses?: boolean;
 }
 
 /** An image whose files are a read-only volume. */
@@ -363,6 +365,8 @@ export interface ProgramsSettings {
   readonly apiService?: string;
   /** True if the masters serve etcd's API. */
   readonly servesEtcd?: boolean;
+  /** SIGTERM acts on the module of a mapped image as in a Linux container. Otherwise it is always delivered. */
+  readonly hasContainerSignals?: boolean;
   /** How many containers of the node can start at the same time. Default: 1. */
   readonly startsAtOnce?: number;
   /** What this machine shows to others, so that workers can connect to pods there. Absent if there are no others. */

@@ -55,6 +55,8 @@ export interface RouteChanges<Endpoint extends SocketAddress = SocketAddress> {
   readonly set: readonly Route<Endpoint>[];
   /** Removed routes, by their `routeKey`. */
   readonly removed: readonly string[];
+  /** True if this only completes an earlier change, and so says nothing about how current the proxy is. */
+  readonly isLate?: true;
   /** Absent if unchanged. */
   readonly limits?: ConnectionLimits;
   /** Absent if unchanged. */

@@ -387,6 +387,8 @@ export interface RuntimeProtocol extends Protocol {
         readonly containerId: string;
         readonly command: readonly string[];
         readonly timeoutMs: number;
+        /** The duration of a hook's `sleep` action, for which the image needs no program. */
+        readonly sleepMs?: number;
       };
       readonly reply: RuntimeOutcome<ExecResult>;
     };

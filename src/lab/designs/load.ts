@@ -49,7 +49,7 @@ export async function runLoad(
   const source = new Random(seed, 'clients');
   const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
   const failures: FailedOperation[] = [];
-  const pace = { endMs: startMs + lastedMs, rate: rate * clients.length };
+  const pace = { endMs: () => startMs + lastedMs, rate: rate * clients.length };
   const measure = async (region: string, run: () => Promise<unknown>): Promise<Attempt<unknown>> => {
     const beganMs = whole.nowMs();
     const outcome = await attempt(run);

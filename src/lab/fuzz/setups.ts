@@ -130,6 +130,7 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
     ...(setups.at(-1) ?? whole),
     mayLastLonger: test.seconds === undefined,
     testsCluster: hasBuiltInWorkloads(test),
+    zeroDowntime: test.zeroDowntime === true,
     excluded: test.excludeFaults,
   };
   const aiming = new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));

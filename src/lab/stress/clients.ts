@@ -14,7 +14,8 @@ const pauseMs = 20;
 const instantMs = 0.01;
 
 export interface Pace {
-  readonly endMs: number;
+  /** It can move to a later time while the clients work. */
+  readonly endMs: () => number;
   /** Operations a second of all clients. Null if there is no limit. */
   readonly rate: number | null;
 }
@@ -31,8 +32,8 @@ export async function runClient(
   let nextMs = cluster.nowMs() + (everyMs * client) / clients;
   for (;;) {
     const waitMs = nextMs - cluster.nowMs();
-    if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs - cluster.nowMs()));
-    if (cluster.nowMs() >= endMs) return;
+    if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs() - cluster.nowMs()));
+    if (cluster.nowMs() >= endMs()) return;
     const startMs = cluster.nowMs();
     const { type } = await operate();
     const hasFailed = type !== 'done' && type !== 'conflict';

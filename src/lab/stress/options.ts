@@ -67,7 +67,7 @@ export interface StressOptions {
   readonly classifyCrash?: (crash: PodCrash) => 'expected' | 'violation' | undefined;
   /** How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. */
   readonly settleMs?: number;
-  /** How long clients start new operations, in cluster time. Default: 10. */
+  /** How long clients start new operations, in cluster time. They go on during a rollout or a drain. Default: 10. */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;
@@ -84,6 +84,11 @@ export interface StressOptions {
    * masters was available.
    */
   readonly outageMaxMs?: number;
+  /**
+   * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, or end with an HTTP status
+   * of 500 or more. Once another kind of fault has begun, failures are counted as usual.
+   */
+  readonly zeroDowntime?: boolean;
   /**
    * With false, the workloads of a simulated test have the real timers, clocks and random numbers, so its runs may not
    * repeat. Default: true.
@@ -134,6 +139,7 @@ const stressFields: Fields<StressOptions> = {
   liveness: trueOrFalse,
   invariants: callback,
   outageMaxMs: positive,
+  zeroDowntime: trueOrFalse,
   fakeTimers: trueOrFalse,
   seed,
   onProgress: callback,
@@ -167,10 +173,12 @@ export interface CheckedWorkload extends KnownWorkload {
 /** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
 export function checkOptions(options: StressOptions): readonly CheckedWorkload[] {
   checkArguments({ options: [options, testOptions] });
-  const { workloads, faults } = options;
+  const { workloads, faults, zeroDowntime } = options;
   if (!Array.isArray(workloads) || (workloads.length === 0 && options.setup === undefined))
     throw new ClusterOptionsError(`workloads must name at least one of ${workloadNames}, or be functions`);
   if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
+  if (zeroDowntime === true && !workloads.some((each) => typeof (each.run ?? each) === 'function'))
+    throw new ClusterOptionsError('zeroDowntime judges your own workloads: add a function that calls your service');
   const names = new Map<string, number>();
   return workloads.map((workload) => {
     const checked = checkWorkload(typeof workload === 'object' ? workload : { run: workload });

@@ -40,6 +40,7 @@ import {
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { runFaults } from './faults.ts';
 import { FirstFault } from './first-fault.ts';
+import { MaintenanceWatch } from './maintenance-watch.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
 import { PodCrashes } from './pod-crashes.ts';
 import { runSetup } from './setup.ts';
@@ -52,6 +53,7 @@ const progressMs = 500;
 const slowestMs = 5_000;
 const teardownMs = 10_000;
 const seedMax = 2 ** 32;
+const noDowntime = 'no operation fails during a rollout or a drain';
 const agreement = 'all replicas, answers and watches agree with the committed log';
 
 type Invariants = Readonly<Record<string, Invariant>>;
@@ -70,7 +72,8 @@ export class StressRun {
   readonly #conduct: RunConduct;
   readonly #checked: readonly CheckedWorkload[];
   readonly #seed: number;
-  readonly #durationMs: number;
+  /** It grows while a rollout or a drain is in progress. */
+  #durationMs: number;
   readonly #over = new AbortController();
   readonly #faultsOver = new AbortController();
   readonly #modelClaims = {
@@ -91,6 +94,7 @@ export class StressRun {
   readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
   #isLoadBegun = false;
   readonly #firstFault = new FirstFault();
+  readonly #maintenance = new MaintenanceWatch();
   readonly #subscriptions = new Subscription();
   #hasEnded = false;
   #onEnd = (): void => {};
@@ -183,6 +187,10 @@ export class StressRun {
     this.#conduct.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
     await cluster.sleep(this.#durationMs);
+    while (this.#maintenance.isInProgress && !this.#hasEnded) {
+      this.#durationMs += progressMs;
+      await cluster.sleep(progressMs);
+    }
     if (this.#hasEnded) return undefined;
     this.#over.abort();
     this.#conduct.onFaultTime?.(false);
@@ -193,9 +201,12 @@ export class StressRun {
     progress.unsubscribe();
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
+    const listed = this.#conduct.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
       workload.exemptions = exemptions;
-      workload.firstFaultMs = this.#firstFault.atMs(this.#conduct.changesMessages ? null : injected);
+      workload.firstFaultMs = this.#firstFault.atMs(listed);
+      if (this.#options.zeroDowntime === true && workload.firstFailure !== undefined)
+        this.#maintenance.judge(workload.invariant(noDowntime), workload.firstFailure, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
@@ -247,7 +258,9 @@ export class StressRun {
 
   async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
     const { clients } = workload;
-    const pace = { endMs: startMs + this.#durationMs, rate: this.#checked[index]?.rate ?? null };
+    const endMs = (): number =>
+      this.#maintenance.isInProgress && !this.#over.signal.aborted ? Infinity : startMs + this.#durationMs;
+    const pace = { endMs, rate: this.#checked[index]?.rate ?? null };
     // The clients of a run that has ended early do nothing more.
     const operate = (client: number): ReturnType<Workload['operate']> =>
       this.#hasEnded ? new Promise(() => {}) : workload.operate(client, workload.randomOf(client));
@@ -314,7 +327,9 @@ export class StressRun {
     if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     this.#subscriptions.add(
-      cluster.inspection.events$.subscribe((event) => this.#firstFault.take(event, cluster.nowMs())),
+      cluster.inspection.events$.subscribe((event) => {
+        for (const watch of [this.#firstFault, this.#maintenance]) watch.take(event, cluster.nowMs());
+      }),
     );
     this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
     await runSetup(cluster, this.#options);

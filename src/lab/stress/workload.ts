@@ -21,6 +21,7 @@ import type { CheckResult, Finding, Stuck } from './core/verdict.ts';
 import { unknownFinding } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Histories, type HistoryOptions } from './histories.ts';
+import type { FailedOperation } from './maintenance-watch.ts';
 
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
 export const maxWaitMs = 60_000;
@@ -70,6 +71,8 @@ export abstract class Workload {
   exemptions = new Exemptions(null, () => 0);
   /** When the first fault began. Set when all have ended. */
   firstFaultMs = Infinity;
+  /** The first operation that has not served its client. Undefined for the built-in workloads. */
+  firstFailure: FailedOperation | null | undefined;
   readonly #context: WorkloadContext;
   readonly #invariants: WorkloadInvariant[] = [];
   readonly #random: readonly Random[];

@@ -4,6 +4,7 @@
  */
 import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments, type Variables } from './node-options.ts';
+import type { Ancestor } from './sigterm.ts';
 import { simpleCommandOf } from './simple-command.ts';
 
 export interface PackageManifest {
@@ -35,6 +36,8 @@ export interface ProjectLaunch {
   readonly args: readonly string[];
   readonly execArgv: readonly string[];
   readonly env: Variables;
+  /** The processes between the runtime and the module, the first one of the container first. */
+  readonly ancestors: readonly Ancestor[];
   /** Says what runs, if the manifest can mean something else. */
   readonly warning?: string;
 }
@@ -46,12 +49,17 @@ interface Context {
   readonly env: Variables;
   /** The scripts that have led to the current command. */
   readonly scripts: readonly string[];
+  readonly ancestors: readonly Ancestor[];
 }
 
 const modulePath = /\.[cm]?[jt]sx?$/;
 /** These only run the rest of their command line, after assignments. */
 const wrappers = new Set(['docker-entrypoint.sh', 'dumb-init', 'tini', 'env', 'cross-env', 'npx']);
 const shells = /^(?:ba|a|da|z)?sh$/;
+/** These stay as the parent of their program, and pass SIGTERM on. */
+const forwarders = new Set(['dumb-init', 'tini', 'cross-env', 'npm', 'npx', 'tsx']);
+/** Debian's dash stays as the parent of its only command. The other shells exec it. */
+const waitingShells = /^(?:da)?sh$/;
 /** Other programs that images often have. No module expects these as its first argument. */
 const otherPrograms =
   /^(?:yarn|pnpm|pnpx|corepack|bun|bunx|deno|ts-node|nodemon|pm2(?:-runtime)?|python[\d.]*|ruby|perl|php|java|nginx|psql|mysql|redis-cli|curl|wget|busybox)$/;
@@ -62,13 +70,14 @@ const supported = 'use "node FILE", the bin of an installed package, "npm start"
 /** A message names at most the program and its file, because the other words can have the value of a Secret. */
 export function planProjectLaunch(asked: LaunchRequest, env: Variables, view: ProjectView): ProjectLaunch | Refusal {
   const args = [...asked.command, ...asked.args];
-  const mapped: ProjectLaunch = { type: 'module', path: view.main, args, execArgv: [], env };
+  const mapped: ProjectLaunch = { type: 'module', path: view.main, args, execArgv: [], env, ancestors: [] };
   const [name] = args;
   if (name === undefined) return mapped;
   const passed = `so ${baseName(view.main)} runs with it as an argument`;
   if (asked.command.length > 0 && isPlainWord(name, view) && view.readsArguments())
     return { ...mapped, warning: `the command "${name}" is no bin of the project, ${passed}: move it to args` };
-  if (asked.command.length > 0 || isCommandLine(args, view)) return launch(args, { view, env, scripts: [] });
+  if (asked.command.length > 0 || isCommandLine(args, view))
+    return launch(args, { view, env, scripts: [], ancestors: [] });
   const isProgram = name.endsWith('.sh') || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
   const warning = `"${name}" is in args, ${passed}: to run it instead, move it to command`;
   return isProgram ? { ...mapped, warning } : mapped;
@@ -96,14 +105,15 @@ function isCommandLine([name = '', ...rest]: readonly string[], view: ProjectVie
   return rest.some((word) => /^-e$|\//.test(word) || modulePath.test(word) || view.moduleAt(word));
 }
 
-function launch([name, ...args]: readonly string[], context: Context): ProjectLaunch | Refusal {
+function launch([name, ...args]: readonly string[], outer: Context): ProjectLaunch | Refusal {
   if (name === undefined) return refused(`the command names no program: ${supported}`);
   const program = baseName(name);
+  const context = forwarders.has(program) ? below('forwarder', outer) : outer;
   if (isNode(name) || program === 'tsx') return launchNode(args, context);
   if (program === 'npm') return launchNpm(args, context);
   if (wrappers.has(program)) return launchWrapped(args, context);
-  if (shells.test(program) && /^-[eulx]*c$/.test(args[0] ?? '')) return launchLine(args[1] ?? '', [], context);
-  const { view, env } = context;
+  if (shells.test(program) && /^-[eulx]*c$/.test(args[0] ?? '')) return launchLine(program, args[1] ?? '', [], context);
+  const { view, env, ancestors } = context;
   const isPath = name.includes('/') || modulePath.test(name);
   const found = isPath ? fileOf(name, view) : foundAt(view.binNamed(name));
   if (found === null)
@@ -112,14 +122,18 @@ function launch([name, ...args]: readonly string[], context: Context): ProjectLa
   const line = view.firstLineOf(path);
   if (line.startsWith('#!') ? launchOfScript(line, path, args)?.type !== 'module' : !modulePath.test(path))
     return refused(`"${name}" is no program of Node.js: ${supported}`);
-  return { type: 'module', ...found, args, execArgv: [], env };
+  return { type: 'module', ...found, args, execArgv: [], env, ancestors };
 }
 
-function launchNode(words: readonly string[], { view, env }: Context): ProjectLaunch | Refusal {
+function below(ancestor: Ancestor, context: Context): Context {
+  return { ...context, ancestors: [...context.ancestors, ancestor] };
+}
+
+function launchNode(words: readonly string[], { view, env, ancestors }: Context): ProjectLaunch | Refusal {
   const split = splitNodeArguments(words);
   if (split.type === 'refused') return split;
   const found = fileOf(split.path, view);
-  if (found !== null) return { ...split, ...found, env };
+  if (found !== null) return { ...split, ...found, env, ancestors };
   return refused(`cannot find module '${split.path}' in the container: check the path, or build the project`);
 }
 
@@ -150,9 +164,11 @@ function launchWrapped(words: readonly string[], context: Context): ProjectLaunc
   return launch(first === '--' ? rest : words, context);
 }
 
-function launchLine(line: string, args: readonly string[], context: Context): ProjectLaunch | Refusal {
+function launchLine(shell: string, line: string, args: readonly string[], context: Context): ProjectLaunch | Refusal {
   const command = simpleCommandOf(line, context.env);
-  return command.type === 'refused' ? command : launch([...command.argv, ...args], { ...context, env: command.env });
+  if (command.type === 'refused') return command;
+  const inner = waitingShells.test(shell) && !command.isExec ? below('shell', context) : context;
+  return launch([...command.argv, ...args], { ...inner, env: command.env });
 }
 
 function launchNpm(words: readonly string[], context: Context): ProjectLaunch | Refusal {
@@ -176,6 +192,6 @@ function launchNpm(words: readonly string[], context: Context): ProjectLaunch | 
   const known = Object.entries(ofNpm).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
   const env = { ...context.env, ...Object.fromEntries(known) };
   const inner = { ...context, env, scripts: [...context.scripts, name] };
-  const planned = launchLine(line, [...args, ...words.slice(end + 1)], inner);
+  const planned = launchLine('sh', line, [...args, ...words.slice(end + 1)], inner);
   return planned.type === 'refused' ? refused(`in the script "${name}" of package.json, ${planned.message}`) : planned;
 }

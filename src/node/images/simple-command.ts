@@ -6,6 +6,8 @@ export interface SimpleCommand {
   readonly argv: readonly string[];
   /** The environment, with the assignments before the program. */
   readonly env: Variables;
+  /** The program replaces the shell. */
+  readonly isExec: boolean;
 }
 
 const variable = String.raw`\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::-([^}$\x60'"\\]*))?\})`;
@@ -27,7 +29,8 @@ export function simpleCommandOf(line: string, given: Variables): SimpleCommand |
     if (name === undefined) argv.push(...fieldsOf(word, given));
     else env[name] = fieldsOf(value, env).join(' ');
   }
-  return { type: 'command', argv: argv[0] === 'exec' ? argv.slice(1) : argv, env };
+  const isExec = argv[0] === 'exec';
+  return { type: 'command', argv: isExec ? argv.slice(1) : argv, env, isExec };
 }
 
 /** The value of a variable outside of quotes is split at white space. */

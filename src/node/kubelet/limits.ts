@@ -15,6 +15,11 @@ export interface KubeletLimits {
   readonly runtimeRetryMs: number;
   /** A container gets at least this long to end after its preStop hook, however long the hook took. */
   readonly stopGraceMinMs: number;
+  /**
+   * How long a deleted pod that is ready continues before it is asked to end, so that proxies can remove it first.
+   * Kubernetes does not wait.
+   */
+  readonly endpointDrainMs: number;
   /** How often the Lease is renewed, and for how long it is valid. */
   readonly leaseRenewMs: number;
   readonly leaseDurationSeconds: number;
@@ -70,6 +75,7 @@ export const kubeletLimits: KubeletLimits = {
   pullBackoffMaxMs: 300_000,
   runtimeRetryMs: 1_000,
   stopGraceMinMs: 2_000,
+  endpointDrainMs: 0,
   leaseRenewMs: 10_000,
   leaseDurationSeconds: 40,
   nodeStatusMs: 300_000,
@@ -95,6 +101,7 @@ export const fastKubeletLimits: KubeletLimits = {
   pullBackoffMinMs: 1_000,
   pullBackoffMaxMs: 30_000,
   runtimeRetryMs: 100,
+  endpointDrainMs: 100,
   leaseRenewMs: 1_000,
   leaseDurationSeconds: 4,
   nodeStatusMs: 10_000,
@@ -132,12 +139,6 @@ export const usageWindowMinMs = 1_000;
 export const usageRoundsApartMs = 250;
 /** A real program has to run for this long before its usage is reported. */
 export const measurableAfterMs = 250;
-
-/**
- * How long a deleted pod that is ready continues before it is asked to end. In this time proxies learn that it takes no
- * more connections.
- */
-export const endpointDrainMs = 100;
 
 /** How long a deleted pod stays visible in the API after its containers have ended; see pod/pod-removal.ts. */
 export const endedPodVisibleMs = 500;

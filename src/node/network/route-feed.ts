@@ -76,7 +76,7 @@ export class RouteFeed<State extends { readonly key: string }> {
  * threads translate those of the default pod network. Other pods listen at the loopback address.
  */
 export function plainChanges(
-  { isWhole, set, removed }: RouteChanges<ServiceEndpoint>,
+  changes: RouteChanges<ServiceEndpoint>,
   { hasAddresses }: Pick<ProxyLocation, 'hasAddresses'>,
 ): RouteChanges {
   const plain = ({ host, port, pod, via, isSimulated }: ServiceEndpoint): SocketAddress => ({
@@ -85,5 +85,5 @@ export function plainChanges(
     ...(via === undefined ? {} : { via }),
     ...(isSimulated ? { isSimulated } : {}),
   });
-  return { isWhole, set: set.map((route) => ({ ...route, endpoints: route.endpoints.map(plain) })), removed };
+  return { ...changes, set: changes.set.map((route) => ({ ...route, endpoints: route.endpoints.map(plain) })) };
 }

@@ -28,6 +28,11 @@ export function isFatal(signal: string, events: NodeJS.EventEmitter): boolean {
   return signal === 'SIGKILL' || (events.listenerCount(signal) === 0 && !ignoredSignals.has(signal));
 }
 
+/** PID 1 ignores it, also when it raises the signal itself at the end of its shutdown. */
+export function isUnhandledSigterm(signal: string, events: NodeJS.EventEmitter): boolean {
+  return signal === 'SIGTERM' && events.listenerCount(signal) === 0;
+}
+
 export function deliverSignal(signal: string, { events, die }: SignalTarget): void {
   if (isFatal(signal, events)) die(128 + (numbers[signal] ?? 0));
   else events.emit(signal, signal, numbers[signal]);

@@ -118,7 +118,7 @@ export class NodePrograms {
   #perform(command: ProgramsCommand): void {
     switch (command.type) {
       case 'setRoutes':
-        this.#world.latestRoutes = this.#routes;
+        if (command.changes.isLate !== true) this.#world.latestRoutes = this.#routes;
         return this.#routes.apply(command.changes);
       case 'findImage':
         this.#moduleOf(command.image);
@@ -144,7 +144,7 @@ export class NodePrograms {
           });
         });
       case 'signal':
-        this.#running.get(command.program)?.process.signal(command.signal);
+        this.#signal(command);
         return this.#kubelet.post(() => this.#forward(command));
       case 'taken':
         return this.#running.has(command.program) ? undefined : this.#kubelet.post(() => this.#forward(command));
@@ -155,6 +155,17 @@ export class NodePrograms {
         // A simulated container has no limits and no terminal.
         return undefined;
     }
+  }
+
+  #signal({ program, signal }: Command<'signal'>): void {
+    const running = this.#running.get(program);
+    if (running === undefined) return;
+    if (signal === 'SIGKILL') return running.process.signal(signal);
+    const { simulation, tracer } = this.#world;
+    const problem = running.process.sigtermProblem;
+    const text = problem === null ? signal : `${signal}, ${problem}`;
+    simulation.defer(() => tracer.note(this.#hosts.get(running.spec.podUid), 'signal', text));
+    running.process.terminate();
   }
 
   #hostOf({ podUid, pod, address: own }: ProgramSpec): NetworkHost {

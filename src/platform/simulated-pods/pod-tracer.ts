@@ -14,7 +14,7 @@ import { startsHttp2 } from './http2/frame-reader.ts';
 import { Secrets } from './secrets.ts';
 import { TrafficReader } from './traffic-reader.ts';
 
-type NoteHead = 'start' | 'exit' | 'log';
+type NoteHead = 'start' | 'signal' | 'exit' | 'log';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 type Read = (bytes: Buffer, sender: NetworkHost) => readonly StreamTraffic[];
 

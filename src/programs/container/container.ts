@@ -16,7 +16,12 @@ import { constants } from 'node:os';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { interruptedExitCode } from '../../base/line-discipline.ts';
-import type { ContainerStartup, FromContainer, ToContainer } from '../../kubernetes/ports/container-thread.ts';
+import type {
+  ContainerStartup,
+  FromContainer,
+  SigtermEffect,
+  ToContainer,
+} from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 import { system } from '../../platform/system/system.ts';
 import { ContainerFiles } from './container-files.ts';
@@ -52,12 +57,14 @@ export class Container {
   readonly shellFiles: ShellFiles;
   readonly #port: MessagePort;
   readonly #memory = new Map<number, (buffer: SharedArrayBuffer | null) => void>();
+  readonly #sigterm: SigtermEffect;
   #lastMemory = 0;
   #onSignal: ((signal: 'SIGTERM') => void) | null = null;
   #onResize: ((columns: number, rows: number) => void) | null = null;
 
   constructor(startup: ContainerStartup, env: Readonly<Record<string, string>>, port: MessagePort) {
     this.#port = port;
+    this.#sigterm = startup.node?.sigterm ?? 'delivered';
     this.args = startup.argv;
     this.env = env;
     this.hostname = startup.hostname;
@@ -154,6 +161,22 @@ export class Container {
     if (!process.emit('SIGINT', 'SIGINT')) this.exit(interruptedExitCode);
   }
 
+  #terminate(): void {
+    if (this.#sigterm === 'ignoredByShell') return;
+    if (this.#sigterm !== 'endsShell' && this.#handleSigterm()) return;
+    if (this.#sigterm === 'needsHandler') return;
+    process.removeAllListeners('exit');
+    this.exit(exitCodeOfTerm);
+  }
+
+  /** Returns false if the program has no handler. One that was written for its own process uses `process.on`. */
+  #handleSigterm(): boolean {
+    if (this.#onSignal === null)
+      return (process as NodeJS.EventEmitter).emit('SIGTERM', 'SIGTERM', constants.signals.SIGTERM);
+    this.#onSignal('SIGTERM');
+    return true;
+  }
+
   #heard(message: ToContainer): void {
     switch (message.type) {
       case 'input': {
@@ -165,11 +188,7 @@ export class Container {
           process.removeAllListeners('exit');
           return this.exit();
         }
-        if (this.#onSignal !== null) return this.#onSignal(message.signal);
-        // Programs that were written for their own process use `process.on` for signals.
-        if ((process as NodeJS.EventEmitter).emit('SIGTERM', 'SIGTERM', constants.signals.SIGTERM)) return undefined;
-        process.removeAllListeners('exit');
-        return this.exit(exitCodeOfTerm);
+        return this.#terminate();
       case 'interrupt':
         return this.#interrupt();
       case 'measure':

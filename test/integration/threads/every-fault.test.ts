@@ -150,6 +150,16 @@ describe.each(profiles)('with the profile %s', (profile) => {
           await expectEffect({ deletePods: 'every pod' }, hasChanged(exists, true));
         },
       ],
+      rollout: [
+        async () => {
+          await cluster.api.create(manifest('Deployment', { name: 'shop' }, { spec: replicatedSpec('shop', 1) }));
+          await cluster.waitFor('deployment/shop', 'Available');
+          const names = async () => (await cluster.api.list('pods')).map(({ metadata }) => metadata.name);
+          const old = (await names()).find((name) => name?.startsWith('shop-'));
+          await expectEffect({ rollout: 'deployment/shop' }, async () => !(await names()).includes(old));
+        },
+      ],
+      drain: [lasting({ drain: 'node-0' }, stalls(runPod))],
       kill: ['node-0/kubelet', 'master-0/controllers/replicaset-controller'].map((kill) =>
         lasting({ kill }, stalls(runPod)),
       ),

@@ -141,11 +141,11 @@ test('preStop hooks of sidecars run at once, and their signals wait for the main
   bench.delete('web', 30);
   bench.runFor(20_000);
   expect(calls).toEqual([
-    '1.1s stopContainer main 29900ms',
-    '1.1s probe second',
-    '1.1s probe first',
-    '3.1s stopContainer second 27900ms',
-    '5.1s stopContainer first 25900ms',
+    '1s stopContainer main 30000ms',
+    '1s probe second',
+    '1s probe first',
+    '3s stopContainer second 28000ms',
+    '5s stopContainer first 26000ms',
   ]);
 });
 
@@ -156,12 +156,12 @@ test('a sidecar gets its signal, and two seconds, when the main container uses u
   const calls = followCalls(bench);
   bench.delete('web', 3);
   bench.runFor(20_000);
-  expect(calls).toEqual(['1.1s stopContainer main 2900ms', '4s stopContainer proxy 2000ms']);
+  expect(calls).toEqual(['1s stopContainer main 3000ms', '4s stopContainer proxy 2000ms']);
   expect(bench.transcript.at(-1)).toBe('6s web deleted');
 });
 
 test('a graceful deletion lets proxies know, waits for the container, and kills it at the end of the grace period', () => {
-  const bench = new NodeBench();
+  const bench = new NodeBench({ limits: { endpointDrainMs: 100 } });
   bench.add('polite', {}, { stopLatencyMs: 3_000 });
   bench.add('stubborn', {}, { ignoresStop: true });
   bench.runFor(1_000);
@@ -193,7 +193,7 @@ test('a container has two seconds to end, however short the grace period', () =>
   bench.add('stubborn', {}, { ignoresStop: true });
   bench.delete('stubborn', 1);
   bench.runFor(5_000);
-  expect(bench.transcript.at(-1)).toBe('2.1s stubborn deleted');
+  expect(bench.transcript.at(-1)).toBe('2s stubborn deleted');
 });
 
 test('a preStop hook runs before the container gets its signal, within the grace period', () => {

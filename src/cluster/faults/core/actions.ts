@@ -1,6 +1,7 @@
 /** What is injected for a step of a plan. Several kinds of faults can have the same type of action. */
 
 import type { PodChoice } from './pod-targets.ts';
+import type { RolloutChoice } from './rollout-targets.ts';
 import type { TargetChoice } from './targets.ts';
 
 export type Targets = readonly TargetChoice[];
@@ -25,7 +26,7 @@ export interface RequestAction {
 
 export type PlannedAction =
   | RequestAction
-  | { readonly type: 'kill' | 'pause' | 'removeMasters'; readonly targets: Targets }
+  | { readonly type: 'kill' | 'pause' | 'drain' | 'removeMasters'; readonly targets: Targets }
   /** The targets run for `runMs` in each period of `ofMs`. */
   | { readonly type: 'slow'; readonly targets: Targets; readonly runMs: number; readonly ofMs: number }
   | { readonly type: 'isolate'; readonly targets: Targets; readonly oneWay: boolean }
@@ -52,6 +53,7 @@ export type PlannedAction =
   | { readonly type: 'upgrade'; readonly targets: Targets; readonly version: string; readonly graceful?: true }
   | { readonly type: 'compact' }
   | { readonly type: 'deletePods'; readonly pods: readonly PodChoice[]; readonly isGraceful?: boolean }
+  | { readonly type: 'rollout'; readonly controllers: readonly RolloutChoice[] }
   | { readonly type: 'addMasters'; readonly count: number };
 
 export function choicesOf(action: PlannedAction): Targets {

@@ -17,6 +17,7 @@ import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts
 import { stepTimesMax } from './limits.ts';
 import { faultMoments } from './plan.ts';
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
+import { type RolloutChoice, readRolloutChoice, rolloutPattern } from './rollout-targets.ts';
 import { readTarget, type TargetChoice, targetPattern } from './targets.ts';
 import { readTrigger, requestForm, type Trigger, triggerSchema } from './triggers.ts';
 
@@ -161,6 +162,12 @@ export const pods: Form<readonly PodChoice[]> = choicesForm(
   "pods such as pod/db-0, 'random pod', 'every pod with app=web' or '50% of pods in shop', or a list of them",
   podsPattern,
   readPodChoice,
+);
+
+export const controllers: Form<readonly RolloutChoice[]> = choicesForm(
+  "deployment/NAME, statefulset/NAME or daemonset/NAME, also with 'in NAMESPACE', or pods such as 'random pod', or a list of them",
+  rolloutPattern,
+  readRolloutChoice,
 );
 
 export const groups: Form<readonly (readonly TargetChoice[])[]> = form(

@@ -302,6 +302,24 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: () => ({ deletePods: 'random pod' }),
     exemptions: { deletedPods: ['pod'] },
   }),
+  // A search aims these two only at services: see service-faults.ts in src/lab/fuzz/core.
+  rollout: kind({
+    help: 'replaces the pods of a Deployment, StatefulSet or DaemonSet like kubectl rollout restart',
+    subject: forms.controllers,
+    action: (controllers) => ({ type: 'rollout', controllers }),
+    weights: {},
+    draw: () => ({ rollout: 'random pod' }),
+    exemptions: {},
+  }),
+  drain: kind({
+    help: 'cordons nodes and evicts their pods like kubectl drain, and uncordons them at the end',
+    subject: forms.target,
+    needs: lasts,
+    action: (targets) => ({ type: 'drain', targets }),
+    weights: {},
+    draw: (drain, duration) => ({ drain, for: duration }),
+    exemptions: { nodeOutage: nodeParts, endedContainers: nodeParts, deletedPods: nodeParts },
+  }),
   upgrade: kind({
     help: 'stops masters, and starts them with another emulated version at the end',
     subject: forms.target,
@@ -334,3 +352,6 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
 };
 
 export const faultNames = Object.keys(faultKinds) as FaultName[];
+
+/** The faults that an operator causes on purpose, and that a service can survive without a failed request. */
+export const maintenanceFaults: readonly FaultName[] = ['rollout', 'drain'];

@@ -147,6 +147,16 @@ export type FaultAction =
   | { readonly compact: 'history' }
   /** Deletes pods at once, like `kubectl delete --force`, unless it is `graceful`. Their controllers replace them. */
   | { readonly deletePods: FaultPods; readonly graceful?: boolean }
+  /**
+   * Replaces the pods of `deployment/web`, `statefulset/db in shop` or a DaemonSet, like `kubectl rollout restart`.
+   * Pods stand for their controllers. It ends when the new pods are available and the old ones are gone.
+   */
+  | { readonly rollout: string | readonly string[] }
+  /**
+   * Cordons nodes, and evicts their pods as their PodDisruptionBudgets allow, like `kubectl drain`. It uncordons them
+   * after `for`, or when the evicted pods are gone if that is later.
+   */
+  | ({ readonly drain: FaultTarget } & Lasting)
   /** Stops masters, and starts them with this emulated version, such as `1.35`, at the end. */
   | ({ readonly upgrade: FaultTarget; readonly version: string; readonly graceful?: boolean } & Lasting)
   /** Adds this number of masters. With `for`, they are removed at the end. */

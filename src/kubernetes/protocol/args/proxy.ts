@@ -30,6 +30,8 @@ export interface ProxyArgs extends ShortcutSettings, ProxyLocation, RouteOptions
   readonly machine?: MachineAddress;
   /** What this machine shows to the others. */
   readonly tunnel?: TunnelCredentials;
+  /** Real programs still reach a pod for a moment after it has left its Service. */
+  readonly removesEndpointsLate?: true;
   /** Ports of the machine that lead to Services. */
   readonly published?: readonly PublishedPort[];
   /** Absent unless the cluster serves etcd's API. */

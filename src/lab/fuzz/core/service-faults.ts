@@ -1,7 +1,9 @@
 /** Draws the incidents that a service meets: those of its pods, their nodes, the network, and the APIs that it uses. */
 import type { Random } from '../../../base/random.ts';
+import { type FaultName, maintenanceFaults } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { Services } from './service-log.ts';
+import type { Setup } from './workload-generator.ts';
 
 interface Victims {
   readonly pods: readonly string[];
@@ -83,6 +85,26 @@ export function drawIncidents(services: Services, number: number, runMs: number,
         }) as FaultStep,
     ),
   );
+}
+
+/**
+ * Returns the kinds of maintenance for a test. The drain of its only node would stop any service. A test that cannot
+ * lose pods gets none, unless it asks for them.
+ */
+export function maintenanceOf({ nodes, excluded = [], zeroDowntime }: Setup): readonly FaultName[] {
+  if (excluded.includes('deletePods') && zeroDowntime !== true) return [];
+  return maintenanceFaults.filter((fault) => !excluded.includes(fault) && (fault !== 'drain' || nodes > 1));
+}
+
+/**
+ * Returns one rollout or drain, alone, because any other fault would explain a failed request. It names no pod, so the
+ * plan still applies after a change of the manifest.
+ */
+export function drawMaintenance(fault: FaultName, { pods }: Services, runMs: number, random: Random): FaultStep {
+  const { name, node } = random.pick(pods);
+  const at = `${(runMs * (0.05 + 0.25 * random.fraction())).toFixed(1)}ms`;
+  if (fault === 'drain') return { at, drain: node, for: `${Math.round(runMs * 0.6)}ms` };
+  return { at, rollout: name.replace(/^\S+/, random.pick(['random pod', 'every pod'])) };
 }
 
 /** Returns the leader, a master that has clients, or enough masters to stop the store. */

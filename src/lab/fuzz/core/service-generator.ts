@@ -4,16 +4,19 @@
  * its seed.
  */
 import type { Random } from '../../../base/random.ts';
+import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { type Trial, withoutFaults } from '../../engine/core/trial.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { type RequestKind, Rules } from './rules.ts';
-import { drawIncidents, serviceAims } from './service-faults.ts';
+import { drawIncidents, drawMaintenance, maintenanceOf, serviceAims } from './service-faults.ts';
 import type { Services } from './service-log.ts';
 import type { Setup } from './workload-generator.ts';
 
 const turns = ['incidents', 'sweep', 'incidents', 'sweep', 'incidents', 'mix', 'other'] as const;
 const trialsPerSeed = 20;
+/** One in this many trials has a rollout or a drain. */
+const maintenanceEvery = { usual: 12, zeroDowntime: 2 };
 /** Containers restart and clients time out within seconds, so a test that has not chosen its length gets this one. */
 const usualSeconds = 8;
 const secondsMax = 60;
@@ -71,6 +74,9 @@ export class ServiceGenerator implements FuzzGenerator {
       return trial;
     }
     const runMs = seconds * 1_000;
+    const maintenance = this.#maintenanceDue();
+    if (maintenance !== undefined && services.pods.length > 0)
+      return { seed, ...base, steps: [drawMaintenance(maintenance, services, runMs, this.#random)] };
     const aimed = turn === 'sweep' ? this.#rules.sweep(runMs) : turn === 'mix' ? this.#rules.mix(2, runMs) : [];
     const steps =
       aimed.length > 0
@@ -90,6 +96,12 @@ export class ServiceGenerator implements FuzzGenerator {
     if (services === undefined || trial.steps.length > 0) return;
     this.#quiet = { seed: trial.seed, services };
     this.#rules.learn(kindsOf(services), []);
+  }
+
+  #maintenanceDue(): FaultName | undefined {
+    const faults = maintenanceOf(this.#setup);
+    const round = this.#count / maintenanceEvery[this.#setup.zeroDowntime ? 'zeroDowntime' : 'usual'];
+    return Number.isInteger(round) ? faults[(round - 1) % faults.length] : undefined;
   }
 
   /** The rules know pods by their positions. Half of their restarts hit the node, and so the unsynced data. */

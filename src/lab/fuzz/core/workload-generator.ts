@@ -53,6 +53,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   readonly mayLastLonger?: boolean;
   /** The test has built-in workloads. */
   readonly testsCluster?: boolean;
+  /** The test demands that no operation fails during a rollout or a drain. */
+  readonly zeroDowntime?: boolean;
   /** The faults that the test need not survive. */
   readonly excluded?: readonly (FaultName | 'powerFailure')[] | undefined;
 }

@@ -68,6 +68,7 @@ export class Own extends Workload {
   constructor(context: WorkloadContext, run: OwnWorkload, classify?: Classifier) {
     // Its operations are drawn in the lanes of their clients, not in one for the workload.
     super({ ...context, onOperation: undefined, history: { ...context.history, areKeysUsed: true } });
+    this.firstFailure = null;
     this.#run = run;
     this.#classify = classify;
     this.#onOperation = context.onOperation;
@@ -83,10 +84,14 @@ export class Own extends Workload {
         // A client that retries reports only its last attempt, so a refused connection proves nothing.
         return judged.judge !== 'network' && hadNoEffect(judged);
       });
+    let lastStatus = 0;
     const owner: Client = {
       cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
-      onHttpStatus: (status) => this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1),
+      onHttpStatus: (status) => {
+        lastStatus = status;
+        this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1);
+      },
       onError: (error) =>
         void attempt(() => Promise.reject(error)).then((outcome) => this.#take(this.#judged(outcome))),
     };
@@ -100,6 +105,8 @@ export class Own extends Workload {
       text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
       result: resultOf(outcome.type),
     });
+    if (outcome.type === 'done' && lastStatus >= 500)
+      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: `an operation ended with HTTP status ${lastStatus}` };
     return this.#take(outcome);
   }
 
@@ -137,6 +144,8 @@ export class Own extends Workload {
     const { type, error, judge } = outcome;
     const isInvalid = judge !== 'user' && error instanceof StoreRequestError && error.code === 'invalidRequest';
     const isExpected = type === 'conflict' || (this.signal.aborted && isAbort(error));
+    if (!isExpected && type !== 'failed')
+      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: errorText(error), source: sourceOf(error) };
     if (isInvalid || type === 'failed')
       this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
     else if (judge !== undefined && !isExpected) this.#firstError ??= { atMs: this.cluster.nowMs(), error };

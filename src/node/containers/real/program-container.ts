@@ -121,6 +121,7 @@ export class ProgramContainer {
       messagePath: '',
       user: userOf(privileges),
       isRootReadOnly: privileges.isRootReadOnly === true,
+      ...(sandbox?.namespaces?.processes !== undefined && { sharesProcesses: true }),
     };
     const { type } = this;
     if (type !== 'containers') return { type, ...shared };

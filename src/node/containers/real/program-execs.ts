@@ -62,12 +62,12 @@ export class ProgramExecs {
   }
 
   /** Runs a command and responds with its output. */
-  run(request: number, { containerId, command, timeoutMs }: RequestOf<Asks['execSync']>): readonly Effect[] {
+  run(request: number, { containerId, command, timeoutMs, sleepMs }: RequestOf<Asks['execSync']>): readonly Effect[] {
     const container = this.#context.container(containerId);
     if (container?.state !== 'running')
       return [failure(request, 'notFound', `container ${containerId} is not running`)];
     const program = this.#context.nextProgram();
-    const afterMs = successAfterMs(container, command);
+    const afterMs = sleepMs ?? successAfterMs(container, command);
     if (afterMs !== null) {
       const timedOut = failure(request, 'timedOut', timedOutText(command));
       const effect = afterMs > timeoutMs ? timedOut : exitReply(request, 0);

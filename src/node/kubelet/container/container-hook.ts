@@ -17,7 +17,7 @@ export function runHook(
 ): void {
   if (hook.exec !== undefined || hook.sleep !== undefined) {
     const command = hook.exec?.command ?? ['sleep', String(hook.sleep?.seconds ?? 0)];
-    const request = { containerId, command, timeoutMs };
+    const request = { containerId, command, timeoutMs, ...(hook.sleep && { sleepMs: hook.sleep.seconds * 1_000 }) };
     pass.call(
       'execSync',
       request,

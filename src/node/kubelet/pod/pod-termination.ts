@@ -11,7 +11,6 @@ import { isTerminalPhase, type TerminalPhase } from '../../../kubernetes/kinds/p
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import { gracePeriodMsOf } from '../container/grace-period.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
-import { endpointDrainMs } from '../limits.ts';
 
 /** Why a pod as a whole has failed, as in its status. */
 export interface PodFailure {
@@ -29,7 +28,7 @@ export class PodTermination {
   readonly #startedAtMs: MonotonicMs;
   #cause: 'deleted' | 'failed' | 'finished' | null = null;
   #killAtMs = Number.POSITIVE_INFINITY;
-  #drainedAtMs = 0;
+  #drainingSinceMs = Number.NEGATIVE_INFINITY;
   #phase: TerminalPhase | null = null;
   #failure: PodFailure | null = null;
   #isRefused = false;
@@ -59,9 +58,9 @@ export class PodTermination {
     return this.#killAtMs;
   }
 
-  /** By then proxies know that the pod is no endpoint any more. */
-  get drainedAtMs(): number {
-    return this.#drainedAtMs;
+  /** When a graceful deletion began to take the pod out of its Services. */
+  get drainingSinceMs(): number {
+    return this.#drainingSinceMs;
   }
 
   /** The final phase; null while the pod has none. */
@@ -117,8 +116,7 @@ export class PodTermination {
     // Even a pod that was deleted without a grace period gets a moment to end.
     const graceMs = Math.max(leastGraceMs, gracePeriodMsOf(pod, pod.metadata.deletionGracePeriodSeconds));
     const killAtMs = nowMs + graceMs;
-    if (this.#cause === null && pod.metadata.deletionGracePeriodSeconds !== 0)
-      this.#drainedAtMs = nowMs + endpointDrainMs;
+    if (this.#cause === null && pod.metadata.deletionGracePeriodSeconds !== 0) this.#drainingSinceMs = nowMs;
     this.#begin('deleted', this.#cause === 'deleted' ? Math.min(this.#killAtMs, killAtMs) : killAtMs);
   }
 

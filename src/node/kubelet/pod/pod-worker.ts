@@ -265,7 +265,7 @@ export class PodWorker {
   #stop(pass: SyncPass): void {
     this.#containers.abandon(!this.#sandbox.isAbsent);
     const scope = this.#scope();
-    const { drainedAtMs } = this.#termination;
+    const drainedAtMs = this.#termination.drainingSinceMs + (scope?.facts.limits.endpointDrainMs ?? 0);
     // Containers with a preStop hook can wait there.
     const isServing = this.#containers.main.some(
       ({ isReady, spec }) => isReady && spec.lifecycle?.preStop === undefined,

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
-import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import type { ProjectPlace, SigtermEffect } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { type NodeOptions, nodeOptionsOf, type Variables } from '../../../node/images/node-options.ts';
 import { type PackageManifest, type ProjectView, planProjectLaunch } from '../../../node/images/project-launch.ts';
+import { sigtermEffectOf } from '../../../node/images/sigterm.ts';
 import { foldersAround, isWithin, packageFolderOf, withoutAlias } from '../../nodejs/project-paths.ts';
 import { environmentOf, imagePath } from './environment.ts';
 
@@ -18,6 +19,7 @@ export interface ProjectStart extends Omit<NodeOptions, 'type'> {
   readonly isMapped: boolean;
   readonly args: readonly string[];
   readonly execArgv: readonly string[];
+  readonly sigterm: SigtermEffect;
 }
 
 /** Returns the content of a file of the container, or null if there is none. */
@@ -93,7 +95,8 @@ export function startOfProject(url: string, place: ProjectPlace, spec: ProgramSp
   const { path, args, execArgv } = launch;
   const options = checkedOptions(execArgv, launch.env, (file) => read(pathOf(file)));
   const isMapped = path === main;
-  return { url: isMapped ? url : pathToFileURL(path).href, isMapped, args, execArgv, ...options };
+  const sigterm = sigtermEffectOf(launch.ancestors, spec.sharesProcesses === true);
+  return { url: isMapped ? url : pathToFileURL(path).href, isMapped, args, execArgv, sigterm, ...options };
 }
 
 /** Reads the options of Node.js. Throws an error with a message for users. */

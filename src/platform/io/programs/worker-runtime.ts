@@ -173,7 +173,8 @@ export class WorkerRuntime implements ProgramRuntime {
       return inPulledImage(startOfImage(root, config, asked), env, { root, mounts, workingDirectory });
     }
     const start = this.#startOf(spec, root);
-    if (start.type === 'module') return inProject(start.url, spec, mounts);
+    const { hasContainerSignals = false } = this.#node.settings;
+    if (start.type === 'module') return inProject(start.url, spec, mounts, hasContainerSignals);
     return { start, argv: [...command, ...args], startError: '', env };
   }
 

@@ -22,7 +22,12 @@ interface Root {
 }
 
 /** Throws an error with a message for users. */
-export function inProject(mapped: string, spec: ProgramSpec, mounts: readonly MountPoint[]): WorkerStart {
+export function inProject(
+  mapped: string,
+  spec: ProgramSpec,
+  mounts: readonly MountPoint[],
+  hasContainerSignals: boolean,
+): WorkerStart {
   const paths = mounts.map(({ containerPath }) => containerPath.text);
   const project = placeProject(mapped, spec, paths);
   const volumes = mounts
@@ -37,7 +42,8 @@ export function inProject(mapped: string, spec: ProgramSpec, mounts: readonly Mo
   const { isMapped, execArgv, args } = started;
   const url = isMapped ? mapped : pathToFileURL(onMachine(fileURLToPath(started.url))).href;
   const preloadFolder = withoutAlias(project.workingDirectory, project);
-  const own = withOptions(started, { execArgv, preloadFolder, callsMain: isMapped, project });
+  const sigterm = hasContainerSignals ? started.sigterm : 'delivered';
+  const own = withOptions(started, { sigterm, execArgv, preloadFolder, callsMain: isMapped, project });
   return { start: { type: 'module', url }, argv: args, startError: '', ...own };
 }
 

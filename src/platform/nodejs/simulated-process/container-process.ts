@@ -6,7 +6,7 @@ import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
 import type { ProjectStart } from '../../io/programs/image-project.ts';
 import { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
-import { deliverSignal, isFatal, mainFunctionOf } from '../pod-process.ts';
+import { deliverSignal, isFatal, isUnhandledSigterm, mainFunctionOf } from '../pod-process.ts';
 import { globalViewOf } from '../scopes/process-globals.ts';
 import { asEnvironment } from '../scopes/process-object.ts';
 import { deliverAfter } from '../scopes/real-work.ts';
@@ -31,7 +31,7 @@ export interface ContainerOptions extends LoopOptions, FileListener {
 }
 
 /** The exit codes of Node.js. */
-const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13 };
+const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13, terminated: 143 };
 
 export class ContainerProcess {
   readonly loop: EventLoop;
@@ -87,11 +87,31 @@ export class ContainerProcess {
     this.loop.post(() => this.#load());
   }
 
+  /** Sends the SIGTERM of the runtime to the container's first process. */
+  terminate(): void {
+    const { sigterm } = this.#options.start;
+    if (sigterm === 'endsShell') this.#die(exitCodes.terminated);
+    else if (sigterm !== 'ignoredByShell') this.signal('SIGTERM');
+  }
+
+  /** Says for a trace why SIGTERM would reach no handler now, or returns null. */
+  get sigtermProblem(): string | null {
+    const { sigterm } = this.#options.start;
+    if (sigterm === 'ignoredByShell') return 'which its shell ignores: start the program with exec';
+    if (sigterm === 'endsShell') return 'which ends its shell and reaches no handler: start the program with exec';
+    return this.#ignores('SIGTERM') ? 'and ignores it as PID 1 without a handler' : null;
+  }
+
+  #ignores(signal: string): boolean {
+    return this.#options.start.sigterm === 'needsHandler' && isUnhandledSigterm(signal, this.#process.events);
+  }
+
   /** A signal without a listener ends even a paused process. */
   signal(signal: string): void {
+    if (this.#ignores(signal)) return;
     const target = { events: this.#process.events, die: (code: number) => this.#die(code) };
     if (isFatal(signal, target.events)) deliverSignal(signal, target);
-    else this.loop.post(() => deliverSignal(signal, target));
+    else this.loop.post(() => void (this.#ignores(signal) || deliverSignal(signal, target)));
   }
 
   #load(): void {

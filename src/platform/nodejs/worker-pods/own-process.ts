@@ -4,14 +4,14 @@ import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/
 import { system } from '../../system/system.ts';
 import { type InternalChildProcess, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
-import { deliverSignal, isFatal, signalName } from '../pod-process.ts';
+import { deliverSignal, isFatal, isUnhandledSigterm, signalName } from '../pod-process.ts';
 
 type Tell = (message: FromContainer) => void;
 
 /** The caller must then call `publishPatches`. */
-export function becomeProcess({ mark }: ContainerStartup, port: MessagePort): void {
+export function becomeProcess({ mark, node }: ContainerStartup, port: MessagePort): void {
   const tell: Tell = (message) => port.postMessage(message);
-  keepOwnSignals();
+  keepOwnSignals(node?.sigterm === 'needsHandler');
   reportChildren(mark, tell);
   process.on('worker', (worker) => {
     tell({ type: 'thread', isRunning: true });
@@ -29,7 +29,7 @@ function failUnlessHandled(): void {
   if (!isHandled) process.exitCode ??= 1;
 }
 
-function keepOwnSignals(): void {
+function keepOwnSignals(isProcessOne: boolean): void {
   const { kill, exit } = process;
   const die = (exitCode: number): void => {
     process.removeAllListeners('exit');
@@ -40,7 +40,7 @@ function keepOwnSignals(): void {
   replace(process, 'kill', (pid, signal) => {
     if (!ownIds.has(Number(pid))) return kill(pid, signal);
     const name = signalName(signal);
-    if (name === null) return true;
+    if (name === null || (isProcessOne && isUnhandledSigterm(name, process))) return true;
     if (isFatal(name, process)) deliverSignal(name, { events: process, die });
     else setImmediate(deliverSignal, name, { events: process, die });
     return true;

@@ -78,7 +78,7 @@ test('the parts of a manifest that are declared as not simulated succeed, and th
   };
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'migrate', image: 'flyway' }] } };
   const verdict = await stress({
-    ...withImages({ web: server() }),
+    ...withImages({ web: server('', `process.on('SIGTERM', () => process.exit())`) }),
     simulated,
     notSimulated: { containers: ['migrate', 'mesh', 'proxy'], exec: ['web'] },
     seconds: 3,

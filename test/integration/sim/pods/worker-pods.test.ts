@@ -99,7 +99,7 @@ test('a partition holds bytes in silence, and they arrive in order with the next
 
 test.each([
   ['killed', (cluster) => cluster.kill('pod/writing'), 'x'],
-  ['deleted', (cluster) => cluster.api.delete('pod/writing'), ''],
+  ['deleted', (cluster) => cluster.api.delete('pod/writing', { body: { gracePeriodSeconds: 1 } }), ''],
 ])('the held bytes of a %s pod', async (_, end, arrived) => {
   const writing = client(`if (Date.now() % 1e6 < 2000) setTimeout(() => socket.write('x'), 1000);`);
   const { cluster, after } = await start({ sink, writing });

@@ -20,7 +20,7 @@ type Exchange = readonly [RunMessage, RunMessage?];
 const shownMax = { named: 8, disturbed: 5, processes: 8, losses: 6, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
-const processEvents: ReadonlySet<string> = new Set(['starts', 'exits']);
+const processEvents: ReadonlySet<string> = new Set(['starts', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);

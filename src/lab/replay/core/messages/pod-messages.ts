@@ -16,6 +16,7 @@ const connectionEnds: Readonly<Record<string, string>> = {
 };
 const notes: Readonly<Record<string, string>> = {
   start: 'starts',
+  signal: 'gets',
   exit: 'exits',
   log: 'logs',
   create: 'creates',

@@ -1,0 +1,29 @@
+/** Lets the routes of a proxy lag behind the pods that leave their Services. */
+import { defer, filter, identity, type MonoTypeOperatorFunction, map, merge, mergeMap, of, timer } from 'rxjs';
+import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
+import type { ProxyArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
+import { endpointRemovalMs } from '../../src/node/network/limits.ts';
+import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
+import { StaleEndpoints } from '../../src/node/network/stale-endpoints.ts';
+import type { StreamContext } from '../../src/runtime/actor/actor.ts';
+
+export function withLateRemovals({
+  args,
+  random,
+  scheduler,
+}: StreamContext<ProxyArgs>): MonoTypeOperatorFunction<RouteChanges<ServiceEndpoint>> {
+  if (args.removesEndpointsLate !== true) return identity;
+  return (changes$) =>
+    defer(() => {
+      const stale = new StaleEndpoints();
+      return changes$.pipe(
+        mergeMap((changes) => {
+          const { now, kept } = stale.take(changes);
+          if (kept.length === 0) return of(now);
+          const synced$ = timer(random.integer(endpointRemovalMs.min, endpointRemovalMs.max), scheduler);
+          return merge(of(now), synced$.pipe(map(() => stale.remove(kept))));
+        }),
+        filter((changes) => changes !== null),
+      );
+    });
+}
