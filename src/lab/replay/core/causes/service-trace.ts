@@ -30,7 +30,12 @@ const ext4Remark =
 
 /** Returns null if no pod has done anything. */
 export function explainService(record: RunRecord, violation: RunViolation, end: number): Explanation | null {
-  const traffic = record.messages.slice(0, end).filter((message) => message.traffic !== undefined);
+  // A client fails at the very moment at which its connection is refused.
+  const isLastCause = ({ traffic: type, atMs }: RunMessage): boolean =>
+    type === 'connection' && atMs === violation.atMs;
+  const traffic = record.messages.filter((each, index) =>
+    index < end ? each.traffic !== undefined : isLastCause(each),
+  );
   if (traffic.length === 0) return null;
   const replies = new Map(traffic.map((message) => [message.answers, message]));
   const all = traffic.flatMap((message): Exchange[] => {
