@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../../base/random.ts';
+import { hasShortcut } from '../../../base/shortcuts.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
@@ -35,7 +36,9 @@ export class Service extends Workload {
       throw new ClusterOptionsError(
         'the workload service needs a simulated cluster with a node: pass simulated and nodes',
       );
-    const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': `${stopMs}` };
+    // If the kubelet does not wait for the proxies, a correct server does.
+    const servesMs = hasShortcut(cluster.inspection.options.timing, 'gentleTermination') ? stopMs : 2 * stopMs;
+    const annotations = { 'threemaster.dev/ready-delay-ms': '50', 'threemaster.dev/stop-latency-ms': `${servesMs}` };
     const placement = { nodeSelector: { [hostname]: this.#node }, priorityClassName: 'system-cluster-critical' };
     const pod = podSpec({ readinessProbe: quickProbe }, { ...placement, terminationGracePeriodSeconds: 30 });
     const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
