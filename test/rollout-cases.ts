@@ -75,5 +75,6 @@ export async function sigtermOutcome(
   await cluster.api.delete(`pod/${name}`);
   const endOf = ({ status }) => status.containerStatuses[0].state.terminated;
   const { exitCode } = endOf(await cluster.waitFor(`pod/${name}`, (pod) => endOf(pod) !== undefined));
+  await cluster.api.patch(`pod/${name}`, { metadata: { finalizers: null } });
   return { 7: 'handled', 137: 'killed' }[exitCode] ?? 'ended';
 }

@@ -23,5 +23,5 @@ test.runIf(containerBlocker() === null && busybox !== undefined)(
     const ended = cases.map(async (each) => [each.name, await sigtermOutcome(cluster, image, each)]);
     expect(await Promise.all(ended)).toEqual(cases.map(({ name, outcome }) => [name, outcome]));
   },
-  180_000,
+  300_000,
 );

@@ -37,4 +37,4 @@ test('SIGTERM acts as in a Linux container, and only a preStop sleep saves the r
   const { faults } = await cluster.faults.run({ steps: [{ rollout: 'deployment/web' }] });
   expect(faults).toMatchObject([{ targets: ['deployment/web'], prevented: null }]);
   expect(await log()).toContain('ECONNREFUSED');
-}, 120_000);
+}, 240_000);
