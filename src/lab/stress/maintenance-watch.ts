@@ -35,7 +35,7 @@ export class MaintenanceWatch {
     }
     const otherMs = this.#firstOther.atMs(faults.filter((each) => !isMaintenance(each)));
     const planned = faults.filter(isMaintenance);
-    const [first] = planned.filter(({ prevented, fromMs }) => prevented === null && fromMs < otherMs);
+    const first = planned.find(({ prevented, fromMs }) => prevented === null && fromMs < otherMs);
     const stuck = planned.find((each) => faultProblem(each) !== null);
     if (stuck !== undefined && otherMs === Infinity) invariant.doubt = `${stuck.fault}: ${faultProblem(stuck)}`;
     if (first === undefined) return invariant.skipAll('it needs a rollout or a drain before any other fault');
