@@ -111,7 +111,7 @@ function launch([name, ...args]: readonly string[], outer: Context): ProjectLaun
   const context = forwarders.has(program) ? below('forwarder', outer) : outer;
   if (isNode(name) || program === 'tsx') return launchNode(args, context);
   if (program === 'npm') return launchNpm(args, context);
-  if (wrappers.has(program)) return launchWrapped(args, context);
+  if (wrappers.has(program)) return launchWrapped(args, program === 'npx' ? below('shell', context) : context);
   if (shells.test(program) && /^-[eulx]*c$/.test(args[0] ?? '')) return launchLine(program, args[1] ?? '', [], context);
   const { view, env, ancestors } = context;
   const isPath = name.includes('/') || modulePath.test(name);
