@@ -50,7 +50,8 @@ export class ServiceGenerator implements FuzzGenerator {
     const starts = (this.#setup.excluded ?? []).map((fault) =>
       fault === 'powerFailure' ? 'kill of a node' : `${fault} `,
     );
-    return serviceAims.filter((aim) => !starts.some((start) => aim.startsWith(start)));
+    const usual = serviceAims.filter((aim) => !starts.some((start) => aim.startsWith(start)));
+    return this.#setup.zeroDowntime ? [...usual, ...maintenanceOf(this.#setup)] : usual;
   }
 
   matters(): boolean {
