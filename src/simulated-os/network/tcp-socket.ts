@@ -6,9 +6,10 @@
  * neither of the first two, so an idle connection to it stays half-open, unless keep-alive probes are on.
  */
 import { assert, must } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import type { SocketEventBody } from '../../kubernetes/ports/simulated-pods.ts';
-import { keepAlive } from '../../node/network/packet-times.ts';
+import { keepAlive, retransmissionMaxMs, retransmissionMinMs } from '../../node/network/packet-times.ts';
 import type { Network, NetworkHost, TrafficObserver } from './network.ts';
 import { type Segment, TcpSender } from './tcp-sender.ts';
 
@@ -20,6 +21,8 @@ export interface SocketOwner {
 /** An orphan is closed by its process, but the kernel still sends what was written. */
 type State = 'open' | 'orphan' | 'aborted';
 
+/** The buffers of both kernels together. A process writes no more until its peer has read. */
+export const windowBytes = 512 * 1024;
 const segmentBytesMax = 65_536;
 /** How often a write arrives in two pieces. */
 const splitChance = 0.05;
@@ -39,6 +42,8 @@ export class TcpSocket {
   #hasSentFin = false;
   #hasReceivedFin = false;
   #expectedSequence = 0;
+  #sentBytes = 0;
+  #bytesReadByPeer = 0;
   #lastHeardMs: number;
   #keepAliveIdleMs = 0;
   /** Identifies the running keep-alive timer. */
@@ -133,6 +138,19 @@ export class TcpSocket {
       this.#sender.send(event, delayMs, end === bytes.length ? arrived : undefined);
       at = end;
     }
+    this.#sentBytes += bytes.length;
+    this.#probeWindow(0);
+  }
+
+  /** While the window is closed, an empty segment finds out whether the peer is still there (RFC 9293, 3.8.6.1). */
+  #probeWindow(count: number): void {
+    const sentBytes = this.#sentBytes;
+    if (!this.#isOpen || sentBytes - this.#bytesReadByPeer < windowBytes) return;
+    if (count > 0 && !this.#sender.isRetransmitting) this.#sender.send({ type: 'window', length: 0 });
+    this.#network.world.schedule(
+      backoffMs(count, retransmissionMinMs, retransmissionMaxMs),
+      () => this.#sentBytes === sentBytes && this.#probeWindow(count + 1),
+    );
   }
 
   /** Returns whether an acknowledgement comes back. `segment` is null for a keep-alive probe. */
@@ -171,6 +189,7 @@ export class TcpSocket {
   #deliver({ event, arrived }: Segment): void {
     assert(!this.#hasReceivedFin || event.type === 'window', 'no data follows a FIN', { type: event.type });
     this.#hasReceivedFin ||= event.type === 'end';
+    if (event.type === 'window') this.#bytesReadByPeer += event.length;
     arrived?.();
     if (event.type === 'end' && !this.#hasSentFin) this.#observer.ended(this.#peer.#host, this.#host, 'close');
     this.#emit?.(event);

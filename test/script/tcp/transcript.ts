@@ -4,6 +4,7 @@
  */
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import type { SocketEvent } from '../../../src/kubernetes/ports/simulated-pods.ts';
+import { windowBytes } from '../../../src/simulated-os/network/tcp-socket.ts';
 import { addresses, type HostName, Hosts } from './hosts.ts';
 
 export class Transcript {
@@ -38,6 +39,8 @@ export class Transcript {
     if (verb === 'connect') stack.handle({ type: 'connect', socket, to: at, alpn: false });
     else if (verb === 'send') stack.handle({ type: 'datagram', socket, fromPort: 53, to: at, bytes: utf8('?') });
     else if (verb === 'write') stack.handle({ type: 'write', socket, bytes: utf8(words[0]) });
+    else if (verb === 'fill') stack.handle({ type: 'write', socket, bytes: new Uint8Array(windowBytes) });
+    else if (verb === 'read') stack.handle({ type: 'read', socket, length: windowBytes });
     else if (verb === 'keep-alive') stack.handle({ type: 'keepAlive', socket, idleMs: Number(words[0]) * 1_000 });
     else if (verb === 'shutdown' || verb === 'close' || verb === 'reset') stack.handle({ type: verb, socket });
     else throw new Error(`unknown call ${verb}`);
@@ -57,6 +60,8 @@ export class Transcript {
   #fresh(): Hosts {
     return new Hosts(1, (host, event) => {
       const seconds = ((this.#hosts.nowMs - this.#originMs) / 1_000).toFixed(3);
+      // These are probes of the window, and the bytes of `fill`.
+      if (event.type === 'window' ? event.length === 0 : event.type === 'data' && event.bytes[0] === 0) return;
       this.#seen.push(`${seconds} ${host}.${event.socket} ${describe(event)}`);
     });
   }

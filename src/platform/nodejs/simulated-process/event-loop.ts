@@ -1,6 +1,6 @@
 /** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
 import { Random } from '../../../base/random.ts';
-import type { SocketCommand } from '../../../kubernetes/ports/simulated-pods.ts';
+import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
 import type { HostAccess } from '../../../runtime/actor/actor.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
@@ -66,6 +66,8 @@ export class EventLoop {
   readonly #calls: SystemCalls | undefined;
   /** The tasks that wait for the end of a pause, or of a blocking call. */
   readonly #backlog: Task[] = [];
+  /** The data among them. */
+  readonly #unread = new Set<SocketEvent>();
   #isPaused = false;
   #wasLastTaskTimer = false;
   #holds = 0;
@@ -73,9 +75,7 @@ export class EventLoop {
   #isAlive = true;
 
   constructor({ simulation, clock, random, host, router }: LoopOptions, program?: LoopProgram) {
-    const stack = new SocketStack(simulation.network, host, router, (event) =>
-      this.#task(() => this.network.receive(event)),
-    );
+    const stack = new SocketStack(simulation.network, host, router, (event) => this.#receive(event));
     const originMs = program === undefined ? 0 : Math.floor(clock.now().monotonicMs) - startupMs;
     const read = (): ClockReading => {
       const { monotonicMs, wallMs } = clock.now();
@@ -155,10 +155,19 @@ export class EventLoop {
 
   /** Ends its timers and closes its sockets, without running any of its code. What it has sent leaves first. */
   end(): void {
+    for (const { socket } of this.#unread) this.#send({ type: 'reset', socket });
     if (this.#isAlive) this.network.abandon();
     this.#isAlive = false;
     this.#delays.close();
     this.#afterCalls(() => this.#stack.close());
+  }
+
+  #receive(event: SocketEvent): void {
+    if (event.type === 'data') this.#unread.add(event);
+    this.#task(() => {
+      this.#unread.delete(event);
+      this.network.receive(event);
+    });
   }
 
   #send(command: SocketCommand): void {

@@ -17,6 +17,7 @@ const targets = { pod: `80, 'sink'`, api: `443, 'kubernetes'`, etcd: `2379, 'etc
 test.each([
   ['pod', 'pod/sink', 'closes'],
   ['pod', 'node-0', 'leaves half-open'],
+  ['pod', 'node-0/runtime', 'leaves half-open'],
   ['api', 'master-0/gateway', 'closes'],
   ['api', 'master-0', 'leaves half-open'],
   ['etcd', 'master-0', 'leaves half-open'],
@@ -51,4 +52,20 @@ test('a client tries the next address of a headless Service if the first is sile
   for (const name of Object.keys(addresses))
     await cluster.faults.run({ steps: [{ isolate: `pod/${name}`, for: '3s' }] });
   expect(await cluster.podLog('caller')).toMatch(/next\nconnected/);
+});
+
+test('a pod that is killed with unread bytes resets the connection, also if it was paused', async () => {
+  const writer = `import { connect } from 'node:net';
+    const socket = connect(80, 'sink').resume().on('end', () => console.log('end')).on('error', ({ code }) => console.log(code));
+    setTimeout(() => socket.write('x'), 3_000);
+    setInterval(() => {}, 60_000);`;
+  await using cluster = await Cluster.start({ ...withImages({ sink, writer }), simulated: { seed: 1 } });
+  await deploy(cluster, 'sink');
+  await deploy(cluster, 'writer', { readinessProbe: undefined });
+  await cluster.sleep(1_000);
+  await cluster.pause('pod/sink');
+  await cluster.sleep(3_000);
+  await cluster.kill('pod/sink');
+  await cluster.sleep(1_000);
+  expect(await cluster.podLog('writer')).toBe('ECONNRESET\n');
 });

@@ -3,14 +3,13 @@ import { AsyncResource } from 'node:async_hooks';
 import type { OnReadOpts } from 'node:net';
 import type { SocketEnds, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import type { BindRequest } from '../../../../simulated-os/network/port-table.ts';
+import { windowBytes } from '../../../../simulated-os/network/tcp-socket.ts';
 import { type InternalSocket, ownerOf } from '../../internals.ts';
 import { type ConnectRequest, errorNumber } from '../../sockets/socket-handles.ts';
 import type { ProcessNetwork, Receiver } from './process-network.ts';
 
 type Done = (error?: Error) => void;
 
-/** The buffers of both kernels together. */
-const windowBytes = 512 * 1024;
 const keepAliveDefaultMs = 7_200_000;
 /** The flags of `uv_tcp_bind`. */
 const bindFlags = { ipv6Only: 1, reusePort: 2 };
