@@ -11,6 +11,7 @@ export type Dependencies = Pick<MetadataChange, 'needs' | 'provides'>;
 
 const creationOf = ({ number }: Inode): string => `creation of ${number}`;
 const entriesOf = ({ number }: Inode): string => `entries of ${number}`;
+const namesOf = ({ number }: Inode): string => `names of ${number}`;
 const attributesOf = ({ number }: Inode): string => `attributes of ${number}`;
 
 /** Must be called before the entries are set. */
@@ -21,7 +22,7 @@ export function dependenciesOfEntries(entries: readonly Entry[]): Dependencies {
   // The changes of one name keep their order, and so do those of the names of one inode.
   const ordered = [
     ...entries.map(([folder, name]) => `${folder.number}/${name}`),
-    ...[...named, ...unnamed].map(({ number }) => `names of ${number}`),
+    ...[...named, ...unnamed].map(namesOf),
     // In another order, two moves could put a folder into itself.
     ...(named.some((inode) => inode.type === 'folder' && inode.nameCount > 0) ? ['moves of folders'] : []),
   ];
@@ -37,16 +38,26 @@ export function dependenciesOfAttributes(inode: Inode): Dependencies {
 }
 
 export class Journal {
-  #changes: MetadataChange[] = [];
+  readonly #changes = new Set<MetadataChange>();
+  /** By key, in the order of their calls. A sync thus costs nothing for the changes that it does not cover. */
+  readonly #providers = new Map<string, Set<MetadataChange>>();
+  #lastSequence = 0;
 
   /** In the order of their calls. */
   get changes(): readonly MetadataChange[] {
-    return this.#changes;
+    return [...this.#changes];
   }
 
   add(change: MetadataChange): void {
-    assert(change.sequence > (this.#changes.at(-1)?.sequence ?? 0), 'changes come in order', change.operation);
-    this.#changes.push(change);
+    assert(change.sequence > this.#lastSequence, 'changes come in order', change.operation);
+    this.#lastSequence = change.sequence;
+    this.#changes.add(change);
+    for (const key of change.provides) this.#providers.set(key, (this.#providers.get(key) ?? new Set()).add(change));
+  }
+
+  /** Returns whether a crash can still change the names of an inode. */
+  hasNamesOf(inode: Inode): boolean {
+    return this.#providers.has(namesOf(inode));
   }
 
   /**
@@ -56,35 +67,48 @@ export class Journal {
    */
   coveredBy(inode: Inode, sequence: number, isDataOnly: boolean): ReadonlySet<MetadataChange> {
     const needs = [creationOf(inode), entriesOf(inode), ...(isDataOnly ? [] : [attributesOf(inode)])];
-    const earlier = this.#changes.filter((change) => change.sequence <= sequence);
-    return closure(earlier, new Set(), new Set(needs));
+    return this.withDependencies(needs.flatMap((key) => this.#providersOf(key, sequence)));
   }
 
   /** Adds the changes that these build on. */
-  withDependencies(changes: Iterable<MetadataChange>): ReadonlySet<MetadataChange> {
-    return closure(this.#changes, new Set(changes), new Set());
+  withDependencies(changes: readonly MetadataChange[]): ReadonlySet<MetadataChange> {
+    const found = new Set<MetadataChange>();
+    const searchedTo = new Map<string, number>();
+    // The latest comes first, so that a key is seldom searched twice.
+    const waiting = [...changes];
+    for (let change = waiting.pop(); change !== undefined; change = waiting.pop()) {
+      found.add(change);
+      for (const key of change.needs) {
+        if (change.sequence <= (searchedTo.get(key) ?? 0)) continue;
+        searchedTo.set(key, change.sequence);
+        for (const earlier of this.#providersOf(key, change.sequence - 1)) waiting.push(earlier);
+      }
+    }
+    return found;
   }
 
-  remove(changes: ReadonlySet<MetadataChange>): void {
-    if (changes.size > 0) this.#changes = this.#changes.filter((change) => !changes.has(change));
+  remove(change: MetadataChange): void {
+    assert(this.#changes.delete(change), 'a change becomes durable or is undone only once', change.operation);
+    for (const key of change.provides) {
+      const providers = this.#providers.get(key);
+      providers?.delete(change);
+      if (providers?.size === 0) this.#providers.delete(key);
+    }
   }
 
   /** Undoes a change on which no other one builds. */
   undo(change: MetadataChange): void {
-    const index = this.#changes.lastIndexOf(change);
-    assert(index >= 0, 'a durable change is never undone', change.operation);
-    this.#changes.splice(index, 1);
+    this.remove(change);
     change.undo();
     change.restoreTimes();
   }
-}
 
-/** A change depends only on earlier ones, so one pass from the end finds them all. */
-function closure(all: readonly MetadataChange[], found: Set<MetadataChange>, needed: Set<string>): Set<MetadataChange> {
-  for (const change of all.toReversed()) {
-    if (!found.has(change) && !change.provides.some((key) => needed.has(key))) continue;
-    found.add(change);
-    for (const key of change.needs) needed.add(key);
+  #providersOf(key: string, lastSequence: number): readonly MetadataChange[] {
+    const found: MetadataChange[] = [];
+    for (const change of this.#providers.get(key) ?? []) {
+      if (change.sequence > lastSequence) break;
+      found.push(change);
+    }
+    return found;
   }
-  return found;
 }

@@ -49,12 +49,13 @@ export function drawSurvivors({ metadata, files, committed }: Unsynced, random: 
   const least = isExt4 ? committed : 0;
   const journalEnd = random.chance(0.3) ? Infinity : random.pick([least, ...sequences.filter((each) => each > least)]);
   const kept = metadata.filter(({ sequence }) => sequence <= journalEnd || (!isExt4 && random.chance(0.3)));
+  const orderedBefore = orderingBy(kept);
   const outcomeOf = (dirty: DirtyFile): DataOutcome => {
     const { changes } = dirty;
     const countTo = (isLast: (change: DataChange) => boolean): number => changes.findLastIndex(isLast) + 1;
     const synced = countTo(({ isSynced }) => isSynced);
     if (!isExt4) return drawData(dirty, random.integer(synced, changes.length), { isExt4, mayGrow: true }, random);
-    const ordered = orderedBefore(dirty, kept);
+    const ordered = orderedBefore(dirty);
     const min = Math.max(
       synced,
       countTo(({ sequence, bytes }) => sequence < ordered || (bytes === null && sequence <= journalEnd)),
@@ -110,10 +111,10 @@ function drawVersions({ changes }: DirtyFile, random: Random): Map<number, numbe
   return versions;
 }
 
-/** Returns the sequence number before which ext4 has written the appended data of a file, if these changes survive. */
-function orderedBefore(dirty: DirtyFile, metadata: readonly MetadataChange[]): number {
-  const rename = metadata.findLast(({ replacement }) => replacement === dirty.file);
-  return Math.max(dirty.orderedBefore, rename?.sequence ?? 0);
+/** Tells before which sequence number ext4 has written the appended data of a file, if these changes survive. */
+function orderingBy(metadata: readonly MetadataChange[]): (dirty: DirtyFile) => number {
+  const renames = new Map(metadata.map(({ replacement, sequence }) => [replacement, sequence]));
+  return ({ file, orderedBefore }) => Math.max(orderedBefore, renames.get(file) ?? 0);
 }
 
 export interface Aftermath {
@@ -127,12 +128,17 @@ export interface Aftermath {
 /** Returns one loss for each path whose name or attributes have lost changes, and one for each damaged file. */
 export function describeLosses({ kept, lost, damages, journalEnd }: Aftermath): readonly Loss[] {
   const byPath = new Map<string, MetadataChange[]>();
-  for (const change of lost) byPath.set(change.operation.path, [...(byPath.get(change.operation.path) ?? []), change]);
+  for (const change of lost) {
+    const same = byPath.get(change.operation.path) ?? [];
+    byPath.set(change.operation.path, same);
+    same.push(change);
+  }
   const ofMetadata = [...byPath.values()].flatMap((same) =>
     lossOf(same, '', !same.some(({ sequence }) => sequence <= journalEnd)),
   );
+  const orderedBefore = orderingBy(kept);
   const ofData = [...damages].flatMap(([dirty, all]) => {
-    const ordered = orderedBefore(dirty, kept);
+    const ordered = orderedBefore(dirty);
     const isPrevented = ({ isHole, change: { sequence, bytes, sizeBefore, sizeAfter } }: Damage): boolean =>
       isHole ||
       (bytes === null && sequence <= journalEnd) ||

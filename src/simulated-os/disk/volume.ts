@@ -236,8 +236,8 @@ export class Volume {
   #commitOf(inode: Inode, isDataOnly: boolean): number {
     if (inode.type === 'folder') return this.#sequence;
     if (!isDataOnly) return this.#latest.get(inode)?.sequence ?? 0;
-    const resizes = this.#dirty.get(inode)?.changes.filter(isResize) ?? [];
-    return lastOf([...resizes, ...this.#journal.coveredBy(inode, this.#sequence, true)], 0);
+    const resized = this.#dirty.get(inode)?.changes.findLast(isResize)?.sequence ?? 0;
+    return lastOf([...this.#journal.coveredBy(inode, this.#sequence, true)], resized);
   }
 
   /** Returns up to which change ext4 has committed its journal by now, and notes the data that this has written. */
@@ -272,12 +272,12 @@ export class Volume {
       const dirty = replacement && this.#dirty.get(replacement);
       if (dirty !== undefined) dirty.orderedBefore = Math.max(dirty.orderedBefore, sequence);
     }
-    this.#journal.remove(new Set([...changes].filter(({ returnedAtMs }) => returnedAtMs < Infinity)));
+    for (const change of changes) if (change.returnedAtMs < Infinity) this.#journal.remove(change);
     // No crash can bring back a file whose last name is gone from the disk, so its data no longer matters.
     for (const inode of [...changes].flatMap(({ inodes }) => inodes)) {
       const dirty = inode.nameCount === 0 ? this.#dirty.get(inode) : undefined;
       if (dirty === undefined || dirty.latest.returnedAtMs === Infinity) continue;
-      if (!this.#journal.changes.some(({ inodes }) => inodes.includes(inode))) this.#dirty.delete(inode);
+      if (!this.#journal.hasNamesOf(inode)) this.#dirty.delete(inode);
     }
   }
 }

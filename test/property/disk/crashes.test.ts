@@ -117,3 +117,21 @@ test('nothing is lost after a sync of every file and folder', () => {
     expect(bench.describe(), `seed ${seed}`).toBe(before);
   }
 });
+
+test('threads, processes, machines and disk faults together leave a consistent tree', () => {
+  for (const seed of seeds) {
+    const bench = new Bench(seed);
+    const random = new Random(seed, 'calls');
+    for (let count = 0; count < 40; count += 1) {
+      bench.call(random.pick(['', '', '', 'async ', '@b ', '@c/c ']) + drawCall(bench, random));
+      if (random.chance(0.1)) bench.call(random.pick(['disk failing', 'disk full', 'disk healthy', 'wait 31']));
+      if (random.chance(0.4)) bench.advance(random.integer(1, 6));
+      if (random.chance(0.1)) bench.kill();
+      if (random.chance(0.05)) bench.losePower();
+    }
+    bench.losePower();
+    const inodes = bench.tree().map(([, inode]) => inode);
+    for (const inode of inodes)
+      expect(inode.nameCount, `seed ${seed}`).toBe(inodes.filter((each) => each === inode).length);
+  }
+});

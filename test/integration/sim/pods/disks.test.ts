@@ -112,7 +112,7 @@ test('disk faults and clock faults reach the volumes of a node or a pod', async 
       const [one, other] = ['a', 'r'].map((flags) => fs.openSync('log', flags));
       setInterval(() => {
         const startMs = performance.now();
-        const results = [() => fs.writeSync(one, 'x'), () => fs.fsyncSync(one), () => fs.fsyncSync(other)].map(attempt);
+        const results = [() => fs.writeSync(one, 'x'), () => fs.mkdtempSync('d'), () => fs.fsyncSync(one), () => fs.fsyncSync(other)].map(attempt);
         const isSlow = performance.now() - startMs > 100;
         fs.writeFileSync('time', '');
         console.log(...results, isSlow ? 'slow' : 'fast', Math.abs(fs.statSync('time').mtimeMs - Date.now()) < 2);
@@ -126,10 +126,10 @@ test('disk faults and clock faults reach the volumes of a node or a pod', async 
     expect((await running).faults).toMatchObject([{ prevented: null }]);
     return line;
   };
-  expect(await during({ fullDisk: 'node-0' })).toBe('ENOSPC ok ok fast true');
-  expect(await during({ failingDisk: 'pod/app', chance: 1 })).toBe('ok EIO EIO fast true');
-  expect(await during({ slowDisk: 'every node', by: '100ms' })).toBe('ok ok ok slow true');
-  expect(await during({ skewClock: 'node-0', by: '2s' })).toBe('ok ok ok fast true');
+  expect(await during({ fullDisk: 'node-0' })).toBe('ENOSPC ENOSPC ok ok fast true');
+  expect(await during({ failingDisk: 'pod/app', chance: 1 })).toBe('ok ok EIO EIO fast true');
+  expect(await during({ slowDisk: 'every node', by: '100ms' })).toBe('ok ok ok ok slow true');
+  expect(await during({ skewClock: 'node-0', by: '2s' })).toBe('ok ok ok ok fast true');
 });
 
 test('a synchronous sync blocks the event loop and the exit, and an asynchronous one does not', async () => {
