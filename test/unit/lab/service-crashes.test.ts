@@ -36,6 +36,7 @@ test('without power failures, only processes are killed', () => {
   const plans = plansOf({ excludeFaults: ['powerFailure'] });
   expect(plans).toContain('kill pod/app');
   expect(plans).not.toContain('kill worker-a');
-  const steps = ['node-0', 'random node', 'every node with zone=a', 'pod/node-0'].map((kill) => ({ kill, for: '1s' }));
-  expect(withoutFaults({ steps }, ['powerFailure']).steps).toEqual(steps.slice(-1));
+  const ofNodes = ['node-0', 'random node', 'every node with zone=a', 'worker-a/runtime', '50% of nodes/runtime'];
+  const steps = [...ofNodes, 'pod/node-0', 'every node/kubelet'].map((kill) => ({ kill, for: '1s' }));
+  expect(withoutFaults({ steps }, ['powerFailure'], ['worker-a']).steps).toEqual(steps.slice(-2));
 });

@@ -65,13 +65,15 @@ export function withoutFaults<Plan extends Pick<Trial, 'steps'>>(
   kinds: readonly ExcludedFault[] = [],
   nodes: readonly string[] = [],
 ): Plan {
-  const isNode = (target: string): boolean => nodes.includes(target) || nodeTarget.test(target);
+  const isNode = (target: string): boolean =>
+    nodes.includes(target.replace(/\/runtime$/, '')) || nodeTarget.test(target);
   const isOfKind = (step: TrialStep, kind: ExcludedFault): boolean =>
     kind === 'powerFailure' ? 'kill' in step && [step.kill].flat().some(isNode) : kind in step;
   return { ...plan, steps: plan.steps.filter((step) => !kinds.some((kind) => isOfKind(step, kind))) };
 }
 
-const nodeTarget = /^(node-\d+(\/runtime)?$|(random|every|\S+ of) nodes?\b)/;
+/** A node also loses power with its runtime, but not with its kubelet. */
+const nodeTarget = /^(node-\d+|(random|every|\S+ of) nodes?)(\/runtime)?( with |$)/;
 
 export function messageChanges({ steps }: Pick<Trial, 'steps'>): readonly MessageChange[] {
   return steps.filter(isMessageChange);
