@@ -49,6 +49,9 @@ import { maxWaitMs, Workload } from './workload.ts';
 
 const secondsDefault = 10;
 const progressMs = 500;
+const stillWaiting =
+  'some clients are still waiting for a response. A machine that loses power closes no connection, ' +
+  'so give each request a timeout, such as signal: AbortSignal.timeout(1_000)';
 /** A single operation, such as a rollout, can take this long. */
 const slowestMs = 5_000;
 const teardownMs = 10_000;
@@ -395,7 +398,7 @@ export class StressRun {
     for (const [index, clients] of working.entries()) {
       const name = this.#workloads[index]?.name ?? '';
       if ((await this.#inTime(clients.then(() => true))) === null)
-        this.#add(unknownFinding(name, 'its clients end', 'some clients are still waiting for a response'));
+        this.#add(unknownFinding(name, 'its clients end', stillWaiting));
     }
     return faults?.type === 'done' ? faults.value : undefined;
   }

@@ -77,3 +77,16 @@ test('a workload that gets only server errors is untested, whatever it does with
     { about: 'http' },
   ]);
 });
+
+test('a request without a timeout waits for a node that has lost power, and the verdict says what to do', async () => {
+  const faults = { steps: [{ when: 'any client sends GET /', at: '20ms', kill: 'node-0', for: '200ms' }] };
+  const ask = (options: object) => async () =>
+    (await once(get('http://web', { agent: false, ...options }), 'response'))[0].resume();
+  const workloads = [
+    { name: 'patient', rate: 2, run: ask({}) },
+    { name: 'advised', rate: 2, run: () => ask({ signal: AbortSignal.timeout(1_000) })() },
+  ];
+  const verdict = await run({ faults, workloads }, server('return setTimeout(() => response.end(), 200)'));
+  expect(verdict.text).toMatch(/UNKNOWN +patient: its clients end\n.*give each request a timeout/);
+  expect(verdict.text).not.toMatch(/advised: its clients end|VIOLATED/);
+});
