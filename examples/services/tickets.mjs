@@ -42,3 +42,6 @@ createServer((_request, response) =>
     (error) => response.writeHead(503).end(error.message),
   ),
 ).listen(8080);
+
+// As PID 1, the process would ignore the signal, and be killed only after its grace period.
+process.on('SIGTERM', () => process.exit());

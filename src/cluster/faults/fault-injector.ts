@@ -22,6 +22,7 @@ import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { type PlannedAction, sidesText } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
+import type { InjectedFault } from './core/report.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
 import { clientLinkFault, type LinksAction, linkRules } from './link-rules.ts';
 import { beginDrain, beginRollout, type Maintenance, type MaintenanceWorld } from './maintenance.ts';
@@ -46,6 +47,7 @@ export interface Injection {
   readonly heal: Heal;
   /** Present for a fault that proceeds in steps, and is not over before they are done. */
   readonly advance?: Maintenance['advance'];
+  readonly review?: Maintenance['review'];
   /** Returns why the fault has no effect on the cluster as it is now, or null. */
   readonly futility?: (reach: FaultReach) => string | null;
   /** What it is meant to do to the programs in pods. Absent if it does not concern them, or always reaches them. */
@@ -108,6 +110,11 @@ export class FaultInjector {
   /** Takes the next step of a fault. Resolves with what is still missing, or null. */
   async advance({ advance }: Injection, isDue: boolean): Promise<string | null> {
     return (await advance?.(this.#world, isDue).catch(({ message }: Error) => message)) ?? null;
+  }
+
+  /** Resolves with what the steps of a fault have left undone, as far as the API tells. */
+  async resultOf({ review }: Injection): Promise<Pick<InjectedFault, 'prevented' | 'missed'>> {
+    return (await review?.(this.#world).catch(() => null)) ?? { prevented: null };
   }
 
   /** Returns why an active fault has had no effect so far, or null. */

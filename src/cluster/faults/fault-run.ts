@@ -41,7 +41,7 @@ interface BegunFault {
   readonly untilMs: number | null;
 }
 
-type Outcome = Pick<InjectedFault, 'prevented' | 'healError'>;
+type Outcome = Pick<InjectedFault, 'prevented' | 'healError' | 'missed'>;
 
 /** One time that the anchor of a step has happened. */
 interface Round extends Pick<Occurrence, 'member'> {
@@ -295,7 +295,8 @@ export class FaultRun {
       // Even the shortest fault takes one step in time.
       const isDue = pauseMs > 0 && fabric.trueMs() >= dueMs;
       const missing = await this.#change(() => injector.advance(injection, isDue));
-      if (isDue && missing === null) return outcome;
+      if (isDue && missing === null)
+        return outcome.prevented === null ? this.#change(() => injector.resultOf(injection)) : outcome;
       if (fabric.trueMs() > dueMs + overtimeMinutes * 60_000)
         return { ...outcome, healError: `it was not complete after ${overtimeMinutes} minutes: ${missing}` };
     }

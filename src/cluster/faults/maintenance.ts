@@ -19,6 +19,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { describePods, type PodChoice } from './core/pod-targets.ts';
+import type { InjectedFault } from './core/report.ts';
 import { controllerName, type NamedController, type RolloutChoice } from './core/rollout-targets.ts';
 import { takeShare } from './core/targets.ts';
 import { listPods } from './labelled-targets.ts';
@@ -33,11 +34,14 @@ export interface Maintenance {
   readonly targets: readonly string[];
   /** Takes the next step, and resolves with what is still missing, or null. `isDue`: its duration is over. */
   readonly advance: (world: MaintenanceWorld, isDue: boolean) => Promise<string | null>;
+  /** Resolves after the last step with what it has left undone. */
+  readonly review?: (world: MaintenanceWorld) => Promise<Pick<InjectedFault, 'prevented' | 'missed'>>;
   readonly heal: (world: MaintenanceWorld) => Promise<void>;
 }
 
 interface Controller extends KubeObject {
   readonly spec: {
+    readonly replicas?: number;
     readonly paused?: boolean;
     readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
   };
@@ -91,6 +95,7 @@ function referenceOf(pod: Pod): string | null {
 async function assertRolls(api: MaintenanceWorld['api'], controller: NamedController): Promise<void> {
   const { spec } = await api.get<Controller>(controller.reference, { namespace: controller.namespace });
   const name = controllerName(controller);
+  if (spec.replicas === 0) throw new Error(`${name} has no replicas: scale it up first`);
   if (spec.paused === true) throw new Error(`${name} is paused: resume it first`);
   if (spec.updateStrategy?.type === 'OnDelete')
     throw new Error(`${name} has the update strategy OnDelete: use deletePods with graceful instead`);
@@ -104,9 +109,7 @@ async function rolloutProblem(
   { reference, namespace }: NamedController,
 ): Promise<string | null> {
   const resource = `${reference.split('/')[0]}s` as SettlingResource;
-  const controller = await api
-    .get(reference, { namespace })
-    .catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+  const controller = await api.get(reference, { namespace }).catch(nullIfNotFound);
   const problem = controller && unsettled(resource, [controller]);
   if (problem !== null) return problem;
   const pods = await api.list<Pod>('pods', { namespace });
@@ -116,6 +119,11 @@ async function rolloutProblem(
   );
 }
 
+function nullIfNotFound(error: unknown): null {
+  if (isNotFound(error)) return null;
+  throw error;
+}
+
 /** Rejects if one of the nodes is cordoned already, because the end of the drain would undo that. */
 export async function beginDrain(world: MaintenanceWorld, nodes: readonly string[]): Promise<Maintenance> {
   const { api } = world;
@@ -123,24 +131,41 @@ export async function beginDrain(world: MaintenanceWorld, nodes: readonly string
     const { spec } = await api.get<Node>(`node/${node}`);
     if (spec?.unschedulable === true) throw new Error(`${node} is cordoned already`);
   }
+  const before = (await evictablePodsOn(api, nodes)).filter((pod) => !isBeingDeleted(pod));
   const heal: Maintenance['heal'] = (later) =>
     retry(new Deadline(later.fabric, uncordonTimeoutMs), () => setUnschedulable(later.api, nodes, null), {
-      isRetryable: (error) => !isNotFound(error),
+      isRetryable: () => true,
       minMs: 500,
     });
   await setUnschedulable(api, nodes, true).catch(async (error: unknown) => {
     await heal(world);
     throw error;
   });
-  return { targets: nodes, advance: (later, isDue) => evictFrom(later.api, nodes, isDue), heal };
+  return {
+    targets: nodes,
+    advance: (later, isDue) => evictFrom(later.api, nodes, isDue),
+    review: async (later) => drainResult(before, await evictablePodsOn(later.api, nodes)),
+    heal,
+  };
 }
 
+function drainResult(before: readonly Pod[], after: readonly Pod[]): Pick<InjectedFault, 'prevented' | 'missed'> {
+  if (before.length === 0) return { prevented: 'there was no pod to evict' };
+  const [first] = after;
+  if (first === undefined) return { prevented: null };
+  const others = after.length > 1 ? ` and ${after.length - 1} more` : '';
+  const missed = `pod ${namespaceOf(first)}/${nameOf(first)}${others} could not be evicted in time: check the PodDisruptionBudgets, or drain for longer`;
+  const remaining = new Set(after.map(uidOf));
+  return before.every((pod) => remaining.has(uidOf(pod))) ? { prevented: missed } : { prevented: null, missed };
+}
+
+/** Skips a node that is gone, because an autoscaler removes empty ones. */
 async function setUnschedulable(
   api: MaintenanceWorld['api'],
   nodes: readonly string[],
   unschedulable: true | null,
 ): Promise<void> {
-  await Promise.all(nodes.map((node) => api.patch(`node/${node}`, { spec: { unschedulable } })));
+  await Promise.all(nodes.map((node) => api.patch(`node/${node}`, { spec: { unschedulable } }).catch(nullIfNotFound)));
 }
 
 /** Like `kubectl drain --ignore-daemonsets --delete-emptydir-data`, but pods that nothing would replace stay. */
@@ -149,8 +174,7 @@ async function evictFrom(
   nodes: readonly string[],
   isDue: boolean,
 ): Promise<string | null> {
-  const all = await api.list<Pod>('pods', { namespace: '' });
-  const pods = all.filter((pod) => nodes.includes(pod.spec.nodeName ?? '') && isEvictable(pod));
+  const pods = await evictablePodsOn(api, nodes);
   const leaving = unsettled('pods', pods.filter(isBeingDeleted));
   if (isDue) return leaving;
   const evictions = pods
@@ -159,6 +183,11 @@ async function evictFrom(
   // The next step retries those that a budget has refused.
   await Promise.allSettled(evictions);
   return leaving;
+}
+
+async function evictablePodsOn(api: MaintenanceWorld['api'], nodes: readonly string[]): Promise<readonly Pod[]> {
+  const all = await api.list<Pod>('pods', { namespace: '' });
+  return all.filter((pod) => nodes.includes(pod.spec.nodeName ?? '') && isEvictable(pod));
 }
 
 function isEvictable(pod: Pod): boolean {

@@ -85,8 +85,8 @@ export interface StressOptions {
    */
   readonly outageMaxMs?: number;
   /**
-   * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, or end with an HTTP status
-   * of 500 or more. Once another kind of fault has begun, failures are counted as usual.
+   * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, or get an HTTP status of
+   * 500 or more that no retry makes up for. Once another kind of fault has begun, failures are counted as usual.
    */
   readonly zeroDowntime?: boolean;
   /**
@@ -177,7 +177,7 @@ export function checkOptions(options: StressOptions): readonly CheckedWorkload[]
   if (!Array.isArray(workloads) || (workloads.length === 0 && options.setup === undefined))
     throw new ClusterOptionsError(`workloads must name at least one of ${workloadNames}, or be functions`);
   if (typeof faults === 'object' && faults !== null) parseFaultPlan(faults);
-  if (zeroDowntime === true && !workloads.some((each) => typeof (each.run ?? each) === 'function'))
+  if (zeroDowntime === true && !workloads.some((each) => typeof (each?.run ?? each) === 'function'))
     throw new ClusterOptionsError('zeroDowntime judges your own workloads: add a function that calls your service');
   const names = new Map<string, number>();
   return workloads.map((workload) => {

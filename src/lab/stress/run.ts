@@ -55,8 +55,9 @@ const stillWaiting =
 /** A single operation, such as a rollout, can take this long. */
 const slowestMs = 5_000;
 const teardownMs = 10_000;
+/** How long clients go on for rollouts and drains. That is longer than either waits for its pods. */
+const overtimeMs = 360_000;
 const seedMax = 2 ** 32;
-const noDowntime = 'no operation fails during a rollout or a drain';
 const agreement = 'all replicas, answers and watches agree with the committed log';
 
 type Invariants = Readonly<Record<string, Invariant>>;
@@ -97,7 +98,7 @@ export class StressRun {
   readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
   #isLoadBegun = false;
   readonly #firstFault = new FirstFault();
-  readonly #maintenance = new MaintenanceWatch();
+  readonly #maintenance: MaintenanceWatch;
   readonly #subscriptions = new Subscription();
   #hasEnded = false;
   #onEnd = (): void => {};
@@ -114,6 +115,8 @@ export class StressRun {
     this.#options = options;
     this.#conduct = conduct;
     this.#checked = checkOptions(options);
+    const plans = [options.faults, conduct.placed].flatMap((each) => (typeof each === 'object' && each) || []);
+    this.#maintenance = new MaintenanceWatch(plans);
     this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
     this.#durationMs = (options.seconds ?? secondsDefault) * 1_000;
   }
@@ -190,10 +193,12 @@ export class StressRun {
     this.#conduct.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
     await cluster.sleep(this.#durationMs);
-    while (this.#maintenance.isInProgress && !this.#hasEnded) {
+    const longestMs = this.#durationMs + overtimeMs;
+    while (this.#maintenance.isInProgress && !this.#hasEnded && this.#durationMs < longestMs) {
       this.#durationMs += progressMs;
       await cluster.sleep(progressMs);
     }
+    this.#maintenance.close();
     if (this.#hasEnded) return undefined;
     this.#over.abort();
     this.#conduct.onFaultTime?.(false);
@@ -208,8 +213,7 @@ export class StressRun {
     for (const workload of this.#workloads) {
       workload.exemptions = exemptions;
       workload.firstFaultMs = this.#firstFault.atMs(listed);
-      if (this.#options.zeroDowntime === true && workload.firstFailure !== undefined)
-        this.#maintenance.judge(workload.invariant(noDowntime), workload.firstFailure, listed);
+      if (this.#options.zeroDowntime === true) this.#maintenance.judge(workload, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
@@ -265,8 +269,12 @@ export class StressRun {
       this.#maintenance.isInProgress && !this.#over.signal.aborted ? Infinity : startMs + this.#durationMs;
     const pace = { endMs, rate: this.#checked[index]?.rate ?? null };
     // The clients of a run that has ended early do nothing more.
-    const operate = (client: number): ReturnType<Workload['operate']> =>
-      this.#hasEnded ? new Promise(() => {}) : workload.operate(client, workload.randomOf(client));
+    const operate = (client: number): ReturnType<Workload['operate']> => {
+      if (this.#hasEnded) return new Promise(() => {});
+      const operation = workload.operate(client, workload.randomOf(client));
+      if (workload.firstFailure !== undefined) this.#maintenance.follow(workload, operation);
+      return operation;
+    };
     const run = (_: unknown, client: number) =>
       runClient(this.#cluster, () => operate(client), pace, { client, clients });
     await Promise.all(Array.from({ length: clients }, run)).catch((error) => this.#hasEnded || Promise.reject(error));

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { type Client, currentClient } from './test-scope.ts';
 
 interface Exchange {
-  readonly request: object;
+  readonly request: { readonly method: string; readonly path: string };
   readonly response: { readonly statusCode: number };
 }
 
@@ -14,7 +14,7 @@ const onRequest = (message: unknown): void => void senders.set((message as Excha
 const onReply = (message: unknown): void => {
   const { request, response } = message as Exchange;
   if (response.statusCode < 200) return;
-  senders.get(request)?.onHttpStatus?.(response.statusCode);
+  senders.get(request)?.onHttpStatus?.(response.statusCode, `${request.method} ${request.path.split('?')[0]}`);
   // Each workload has subscribed, but a reply counts once.
   senders.delete(request);
 };

@@ -84,12 +84,13 @@ export class Own extends Workload {
         // A client that retries reports only its last attempt, so a refused connection proves nothing.
         return judged.judge !== 'network' && hadNoEffect(judged);
       });
-    let lastStatus = 0;
+    // Only a retry makes up for a server error, and not the reply to another request.
+    const lastStatuses = new Map<string, number>();
     const owner: Client = {
       cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
-      onHttpStatus: (status) => {
-        lastStatus = status;
+      onHttpStatus: (status, request) => {
+        lastStatuses.set(request, status);
         this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1);
       },
       onError: (error) =>
@@ -105,8 +106,9 @@ export class Own extends Workload {
       text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
       result: resultOf(outcome.type),
     });
-    if (outcome.type === 'done' && lastStatus >= 500)
-      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: `an operation ended with HTTP status ${lastStatus}` };
+    const serverError = [...lastStatuses.values()].find((status) => status >= 500);
+    if (outcome.type === 'done' && serverError !== undefined)
+      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: `a request ended with HTTP status ${serverError}` };
     return this.#take(outcome);
   }
 

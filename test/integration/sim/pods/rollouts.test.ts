@@ -1,6 +1,7 @@
 /** Rollouts and drains drop the requests that they drop in Kubernetes, and no others. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { faultProblem } from '../../../../src/cluster/faults/core/report.ts';
 import { Cluster } from '../../../../src/index.ts';
 import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
 import { budget, servers, sigtermCases, sigtermOutcome, sigtermProject, web } from '../../../rollout-cases.ts';
@@ -73,6 +74,47 @@ test.each([
 ])('%s', async (_, server, steps, outcome) => {
   const { verdict, finding } = await run(server, web(), steps);
   expect(finding?.outcome, verdict.text).toBe(outcome);
+});
+
+const stubborn = { ...budget, spec: { ...budget.spec, maxUnavailable: 0 } };
+const drainAll = { drain: ['node-0', 'node-1'], for: '500ms' };
+const once = { workloads: [{ rate: 0.01, run: get }] };
+
+test.each([
+  ['raise the rate', web(), rollout, once],
+  ['raise seconds', web(), { ...rollout, at: '1m' }, {}],
+  ['could not be evicted', [...web(), stubborn], drainAll, {}],
+  ['no pod to evict', [], drainAll, { workloads: [{ rate: 5, run: async () => {} }] }],
+])('a run that has put no request at risk is undecided: %s', async (reason, manifests, step, options) => {
+  const { verdict, finding } = await run(servers.closing, manifests, [step], options);
+  expect(finding, verdict.text).toMatchObject({ outcome: 'unknown', details: [expect.stringContaining(reason)] });
+});
+
+test.each([
+  ['/other', 'violated'],
+  ['/', 'holds'],
+])('after a 503 for /, a reply to %s means that the claim %s', async (path, outcome) => {
+  const server = servers.exiting
+    .replace('(_, response)', '({ headers }, response)')
+    .replace('(status)', '(+headers.status)');
+  const ask = (to: string, status: number) =>
+    fetch(`http://web${to}`, { headers: { connection: 'close', status: `${status}` } }).then((reply) => reply.text());
+  let count = 0;
+  const both = () => ask('/', ++count === 10 ? 503 : 200).then(() => ask(path, 200));
+  const manifests = web(preStop({ sleep: { seconds: 2 } }));
+  const { verdict, finding } = await run(server, manifests, [rollout], { workloads: [{ rate: 10, run: both }] });
+  expect(finding?.outcome, verdict.text).toBe(outcome);
+});
+
+test('a drain ends although its node is deleted', async () => {
+  await using cluster = await Cluster.start({ masters: 1, nodes: 1, simulated: { seed: 1 } });
+  await cluster.apply(web());
+  await cluster.settled();
+  const running = cluster.faults.run({ steps: [{ drain: 'node-0', for: '2s' }] });
+  await cluster.sleep(1_500);
+  await cluster.kill('node-0');
+  await cluster.api.delete('node/node-0');
+  expect((await running).faults.map(faultProblem)).toEqual([null]);
 });
 
 test('fuzz finds the dropped request, shrinks the plan, and replays it with its cause', async () => {
