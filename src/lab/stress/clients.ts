@@ -32,8 +32,11 @@ export async function runClient(
   let nextMs = cluster.nowMs() + (everyMs * client) / clients;
   for (;;) {
     const waitMs = nextMs - cluster.nowMs();
-    if (waitMs > 0) await cluster.sleep(Math.min(waitMs, endMs() - cluster.nowMs()));
+    const untilMs = endMs();
+    if (waitMs > 0) await cluster.sleep(Math.min(waitMs, untilMs - cluster.nowMs()));
     if (cluster.nowMs() >= endMs()) return;
+    // It has woken up for an end that has moved since.
+    if (waitMs > 0 && nextMs > untilMs && endMs() !== untilMs) continue;
     const startMs = cluster.nowMs();
     const { type } = await operate();
     const hasFailed = type !== 'done' && type !== 'conflict';

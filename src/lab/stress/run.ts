@@ -266,7 +266,7 @@ export class StressRun {
   async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
     const { clients } = workload;
     const endMs = (): number =>
-      this.#maintenance.isInProgress && !this.#over.signal.aborted ? Infinity : startMs + this.#durationMs;
+      Math.max(startMs + this.#durationMs, this.#maintenance.isInProgress ? this.#cluster.nowMs() + progressMs : 0);
     const pace = { endMs, rate: this.#checked[index]?.rate ?? null };
     // The clients of a run that has ended early do nothing more.
     const operate = (client: number): ReturnType<Workload['operate']> => {
@@ -285,6 +285,7 @@ export class StressRun {
   async #tearDown(): Promise<void> {
     this.#over.abort();
     this.#faultsOver.abort();
+    this.#maintenance.close();
     const closing = attempt(async () => this.#options.teardown?.(this.#cluster));
     const outcome = await this.#inTime(closing, teardownMs).finally(() => this.#close());
     if (outcome?.type === 'done') return;
@@ -294,6 +295,7 @@ export class StressRun {
 
   #close(): void {
     this.#subscriptions.unsubscribe();
+    this.#maintenance.close();
     this.#over.abort();
     this.#faultsOver.abort();
     this.#model?.close();
