@@ -6,6 +6,7 @@ import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
+import type { TimeoutLog } from '../runtime/sim/timeout-log.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
@@ -42,6 +43,8 @@ export interface ClusterView {
   readonly universe: Universe | null;
   /** Until the result is called, passes what simulated actors use of the real world to `listener`. */
   takeLeaks(listener: (leak: Leak) => void): () => void;
+  /** The timeouts that pods, actors and clients have set. Null on real threads. */
+  readonly timeouts: TimeoutLog | null;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   /** The path of the data directory, or of the temporary folder. */
@@ -116,6 +119,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
     takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
+    timeouts: fabric instanceof SimulatedFabric ? fabric.userCode.timeouts : null,
     identity,
     folder: parts.folder.path,
     roster,

@@ -1,6 +1,6 @@
 /** Runs `threemaster lab fuzz`, and prints the failures that it finds. */
 
-import { progressText } from '../../lab/fuzz/core/report.ts';
+import { logPace, progressText } from '../../lab/fuzz/core/report.ts';
 import { fuzz } from '../../lab/fuzz/fuzz.ts';
 import type { FuzzRequest } from '../core/lab-fuzz.ts';
 import { EndSignals } from '../end-signals.ts';
@@ -13,6 +13,7 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
   const signals = new EndSignals();
   const interrupt = new AbortController();
   void signals.asked.then(() => interrupt.abort());
+  const isDue = logPace();
   const report = await fuzz(module, {
     signal: interrupt.signal,
     minutes,
@@ -22,7 +23,7 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
     bugs,
     wholeCluster,
     ...(failuresMax === null ? {} : { failuresMax }),
-    onProgress: (figures) => terminal.progress(progressText(figures)),
+    onProgress: (figures) => terminal.progress(progressText(figures), isDue(figures)),
   }).finally(() => signals.close());
   await printReport(report, terminal);
   return report.ok ? 0 : 1;

@@ -10,6 +10,7 @@ import type { Role } from '../../runtime/actor/role.ts';
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { ActorScopes, Leak, ScopeSimulation, TimerWatch } from '../../runtime/ports/actor-scopes.ts';
 import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
+import { TimeoutLog } from '../../runtime/sim/timeout-log.ts';
 import type { OpenServices } from '../../runtime/spawned/services.ts';
 import { spawnedRole } from '../../runtime/spawned/spawned-role.ts';
 
@@ -21,6 +22,7 @@ interface VirtualTime {
 export class SimulatedUserCode {
   /** Absent unless the cluster has the runtime `worker`. */
   readonly pods: SimulatedPods | undefined;
+  readonly timeouts = new TimeoutLog();
   readonly #environment: FabricEnvironment;
   readonly #scopes: ActorScopes;
   readonly #imports: (() => Promise<void>)[] = [];
@@ -46,7 +48,8 @@ export class SimulatedUserCode {
     const willRun = (): void => void (this.#hasRun = true);
     this.#environment = environment;
     this.#realTimers = environment.watchRealTimers?.(nowMs);
-    const simulation: ScopeSimulation = { after, nowMs, machine: time, willRun, onLeak: (leak) => this.#leak(leak) };
+    const onLeak = (leak: Leak): void => this.#leak(leak);
+    const simulation = { after, nowMs, machine: time, willRun, onLeak, noteTimeout: this.timeouts.noteOfProgram };
     this.#scopes = environment.actorScopes(simulation);
     this.pods = openPods?.(simulation);
   }

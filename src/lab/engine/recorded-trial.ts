@@ -77,6 +77,7 @@ async function runRecorded(
     if (log !== null)
       pictures.push({ recorder: new RunRecorder(cluster.inspection, { targets: true }), fromMs: cluster.nowMs() });
     recorder?.open(cluster.inspection.senderOf);
+    if (coverage !== null) coverage.timeouts = cluster.inspection.timeouts;
     if (log !== null) followClients(cluster, log);
     cluster.inspection.marks$.subscribe(({ name }) => coverage?.reached(name));
     // A subscription of user code to `cluster.events$` could change when time passes.

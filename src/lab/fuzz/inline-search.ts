@@ -13,7 +13,7 @@ import { notDeterministic } from '../replay/core/divergence.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { recordedView } from '../replay/recorded-view.ts';
 import { saveTracePage } from '../replay/trace-page.ts';
-import { clusterNote } from './core/report.ts';
+import { clusterNote, type FuzzProgress, logPace, progressText } from './core/report.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -29,7 +29,7 @@ export interface InlineSearch {
   /** Where the page of a failure is written, without the extension. */
   readonly page: string;
   readonly signal: AbortSignal;
-  /** Is called with what a search that has passed must still say. */
+  /** Is called with the progress of a long search, and with what one that has passed must still say. */
   readonly onNote?: (note: string) => void;
 }
 
@@ -66,7 +66,11 @@ async function runSearch({
   const generator = generatorOf(await makeTest(), { module: null, options: {} }, new Random(seed, 'hunt'));
   const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
   const destination = { files: join(folder, String(number)), inline: name };
-  const report = await fuzzWith(generator, runner, destination, { runs, failuresMax: 1, signal });
+  const isDue = logPace();
+  const onProgress = (progress: FuzzProgress): void => {
+    if (isDue(progress)) onNote?.(`${name}: ${progressText(progress)}`);
+  };
+  const report = await fuzzWith(generator, runner, destination, { runs, failuresMax: 1, signal, onProgress });
   signal.throwIfAborted();
   const [failure] = [...report.failures, ...report.undecided];
   if (failure !== undefined) {

@@ -12,11 +12,10 @@ import { hasBuiltInWorkloads, mayLeaveOutLayers } from '../stress/layers.ts';
 import { faultKindList } from '../stress/options.ts';
 import { clusterOptionsOf, type TestOptions } from '../stress/workloads-subject.ts';
 import { importOptions, type ModuleForm } from '../user-code/test-module.ts';
-import { AimingGenerator } from './core/aiming-generator.ts';
 import { ControllerGenerator } from './core/controller-generator.ts';
 import { hasChosenParts } from './core/draw-cluster.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
-import { ServiceGenerator } from './core/service-generator.ts';
+import { TrialScheduler } from './core/trial-scheduler.ts';
 import { type Setup, WorkloadGenerator } from './core/workload-generator.ts';
 
 /** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
@@ -128,13 +127,13 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   const setups = isLayered ? layered(whole) : [whole];
   const cheapest = {
     ...(setups.at(-1) ?? whole),
+    hasSockets,
     mayLastLonger: test.seconds === undefined,
     testsCluster: hasBuiltInWorkloads(test),
     zeroDowntime: test.zeroDowntime === true,
     excluded: test.excludeFaults,
   };
-  const aiming = new AimingGenerator(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
-  return hasSockets ? new ServiceGenerator(aiming, cheapest, random.copy().fork('pods')) : aiming;
+  return new TrialScheduler(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */

@@ -3,6 +3,7 @@
  * given rate.
  */
 
+import type { Random } from '../../base/random.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { OutcomeKind } from './core/meter.ts';
 
@@ -20,16 +21,23 @@ export interface Pace {
   readonly rate: number | null;
 }
 
+interface ClientPlace {
+  readonly client: number;
+  readonly clients: number;
+  /** Draws the moment of each operation within its period. Without it, the clients take even turns. */
+  readonly arrivals?: Random | undefined;
+}
+
 /** Runs one of several clients, and resolves when it has ended. Rejects like `operate`. */
 export async function runClient(
   cluster: Cluster,
   operate: () => Promise<{ readonly type: OutcomeKind }>,
   { endMs, rate }: Pace,
-  { client, clients }: { readonly client: number; readonly clients: number },
+  { client, clients, arrivals }: ClientPlace,
 ): Promise<void> {
   const everyMs = rate === null ? 0 : (clients * 1_000) / rate;
-  // The clients start one after another, so that the rate is even.
-  let nextMs = cluster.nowMs() + (everyMs * client) / clients;
+  let phase = arrivals?.fraction() ?? 0;
+  let nextMs = cluster.nowMs() + (arrivals === undefined ? (everyMs * client) / clients : everyMs * phase);
   for (;;) {
     const waitMs = nextMs - cluster.nowMs();
     const untilMs = endMs();
@@ -41,6 +49,9 @@ export async function runClient(
     const { type } = await operate();
     const hasFailed = type !== 'done' && type !== 'conflict';
     const isInstant = cluster.nowMs() - startMs < instantMs;
-    nextMs = Math.max(startMs + everyMs, cluster.nowMs() + (hasFailed ? pauseMs : isInstant ? 1 : 0));
+    const nextPhase = arrivals?.fraction() ?? 0;
+    const dueMs = startMs + everyMs * (1 + nextPhase - phase);
+    phase = nextPhase;
+    nextMs = Math.max(dueMs, cluster.nowMs() + (hasFailed ? pauseMs : isInstant ? 1 : 0));
   }
 }

@@ -276,7 +276,7 @@ export class StressRun {
       return operation;
     };
     const run = (_: unknown, client: number) =>
-      runClient(this.#cluster, () => operate(client), pace, { client, clients });
+      runClient(this.#cluster, () => operate(client), pace, { client, clients, arrivals: workload.arrivalsOf(client) });
     await Promise.all(Array.from({ length: clients }, run)).catch((error) => this.#hasEnded || Promise.reject(error));
     this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
   }

@@ -222,6 +222,11 @@ export abstract class Workload {
     return this.#random[client] as Random;
   }
 
+  /** Returns what spreads the operations of a client with a rate. Without it, they are evenly spaced. */
+  arrivalsOf(_client: number): Random | undefined {
+    return undefined;
+  }
+
   /** Returns a master with this part for any whole number, each in turn. */
   masterAt(turn: number, part: 'store' | 'apiserver' = 'apiserver'): string {
     const masters = this.cluster.inspection.roster.withPart(part);

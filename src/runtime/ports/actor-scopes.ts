@@ -39,6 +39,8 @@ export interface ScopeSimulation {
   /** Announces code that runs in the next turn of the event loop, so that the next event waits for it. */
   readonly willRun: () => void;
   readonly onLeak: (leak: Leak) => void;
+  /** Takes the delay of each timeout that the user's code sets, so that a search can outlast it. */
+  readonly noteTimeout: (delayMs: number) => void;
 }
 
 /** Something real that simulated code has used. */

@@ -18,6 +18,8 @@ const vote: RequestKind = {
   peers: null,
 };
 
+const length = { usualMs: 4_000, outlastedMs: 0 };
+
 function rulesOf(excluded = []): Rules {
   const rules = new Rules(new Random(1), excluded);
   rules.learn([vote], []);
@@ -26,12 +28,12 @@ function rulesOf(excluded = []): Rules {
 
 /** Returns the distinct plans of some sweeps, without their times and triggers. */
 function swept(rules: Rules): string[] {
-  const plans = Array.from({ length: 12 }, () => ({ steps: rules.sweep(4_000) }));
+  const plans = Array.from({ length: 12 }, () => ({ steps: rules.sweep(length)?.steps ?? [] }));
   for (const plan of plans) parseFaultPlan(plan);
   return [...new Set(plans.map((plan) => planText(plan).replace(/ (for|by|when) .*?\)/g, '')))].toSorted();
 }
 
-test('a sweep tries each combination of fates', () => {
+test('a sweep tries each combination of faults', () => {
   expect(swept(rulesOf())).toEqual([
     'delay that request',
     'delay that request, then kill that member',
@@ -47,20 +49,23 @@ test('a sweep tries each combination of fates', () => {
 
 test('no run is spent on a rule with an excluded fault', () => {
   expect(swept(rulesOf(['kill', 'delay', 'duplicate']))).toEqual(['isolate that member', 'pause that member']);
-  expect(rulesOf(['kill', 'delay', 'duplicate', 'pause', 'isolate']).mix(3, 4_000)).toEqual([]);
+  expect(rulesOf(['kill', 'delay', 'duplicate', 'pause', 'isolate']).mix(3, length).steps).toEqual([]);
 });
 
 test('a request of a recovery keeps the faults that led to it', () => {
   const rules = new Rules(new Random(1));
   const kill = { kill: 'pod/db-0', for: '1s' };
   rules.learn([vote], [kill]);
-  expect(rules.sweep(4_000)[0]).toEqual(kill);
+  expect(rules.sweep(length).steps[0]).toEqual(kill);
 });
 
 test('a run has at most eight duplicates, however many messages it has', () => {
   const rules = rulesOf();
   rules.learn([{ ...vote, when: 'any actor sends tell retry' }], rules.duplicates());
-  const plans = Array.from({ length: 50 }, () => [rules.sweep(4_000), [...rules.duplicates(), ...rules.mix(3, 4_000)]]);
+  const plans = Array.from({ length: 50 }, () => [
+    rules.sweep(length)?.steps ?? [],
+    [...rules.duplicates(), ...rules.mix(3, length).steps],
+  ]);
   const counts = plans
     .flat()
     .map((steps) => steps.reduce((sum, step) => sum + (step.duplicate ? (step.times ?? 1) : 0), 0));

@@ -1,10 +1,10 @@
 /** Ties the faults of a failed run to the requests that they hit, because edits move times and message numbers. */
 
-import { parseDurationMs } from '../../../base/duration.ts';
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';
-import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { FaultHit } from './request-log.ts';
 import { at } from './tactics.ts';
+import { msOf } from './timeouts.ts';
 
 /** Returns the steps with requests as their triggers, or null if no step has a time or a number to replace. */
 export function anchoredSteps(steps: readonly FaultStep[], hits: readonly FaultHit[]): readonly FaultStep[] | null {
@@ -18,8 +18,4 @@ export function anchoredSteps(steps: readonly FaultStep[], hits: readonly FaultH
     return hit?.request ? { ...at(hit.request, hit.atMs - hit.request.atMs), ...rest } : step;
   });
   return anchored.some((step, index) => step !== steps[index]) ? anchored : null;
-}
-
-export function msOf(time: FaultDuration): number {
-  return typeof time === 'number' ? time : (parseDurationMs(time) ?? 0);
 }

@@ -19,6 +19,8 @@ export interface Feedback
     | 'controllers'
     | 'userRequests'
     | 'services'
+    | 'timeouts'
+    | 'hits'
   > {
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;

@@ -1,7 +1,8 @@
 /** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
 
+import type { FaultReport } from '../../../cluster/faults/core/report.ts';
 import type { TrialGenerator } from '../../engine/core/generator.ts';
-import { layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.ts';
+import { clusterFaults, layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.ts';
 import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
@@ -14,6 +15,7 @@ import type { FuzzGenerator } from './feedback.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareSituations } from './rare-situations.ts';
 import type { FuzzGaps } from './report.ts';
+import { outageMsOf, Timeouts } from './timeouts.ts';
 import { sizeLabels } from './workload-generator.ts';
 
 /** The result of one run. A run that did not end has no coverage. */
@@ -50,6 +52,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   /** The clients and actors of the test, and the targets of all faults. */
   readonly #own = new Set<string>();
   readonly #hit = new Set<string>();
+  readonly #timeouts = new Timeouts();
+  #longestFaultMs = 0;
   #hasFaults = false;
 
   constructor(generator: FuzzGenerator) {
@@ -71,6 +75,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const name of coverage.targets ?? []) this.#hit.add(name);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
     this.#checks.take(verdict);
+    this.#timeouts.learn(coverage.timeouts);
+    this.#longestFaultMs = Math.max(this.#longestFaultMs, longestFaultMs(trial, verdict));
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
@@ -95,6 +101,9 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       neverTried: [...aims.filter((aim) => !this.#tried.has(aim)), ...spared.map((name) => `any fault of ${name}`)],
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
       neverReached: aims.length === 0 ? [] : [...rareSituations, ...marks].filter(isMissing),
+      ...(this.#generator.isOwn && {
+        longestFault: { ms: this.#longestFaultMs, timeoutsMs: this.#timeouts.between(this.#longestFaultMs, Infinity) },
+      }),
       checks: this.#checks.checks(),
       profiles: [...this.#profiles],
       warnings: [...this.#warnings],
@@ -108,4 +117,14 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       ],
     };
   }
+}
+
+/** Only the faults that have happened count, and none for longer than the run. */
+function longestFaultMs(trial: Trial, { faults, seconds }: StressVerdict): number {
+  const steps = clusterFaults(trial)?.steps ?? [];
+  const lasted = ((faults as FaultReport | undefined)?.faults ?? []).map(({ step, prevented, fromMs, untilMs }) => {
+    const planned = steps[step];
+    return prevented === null && planned !== undefined ? outageMsOf(planned, untilMs - fromMs) : 0;
+  });
+  return Math.min(seconds * 1_000, Math.max(0, ...lasted));
 }

@@ -6,8 +6,8 @@ import type { Random } from '../../../base/random.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { clusterFaults, type Trial } from '../../engine/core/trial.ts';
 import { type CrashPoint, crashGrammar } from '../../operators/core/crash-point.ts';
-import { msOf } from './anchors.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { msOf } from './timeouts.ts';
 
 const seedMax = 2 ** 31;
 /** The chance that a trial has the faults that are anchored to requests, and not those with the saved times. */

@@ -14,6 +14,7 @@ import type { RareSituation } from './rare-situations.ts';
 
 const errorLinesMax = 10;
 const stepLinesMax = 8;
+const logEverySeconds = 30;
 
 export interface FuzzFailure {
   /** The violated or undecided invariant, such as `cluster: nobody has two seats`. */
@@ -52,6 +53,8 @@ export interface FuzzGaps {
     readonly singleReplica: number;
   };
   readonly neverReached: readonly RareSituation[];
+  /** The longest outage, and the timeouts of your code that are longer. @internal */
+  readonly longestFault?: { readonly ms: number; readonly timeoutsMs: readonly number[] };
   /** How often each check was applied, the least applied first. */
   readonly checks: readonly AppliedCheck[];
   /** The timing profiles that the runs used. */
@@ -120,6 +123,16 @@ export function progressText(progress: FuzzProgress): string {
   return `${effortText(progress)}; coverage last grew ${Math.round(progress.quietSeconds)} s ago`;
 }
 
+/** Returns a function that says for each report of progress whether it is due in a log, which keeps all lines. */
+export function logPace(): (progress: FuzzProgress) => boolean {
+  let loggedSeconds = 0;
+  return ({ seconds }) => {
+    const isDue = seconds - loggedSeconds >= logEverySeconds;
+    if (isDue) loggedSeconds = seconds;
+    return isDue;
+  };
+}
+
 function effortText({ seconds, threads, runs }: FuzzProgress): string {
   return `${Math.round(seconds)} s, ${countText(threads, 'thread')}: ${countText(runs, 'run')}`;
 }
@@ -132,8 +145,19 @@ function gapLines(gaps: FuzzGaps): readonly string[] {
     ...clusterNote(gaps),
     ...listed('Faults and setups never tried', gaps.neverTried),
     ...listed('Recovery paths never reached (see docs/reference/faults.md#states-and-marks)', gaps.neverReached),
+    ...timeoutNote(gaps),
     ...checkLines(gaps.checks),
     ...(gaps.profiles?.length ? [profileNote(gaps.profiles)] : []),
+  ];
+}
+
+function timeoutNote({ longestFault }: FuzzGaps): readonly string[] {
+  if (longestFault === undefined) return [];
+  const { ms, timeoutsMs } = longestFault;
+  const longest = `The longest fault lasted ${Number((ms / 1_000).toFixed(1))} s.`;
+  const timeouts = timeoutsMs.toReversed().map((timeoutMs) => `${timeoutMs / 1_000} s`);
+  return [
+    timeouts.length === 0 ? longest : `${longest} No fault has outlasted your timeouts of ${timeouts.join(', ')}.`,
   ];
 }
 

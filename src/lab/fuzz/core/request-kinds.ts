@@ -1,12 +1,17 @@
-/** Describes the requests of clients and actors for the rules, which know neither. */
+/** Describes the requests of clients, actors and pods for the rules, which know none of them. */
 
 import { groupBy } from '../../../base/group-by.ts';
+import type { FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
 import { isActor, ofAnySender, roleOf, type UserRequest } from './request-log.ts';
 import type { RequestKind } from './rules.ts';
+import type { Services } from './service-log.ts';
 
 /** The time for a request without a reply, and the most for one that waits for further requests. */
 const handlingMs = { unknown: 10, max: 30 };
+/** The reply of a pod that syncs a file takes about this long. */
+const podReplyMs = 3;
+const readOfPod = / sends (GET|etcd (Range|Watch)|SQL (login|BEGIN|START|SELECT|SHOW|SET))\b/;
 
 /** `requests` is the sample of one run, and `spawned` has the names of its actors. */
 export function requestKinds(requests: readonly UserRequest[], spawned: readonly string[]): readonly RequestKind[] {
@@ -26,6 +31,28 @@ export function requestKinds(requests: readonly UserRequest[], spawned: readonly
       canDuplicate: isOfActors && own.every(isDatagram),
       receivers: [...actors].filter((name) => roles.has(roleOf(name))),
       peers: isOfActors && roles.size > 0 ? 'every actor' : null,
+    };
+  });
+}
+
+/** Returns the kinds of what pods and their clients have sent in a run with this seed. */
+export function trafficKinds({ pods, etcdMasters, requests, leaseMs }: Services, seed: number): readonly RequestKind[] {
+  return requests.map(({ when, count, receivers, isFileOperation }): RequestKind => {
+    const receiving = pods.filter(({ name }) => receivers.includes(name));
+    return {
+      when: when as FaultTrigger,
+      count,
+      seed,
+      replyMs: podReplyMs,
+      ttlMs: leaseMs,
+      isRead: readOfPod.test(when),
+      canKillSender: when.startsWith('any pod'),
+      canDuplicate: false,
+      hasConnection: true,
+      isFileOperation,
+      receivers: [...receiving.map(({ name }) => name), ...etcdMasters.filter((master) => receivers.includes(master))],
+      machines: [...new Set(receiving.map(({ node }) => node))],
+      peers: null,
     };
   });
 }

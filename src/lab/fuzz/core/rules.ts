@@ -1,16 +1,21 @@
 /**
  * A rule repeats one fault at many requests of one kind: a fault of the sender, a fault of the message, or both. The
- * search sweeps all combinations, and also mixes them. What senders and receivers are is up to the `RequestKind`.
+ * search first holds each kind, and tries each short fault at all kinds in one run. It then sweeps each combination, and
+ * mixes them. What senders and receivers are is up to the `RequestKind`.
  */
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultStep, FaultTiming, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import type { ExcludedFault } from '../../engine/core/trial.ts';
+import type { Draft, RunLength } from './draft.ts';
+import { msOf, Timeouts, takeoverMs } from './timeouts.ts';
 
 /** The requests of a run that fire the same trigger, and what can happen to them. */
 export interface RequestKind {
   readonly when: FaultTrigger;
   readonly count: number;
+  /** Present if its receivers only have their names in runs with this seed, as pods do. */
+  readonly seed?: number;
   /** The usual time until a request has been handled. */
   readonly replyMs: number;
   /** The longest TTL of what its senders hold, or 0. */
@@ -24,6 +29,8 @@ export interface RequestKind {
   readonly isFileOperation?: boolean;
   /** The receiver and its replicas, if they are under test. */
   readonly receivers: readonly string[];
+  /** The nodes of the receivers. A kill of these also loses their unsynced data. */
+  readonly machines?: readonly string[];
   /** The target from which a sender is cut off, or null for everything. */
   readonly peers: string | null;
 }
@@ -40,22 +47,32 @@ interface Variant {
 const sender = 'that member';
 
 const ruleFaults = {
-  pause: ({ long }) => ({ pause: sender, for: long }),
+  hold: ({ long }) => ({ delay: 'that request', by: long }),
+  restartReceiver: ({ kind, afterReply, restarted, short }) => ({
+    at: afterReply,
+    ...(kind.hasConnection && { overlap: false }),
+    kill: restarted,
+    for: short,
+  }),
   kill: ({ short }) => ({ kill: sender, for: short }),
+  loseReply: ({ short }) => ({ drop: sender, chance: 1, for: short }),
+  reset: () => ({ drop: 'that request' }),
+  duplicate: () => ({ duplicate: 'that request' }),
+  pause: ({ long }) => ({ pause: sender, for: long }),
+  // After a pause, the timeout of a request fires before its reply is read. So this waits for the reply.
+  pauseAfterReply: ({ afterReply, long }) => ({ at: afterReply, overlap: false, pause: sender, for: long }),
   // A sender that is cut off goes on sending, which would prolong the fault without end.
   cut: ({ kind: { peers }, long }) => ({
     overlap: false,
     ...(peers === null ? { isolate: sender } : { partition: [sender, peers] }),
     for: long,
   }),
-  loseReply: ({ short }) => ({ drop: sender, chance: 1, for: short }),
-  hold: ({ long }) => ({ delay: 'that request', by: long }),
-  reset: () => ({ drop: 'that request' }),
-  duplicate: () => ({ duplicate: 'that request' }),
-  restartReceiver: ({ afterReply, restarted, short }) => ({ at: afterReply, kill: restarted, for: short }),
 } satisfies Record<string, (variant: Variant) => FaultTiming & FaultAction>;
 
 type RuleFault = keyof typeof ruleFaults;
+
+/** The faults that one run can try at all kinds. The others hold up a sender for so long that it never gets to the next. */
+const surveyed: readonly RuleFault[] = ['restartReceiver', 'kill', 'reset'];
 
 interface Rule {
   readonly faults: readonly RuleFault[];
@@ -71,24 +88,34 @@ interface KnownKind {
 
 /** Each duplicate of a message that gets a reply starts another exchange, so a fixed share would grow exponentially. */
 const duplicatesMax = 8;
-/** The most requests that a rule hits in a sweep, and in a mix. */
+/** The most requests that a rule hits in a sweep and in a mix, and of each kind in a survey. */
 const sweptMax = 40;
 const mixedMax = 24;
+const surveyedMax = { kinds: 8, requests: 4 };
 const kindsMax = 200;
 /** How many times rarer the turns of reads are, and those of requests that only follow a fault. */
 const rarerBy = 2.5;
-/** The time in which an expired lease is noticed, and a rival takes over. */
-export const takeoverMs = 300;
+/** The chance that a sweep goes to an untried request of a recovery, if there is one. */
+const recoveryChance = 0.3;
+/** The chance that a long fault outlasts a timeout, and is not just a share of the run. */
+const outlastChance = 0.4;
+/** A kind is rare if the most frequent one has this many times its requests. */
+const rareBy = 8;
+/** A file operation is held until its process has been killed. */
+const fileHoldMs = 50;
 
 export class Rules {
   readonly #random: Random;
   readonly #excluded: readonly ExcludedFault[];
+  readonly #timeouts: Timeouts;
   readonly #kinds = new Map<FaultTrigger, KnownKind>();
+  readonly #unsurveyed = [...surveyed];
   #ttlMs = 0;
 
-  constructor(random: Random, excluded: readonly ExcludedFault[] = []) {
+  constructor(random: Random, excluded: readonly ExcludedFault[] = [], timeouts = new Timeouts()) {
     this.#random = random;
     this.#excluded = excluded;
+    this.#timeouts = timeouts;
   }
 
   /** The length of a run in which a lease can change hands three times. */
@@ -102,33 +129,64 @@ export class Rules {
       this.#ttlMs = Math.max(this.#ttlMs, kind.ttlMs);
       const known = this.#kinds.get(kind.when) ?? { kind, context: steps, rules: this.#rulesFor(kind) };
       if (known.rules.length > 0 && this.#kinds.size < kindsMax) this.#kinds.set(kind.when, known);
-      known.kind = { ...known.kind, count: 0.8 * known.kind.count + 0.2 * kind.count };
-      if (steps.length <= known.context.length) known.context = steps;
+      if (kind.seed === undefined) known.kind = { ...known.kind, count: 0.8 * known.kind.count + 0.2 * kind.count };
+      if (steps.length > known.context.length) continue;
+      known.context = steps;
+      if (kind.seed !== undefined) known.kind = kind;
     }
   }
 
-  /** Returns the least-tried rule at a series of consecutive requests. Empty if no request is known. */
-  sweep(runMs: number): readonly FaultStep[] {
+  /** Returns the next single fault at a few requests of each kind, one kind after another. Null once all have had a run. */
+  survey(length: RunLength): Draft | null {
+    const random = this.#random;
+    const usual = this.#usualKinds();
+    const fault = usual.length === 0 ? undefined : this.#unsurveyed.shift();
+    if (fault === undefined) return null;
+    const fitting = random
+      .shuffle(usual)
+      .toSorted((left, right) => Number(left.kind.isRead) - Number(right.kind.isRead))
+      .flatMap(({ kind, rules }) => {
+        const rule = rules.find(
+          ({ faults }) => faults.at(-1) === fault && (faults.length === 1 || kind.isFileOperation),
+        );
+        return rule === undefined ? [] : [{ kind, rule }];
+      })
+      .slice(0, surveyedMax.kinds);
+    const steps = fitting.flatMap(({ kind, rule }, index) => {
+      const skip = Math.floor((0.6 * kind.count * (index + random.fraction())) / fitting.length);
+      const times = Math.ceil(Math.min(surveyedMax.requests, kind.count / 4));
+      return stepsOf(rule, this.#variant(kind, { ...length, outlastedMs: 0 }, true), { skip, times });
+    });
+    return steps.length === 0 ? this.survey(length) : { seed: seedOf(fitting), steps };
+  }
+
+  /** Returns the least-tried rule at a series of consecutive requests. Null if no request is known. */
+  sweep(length: RunLength): Draft | null {
     const random = this.#random;
     const all = [...this.#kinds.values()].flatMap(({ kind, context, rules }) => {
       const rarity = kind.isRead || context.length > 0 ? rarerBy : 1;
-      // Pairs get twice the turns, because random faults also find most of what a single fault does.
-      return rules.map((rule) => ({ kind, context, rule, cost: ((rule.tries + 1) * rarity) / rule.faults.length }));
+      return rules.map((rule) => ({ kind, context, rule, cost: rarity * costOf(rule) }));
     });
-    const [due] = random.shuffle(all).toSorted((left, right) => left.cost - right.cost);
-    if (due === undefined) return [];
+    const recoveries = all.filter(({ context, rule }) => context.length > 0 && rule.tries === 0);
+    const wanted = recoveries.length > 0 && random.chance(recoveryChance) ? recoveries : all;
+    const [due] = random.shuffle(wanted).toSorted((left, right) => left.cost - right.cost);
+    if (due === undefined) return null;
     const { kind, context, rule } = due;
     const skip = Math.floor((random.fraction() * kind.count) / 3);
-    const times = Math.ceil(Math.min(sweptMax, Math.max(3, kind.count * this.#between(0.3, 1))));
-    const variant = this.#variant(kind, runMs, rule.tries === 0);
+    const heldMs = isFirstHold(rule) ? this.#timeouts.outlasting('program', length.outlastedMs, random) : null;
+    const variant = this.#variant(kind, length, rule.tries === 0, heldMs);
+    // If each request timed out, none would succeed, and so none could be lost.
+    const isOutage = rule.faults.includes('hold') && msOf(variant.long) > length.usualMs / 2;
+    const series = Math.min(sweptMax, Math.max(3, kind.count * this.#between(0.3, 1)));
+    const times = Math.ceil(isOutage ? (heldMs === null ? this.#between(0.5, 6) : 2) : series);
     rule.tries += 1;
-    return withFewDuplicates([...context, ...stepsOf(rule, variant, { skip, times })]);
+    return { seed: kind.seed, steps: withFewDuplicates([...context, ...stepsOf(rule, variant, { skip, times })]) };
   }
 
   /** Returns this many random rules, each at scattered requests of one kind or of several. */
-  mix(count: number, runMs: number): readonly FaultStep[] {
+  mix(count: number, length: RunLength): Draft {
     const random = this.#random;
-    const all = [...this.#kinds.values()];
+    const all = this.#withOneSeed([...this.#kinds.values()]);
     const draw = (): readonly FaultStep[] => {
       const first = random.pick(all);
       const rule = random.shuffle(first.rules).find((each) => !each.faults.includes('duplicate'));
@@ -137,10 +195,10 @@ export class Rules {
       const fitting = all.filter(({ rules }) => rules.some((each) => each.faults.join() === rule.faults.join()));
       const chosen = fitting.filter((known) => known === first || random.chance(share));
       return this.#scattered(chosen, this.#between(1, mixedMax)).flatMap(({ kind, skip }) =>
-        stepsOf(rule, this.#variant(kind, runMs, false), { skip }),
+        stepsOf(rule, this.#variant(kind, { ...length, outlastedMs: 0 }, false), { skip }),
       );
     };
-    return all.length === 0 ? [] : Array.from({ length: count }, draw).flat();
+    return { seed: seedOf(all), steps: all.length === 0 ? [] : Array.from({ length: count }, draw).flat() };
   }
 
   /** Returns steps that duplicate a few scattered messages. */
@@ -148,6 +206,30 @@ export class Rules {
     const fitting = [...this.#kinds.values()].filter(({ kind }) => kind.canDuplicate);
     const chosen = fitting.length === 0 ? [] : this.#scattered(fitting, duplicatesMax);
     return chosen.map(({ kind: { when }, skip }) => ({ when, skip, ...ruleFaults.duplicate() }));
+  }
+
+  /**
+   * Returns steps that restart one actor at once whenever it sends a rare kind of message. Such a message belongs to a
+   * change of roles, and often makes a promise that must outlive its sender.
+   */
+  restartsOf(actor: string, length: RunLength): readonly FaultStep[] {
+    const all = [...this.#kinds.values()].map(({ kind }) => kind).filter(({ canDuplicate }) => canDuplicate);
+    const countMax = Math.max(...all.map(({ count }) => count)) / rareBy;
+    const rare = all.filter(({ count }) => count <= countMax);
+    if (rare.length === 0) return [];
+    const kind = this.#random.pick(rare);
+    const when = kind.when.replace('any actor', actor) as FaultTrigger;
+    return [{ when, times: mixedMax, ...ruleFaults.kill(this.#variant(kind, length, true)) }];
+  }
+
+  #usualKinds(): readonly KnownKind[] {
+    return this.#withOneSeed([...this.#kinds.values()].filter(({ context }) => context.length === 0));
+  }
+
+  /** Leaves out the kinds whose receivers have other names than in the last run without faults. */
+  #withOneSeed(all: readonly KnownKind[]): readonly KnownKind[] {
+    const seed = seedOf(all.filter(({ context }) => context.length === 0));
+    return all.filter(({ kind }) => kind.seed === undefined || kind.seed === seed);
   }
 
   /** Draws up to `count` distinct requests. Each kind has the same chance, however frequent it is. */
@@ -161,28 +243,34 @@ export class Rules {
   }
 
   #rulesFor(kind: RequestKind): readonly Rule[] {
-    const sample = this.#variant(kind, 1_000, true);
+    const sample = { kind, long: '', short: '', afterReply: '', restarted: [] };
     const isAllowed = (name: RuleFault): boolean => !this.#excluded.some((fault) => fault in ruleFaults[name](sample));
     return combinationsFor(kind).flatMap((chosen) => (chosen.every(isAllowed) ? [{ faults: chosen, tries: 0 }] : []));
   }
 
   /** The first use of a rule outlasts a lease, restarts at once, and hits all replicas. */
-  #variant(kind: RequestKind, runMs: number, isFirst: boolean): Variant {
+  #variant(kind: RequestKind, length: RunLength, isFirst: boolean, longMs: number | null = null): Variant {
     const random = this.#random;
-    const longMs =
-      this.#ttlMs > 0 && (isFirst || random.chance(0.5))
-        ? takeoverMs + this.#ttlMs * this.#between(1.1, 1.5)
-        : this.#between(runMs / (isFirst ? 6 : 10), runMs / 2);
+    const { receivers, machines = [], isFileOperation } = kind;
+    const losesPower = machines.length > 0 && !this.#excluded.includes('powerFailure') && random.chance(0.5);
+    const targets = losesPower ? machines : receivers;
     return {
       kind,
-      long: ms(longMs),
-      short: ms(isFirst || random.chance(0.6) ? this.#between(5, 30) : this.#between(30, runMs / 4)),
+      long: ms(isFileOperation ? fileHoldMs : (longMs ?? this.#longMs(length, isFirst))),
+      short: ms(isFirst || random.chance(0.6) ? this.#between(5, 30) : this.#between(30, length.usualMs / 4)),
       afterReply: ms(kind.replyMs * (0.5 + 2.5 * random.fraction())),
-      restarted: isFirst || random.chance(0.5) ? kind.receivers : random.shuffle(kind.receivers).slice(0, 1),
+      restarted: isFirst || random.chance(0.5) ? targets : random.shuffle(targets).slice(0, 1),
     };
   }
 
-  /** Draws from a log-uniform distribution, because the timeouts of the tested code are unknown. */
+  #longMs({ usualMs, outlastedMs }: RunLength, isFirst: boolean): number {
+    const random = this.#random;
+    if (this.#ttlMs > 0 && (isFirst || random.chance(0.5))) return takeoverMs + this.#ttlMs * this.#between(1.1, 1.5);
+    const outlastingMs = random.chance(outlastChance) ? this.#timeouts.outlasting('any', outlastedMs, random) : null;
+    return outlastingMs ?? this.#between(usualMs / (isFirst ? 6 : 10), usualMs / 2);
+  }
+
+  /** Draws from a log-uniform distribution, because the code may also measure time without a timer. */
   #between(min: number, max: number): number {
     return min * (max / min) ** this.#random.fraction();
   }
@@ -203,8 +291,25 @@ function combinationsFor({
   if (canDuplicate) all.push(['duplicate']);
   if (receivers.length > 0) all.push(['restartReceiver'], ['restartReceiver', 'pause'], ['restartReceiver', end]);
   if (hasConnection) all.push(['reset']);
+  if (hasConnection && canKillSender) all.push(['pauseAfterReply']);
   if (hasConnection && receivers.length > 0) all.push(['restartReceiver', 'cut']);
   return all;
+}
+
+function isFirstHold({ faults, tries }: Rule): boolean {
+  return tries === 0 && faults.join() === 'hold';
+}
+
+/**
+ * No other fault lets later requests overtake one, so each kind is held first. After that, pairs get twice the turns,
+ * because the surveys and the random faults have also tried most of what a single fault does.
+ */
+function costOf(rule: Rule): number {
+  return isFirstHold(rule) ? 0.15 : (rule.tries + 1) / rule.faults.length;
+}
+
+function seedOf(kinds: readonly { readonly kind: RequestKind }[]): number | undefined {
+  return kinds.find(({ kind }) => kind.seed !== undefined)?.kind.seed;
 }
 
 function stepsOf(rule: Rule, variant: Variant, occurrences: FaultTiming): readonly FaultStep[] {

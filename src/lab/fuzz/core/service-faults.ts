@@ -2,7 +2,10 @@
 import type { Random } from '../../../base/random.ts';
 import { type FaultName, maintenanceFaults } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
-import type { Services } from './service-log.ts';
+import type { ExcludedFault } from '../../engine/core/trial.ts';
+import type { RunLength } from './draft.ts';
+import type { ServicePod, Services } from './service-log.ts';
+import { outageMsOf, type Timeouts } from './timeouts.ts';
 import type { Setup } from './workload-generator.ts';
 
 interface Victims {
@@ -10,6 +13,7 @@ interface Victims {
   readonly nodes: readonly string[];
   readonly others: readonly string[];
   readonly services: Services;
+  readonly excluded: readonly ExcludedFault[];
   readonly random: Random;
 }
 
@@ -22,12 +26,13 @@ const incidents: readonly Incident[] = [
   ({ pods }) => [{ isolate: pods }],
   ({ nodes }) => [{ kill: nodes }],
   ({ nodes }) => [{ isolate: nodes }],
-  // A loss of power, which tells no peer.
-  ({ nodes }) => [{ isolate: nodes }, { kill: nodes }],
   ({ pods, others, random }) =>
     others.length === 0 ? [] : [{ partition: [pods, others], oneWay: random.chance(0.5) }],
   ({ pods, services }) => (services.usesApi ? [{ partition: [pods, 'every master'] }] : []),
   ({ services }) => (services.usesApi ? [{ kill: 'every master/apiserver' }] : []),
+  // A loss of power leaves the watches half-open.
+  ({ services, excluded }) =>
+    services.usesApi && !excluded.includes('powerFailure') ? [{ kill: 'every master' }] : [],
   ({ services }) => (services.usesApi ? [{ refuseWrites: 'every master', chance: 0.5 }] : []),
   ({ pods, random }) => [{ delay: pods, by: ['1ms', `${random.pick([20, 200, 1_000])}ms`] }],
   // Force would break the guarantee of a StatefulSet that a name has at most one process.
@@ -53,38 +58,93 @@ export const serviceAims = ['kill', 'pause', 'isolate', 'delay']
   .map((fault) => `${fault} of a pod`)
   .concat('kill of a node');
 
+/** What the incidents of a search depend on. */
+export interface IncidentSources {
+  readonly services: Services;
+  readonly length: RunLength;
+  readonly timeouts: Timeouts;
+  readonly excluded: readonly ExcludedFault[];
+  readonly random: Random;
+}
+
+/** The chance that the first incident of a run outlasts a timeout. The others then mostly fall into it. */
+const outlastChance = 0.4;
+/** The default profile evicts the pods of a node that is silent for longer. */
+const unevictedMs = 5_000;
+
 /** Returns one to three incidents. Those with consecutive numbers begin with different kinds. */
-export function drawIncidents(services: Services, number: number, runMs: number, random: Random): readonly FaultStep[] {
-  const count = random.pick([1, 2, 2, 3]);
-  const drawn = Array.from({ length: count }, (_, index) => {
-    const shuffled = random.shuffle(services.pods);
-    const hit = shuffled.slice(
-      0,
-      shuffled.length === 0 || random.chance(0.6) ? 1 : random.integer(1, shuffled.length + 1),
-    );
-    const pods = hit.map(({ name }) => name);
-    const others = shuffled.slice(hit.length).map(({ name }) => name);
-    const victims = { pods, others, nodes: [...new Set(hit.map(({ node }) => node))], services, random };
-    const known = [...(pods.length > 0 ? incidents : []), ...(services.etcdMasters.length > 0 ? etcdIncidents : [])];
-    const possible = known.map((draw) => draw(victims)).filter(({ length }) => length > 0);
+export function drawIncidents(sources: IncidentSources, number: number): readonly FaultStep[] {
+  const { services, length, timeouts, random } = sources;
+  const longMs = random.chance(outlastChance) ? timeouts.outlasting('any', length.outlastedMs, random) : null;
+  const first = drawFaults(sources, somePods(services, random), number);
+  const outageMs = longMs !== null && mayLast(first, longMs, sources) ? longMs : 0;
+  const drawn = Array.from({ length: random.pick([1, 2, 2, 3]) }, (_, index) => {
+    if (index === 0 && outageMs > 0)
+      return { faults: first, atMs: length.usualMs * 0.4 * random.fraction(), forMs: outageMs };
     const faults =
-      index === 0 || random.chance(0.4) ? (possible[number % possible.length] ?? []) : random.pick(possible);
-    // A long fault outlasts leases and timeouts. Times are not round, because those of requests are.
-    const isLong = random.chance(0.5);
-    const forMs = Math.round(isLong ? runMs * (0.3 + 0.35 * random.fraction()) : 10 * 100 ** random.fraction());
-    const atMs = Math.max(0, runMs * 0.9 - forMs) * random.fraction();
-    return { atMs, forMs, faults };
-  }).sort((one, other) => one.atMs - other.atMs);
-  return drawn.flatMap(({ atMs, forMs, faults }) =>
-    faults.map(
-      (fault, order): FaultStep =>
-        ({
-          at: `${(atMs + order / 10).toFixed(1)}ms`,
-          ...fault,
-          ...(!('deletePods' in fault) && { for: `${forMs}ms` }),
-        }) as FaultStep,
-    ),
+      index === 0 ? first : drawFaults(sources, somePods(services, random), random.chance(0.4) ? number : null);
+    const forMs = usualDurationMs(length, random);
+    // Times are not round, because those of requests are.
+    return { faults, atMs: Math.max(0, length.usualMs * 0.9 + outageMs - forMs) * random.fraction(), forMs };
+  });
+  return drawn
+    .sort((one, other) => one.atMs - other.atMs)
+    .flatMap(({ faults, atMs, forMs }) => timed(faults, atMs, forMs));
+}
+
+/** Returns one more incident for a run. Half of them are kills, because a start runs code that little else reaches. */
+export function drawIncidentAt(
+  sources: IncidentSources,
+  pods: readonly ServicePod[],
+  atMs: number,
+): readonly FaultStep[] {
+  const { length, random } = sources;
+  const isKill = pods.length > 0 && random.chance(0.5);
+  const faults = drawFaults(sources, pods, isKill ? 0 : null);
+  return timed(faults, atMs, isKill ? shortDurationMs(random) : usualDurationMs(length, random));
+}
+
+/** Returns one pod, or less often several. */
+export function somePods({ pods }: Services, random: Random): readonly ServicePod[] {
+  const count = pods.length === 0 || random.chance(0.6) ? 1 : random.integer(1, pods.length + 1);
+  return random.shuffle(pods).slice(0, count);
+}
+
+/** Returns the faults of the incident with this number, or of a random one. */
+function drawFaults(
+  { services, excluded, random }: IncidentSources,
+  hit: readonly ServicePod[],
+  number: number | null,
+): ReturnType<Incident> {
+  const pods = hit.map(({ name }) => name);
+  const others = services.pods.map(({ name }) => name).filter((name) => !pods.includes(name));
+  const victims = { pods, others, nodes: [...new Set(hit.map(({ node }) => node))], services, excluded, random };
+  const known = [...(pods.length > 0 ? incidents : []), ...(services.etcdMasters.length > 0 ? etcdIncidents : [])];
+  const possible = known.map((draw) => draw(victims)).filter(({ length }) => length > 0);
+  return number === null ? random.pick(possible) : (possible[number % possible.length] ?? []);
+}
+
+/** Only an outage gains from a long duration. A test that cannot lose pods must not lose them to an eviction either. */
+function mayLast(faults: ReturnType<Incident>, forMs: number, { services, excluded }: IncidentSources): boolean {
+  const targets = faults.flatMap((fault) => Object.values(fault).flat());
+  const evicts = forMs > unevictedMs && services.pods.some(({ node }) => targets.includes(node));
+  return (
+    faults.some((fault) => outageMsOf(fault as FaultStep, forMs) === forMs) &&
+    !(evicts && excluded.includes('deletePods'))
   );
+}
+
+function usualDurationMs({ usualMs }: RunLength, random: Random): number {
+  return random.chance(0.5) ? Math.round(usualMs * (0.3 + 0.35 * random.fraction())) : shortDurationMs(random);
+}
+
+function shortDurationMs(random: Random): number {
+  return Math.round(10 * 100 ** random.fraction());
+}
+
+function timed(faults: ReturnType<Incident>, atMs: number, forMs: number): readonly FaultStep[] {
+  const at = `${atMs.toFixed(1)}ms`;
+  return faults.map((fault) => ({ at, ...fault, ...(!('deletePods' in fault) && { for: `${forMs}ms` }) }) as FaultStep);
 }
 
 /**

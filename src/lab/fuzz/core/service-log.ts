@@ -1,5 +1,10 @@
 /** Records which pods a run has, and what they and their clients send, so that later runs can aim faults at them. */
-import { isFileOperation, nameOfTraffic, senderOfTraffic } from '../../../cluster/faults/core/requests.ts';
+import {
+  isFileOperation,
+  nameOfTraffic,
+  senderOfTraffic,
+  withoutNumbers,
+} from '../../../cluster/faults/core/requests.ts';
 import { requestForm } from '../../../cluster/faults/core/triggers.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
@@ -14,9 +19,18 @@ export interface ServiceRequest {
   readonly receivers: string[];
 }
 
+export interface ServicePod {
+  readonly name: string;
+  readonly node: string;
+}
+
 export interface Services {
   /** Sorted by name. */
-  readonly pods: readonly { readonly name: string; readonly node: string }[];
+  readonly pods: readonly ServicePod[];
+  /** The containers that have started in the time for faults, with the time since it began. */
+  readonly starts: readonly (ServicePod & { readonly atMs: number })[];
+  /** The distinct things that have happened in that time, such as a reply, a line of a log or a lost write. */
+  readonly outcomes: readonly string[];
   readonly clients: readonly string[];
   readonly requests: readonly ServiceRequest[];
   readonly usesApi: boolean;
@@ -27,6 +41,9 @@ export interface Services {
 }
 
 const requestsMax = 100;
+const outcomesMax = 300;
+/** The beginning of a line of a log says what kind it is. */
+const logCharacters = 24;
 const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync']);
 
 export class ServiceLog {
@@ -34,13 +51,18 @@ export class ServiceLog {
   readonly #clients = new Set<string>();
   readonly #requests = new Map<string, ServiceRequest>();
   readonly #etcdMasters = new Set<string>();
+  readonly #starts: Services['starts'][number][] = [];
+  readonly #outcomes = new Set<string>();
   #usesApi = false;
   #leaseMs = 0;
   #isFaultTime = false;
+  #beganMs = 0;
 
   get services(): Services {
     return {
       pods: [...this.#nodes.keys()].sort().map((name) => ({ name, node: this.#nodes.get(name) ?? '' })),
+      starts: this.#starts,
+      outcomes: [...this.#outcomes],
       clients: [...this.#clients],
       requests: [...this.#requests.values()],
       usesApi: this.#usesApi,
@@ -49,14 +71,16 @@ export class ServiceLog {
     };
   }
 
-  setFaultTime(isOpen: boolean): void {
+  setFaultTime(isOpen: boolean, nowMs: number): void {
     this.#isFaultTime = isOpen;
+    if (isOpen) this.#beganMs = nowMs;
   }
 
-  take({ from, to }: SentMessage, traffic: Traffic): void {
-    if (traffic.head === 'start') this.#nodes.set(from, String(traffic.payload?.()).replace('on ', ''));
+  take({ from, to, atMs }: SentMessage, traffic: Traffic): void {
+    if (traffic.head === 'start') this.#noteStart(from, String(traffic.payload?.()).replace('on ', ''), atMs);
     const sender = senderOfTraffic(from);
     const name = nameOfTraffic(traffic);
+    if (this.#isFaultTime && this.#outcomes.size < outcomesMax) this.#outcomes.add(name ?? outcomeOf(traffic));
     if (sender === null || name === null) return;
     // A crash before these shows a file that is half rewritten, or not yet durable.
     if (isFileOperation(traffic) && !aimedFileOperations.has(traffic.head)) return;
@@ -78,6 +102,17 @@ export class ServiceLog {
     request.count += 1;
     if ((isToPod || isToEtcd) && !request.receivers.includes(to)) request.receivers.push(to);
   }
+
+  #noteStart(name: string, node: string, nowMs: number): void {
+    this.#nodes.set(name, node);
+    if (this.#isFaultTime) this.#starts.push({ name, node, atMs: nowMs - this.#beganMs });
+  }
+}
+
+function outcomeOf({ type, head, payload }: Traffic): string {
+  return type === 'note' && head === 'log'
+    ? withoutNumbers(String(payload?.()).slice(0, logCharacters))
+    : `${type} ${head}`;
 }
 
 /** Returns the duration of the lease that a request to a master asks for, or 0. */

@@ -51,6 +51,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   readonly seconds: number;
   /** The test has not chosen that length. */
   readonly mayLastLonger?: boolean;
+  /** The test has `worker` pods or serves etcd's API. */
+  readonly hasSockets?: boolean;
   /** The test has built-in workloads. */
   readonly testsCluster?: boolean;
   /** The test demands that no operation fails during a rollout or a drain. */

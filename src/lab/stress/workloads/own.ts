@@ -112,6 +112,11 @@ export class Own extends Workload {
     return this.#take(outcome);
   }
 
+  /** Independent users do not take turns, so their operations overlap without any fault. */
+  override arrivalsOf(client: number): Random {
+    return this.randomOf(client).copy().fork('arrivals');
+  }
+
   /** The user's objects and keys stay. */
   override async clear(): Promise<void> {}
 

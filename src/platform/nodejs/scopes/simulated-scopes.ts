@@ -133,7 +133,7 @@ class SimulatedScope implements ActorScope {
       this.#simulation.willRun();
       inNextTurn(() => isAlive() && this.run(() => attempt(fire)));
     };
-    return simulatedTimers({ after, dispatch });
+    return simulatedTimers({ after, dispatch, noteTimeout: this.#simulation.noteTimeout });
   }
 }
 

@@ -12,6 +12,8 @@ export interface TimerOwner {
   readonly letTimePass?: () => () => void;
   /** Keeps the owner's process alive until the returned function is called. */
   readonly hold?: () => () => void;
+  /** Takes the delay of each new timeout. Absent if the code is not the user's. */
+  readonly noteTimeout?: ((delayMs: number) => void) | undefined;
 }
 
 /** An immediate takes a little time, so that a loop of them does not stop the clock. */
@@ -53,6 +55,7 @@ export class SimulatedTimer implements Timer {
     if (kind === 'setImmediate') this.#delayMs = immediateMs;
     else this.#delayMs = wantedMs >= 1 && wantedMs < 2 ** 31 ? Math.trunc(wantedMs) : 1;
     this.#repeats = kind === 'setInterval';
+    if (kind === 'setTimeout') owner.noteTimeout?.(this.#delayMs);
     this.refresh();
   }
 

@@ -115,6 +115,7 @@ export class EventLoop {
         after: this.#delays.after,
         dispatch: (fire) => this.#task(fire, true),
         hold: this.hold,
+        noteTimeout: program && simulation.noteTimeout,
       }),
       isAlive: () => this.#isAlive,
       // It shares no locks with other processes.

@@ -17,9 +17,11 @@ import { mentions, termsOf, vaguenessOf } from './terms.ts';
 type Exchange = readonly [RunMessage, RunMessage?];
 
 /** How many exchanges are shown for each reason. */
-const shownMax = { named: 8, disturbed: 5, processes: 8, losses: 6, logs: 6, changes: 8 };
+const shownMax = { named: 8, triggers: 4, disturbed: 5, processes: 8, losses: 6, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
+/** A fault at a request begins this soon after it, also if it waits for the reply or looks up its pods. */
+const triggerWithinMs = 15;
 const processEvents: ReadonlySet<string> = new Set(['starts', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
@@ -55,6 +57,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const changes = unnamed.flatMap((same) => changesIn(same, firstFault));
   const chosen = new Set([
     ...named,
+    ...nearest(triggersIn(record, all), shownMax.triggers),
     ...all
       .filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from))
       .slice(-1)
@@ -131,6 +134,22 @@ function beforeFirstFault({ events }: RunRecord, traffic: readonly RunMessage[])
   const event = events.find(({ text }) => /begins|^killed|^paused/.test(text));
   const exit = traffic.find(({ type }) => type === 'exits');
   return exit === undefined ? (event?.after ?? 0) : Math.min(exit.number - 1, event?.after ?? Infinity);
+}
+
+/** Returns the last request or file operation before each fault, if it is so close that the fault may have waited for it. */
+function triggersIn({ events }: RunRecord, all: readonly Exchange[]): readonly Exchange[] {
+  const calls = all.filter(
+    ([{ traffic, type }]) => traffic === 'request' || traffic === 'bytes' || fileChanges.has(type),
+  );
+  return events
+    .filter(({ text }) => text.endsWith(' begins'))
+    .flatMap(({ after, atMs, about }) => {
+      const recent = calls.filter(([call]) => call.number <= after && atMs - call.atMs < triggerWithinMs);
+      const last = recent.findLast(([{ from, to }]) =>
+        about.split(', ').some((target) => target === from || target === to),
+      );
+      return recent.length === 0 ? [] : [last ?? (recent.at(-1) as Exchange)];
+    });
 }
 
 /** Returns the exchanges with the rarest words of the violation. Of those that repeat, two are enough. */

@@ -1,0 +1,27 @@
+/** The timeouts that the user's code has set in a simulation. */
+
+/** Any fault outlasts a shorter timer, and a longer one is rather a schedule than a timeout. */
+const rangeMs = { min: 1_000, max: 600_000 };
+
+/** The distinct durations, rounded up to whole seconds. */
+export interface SeenTimeouts {
+  /** Those of pods and actors, and of requests to the cluster. */
+  readonly ofProgramMs: readonly number[];
+  /** Those of the timers of the test's clients. */
+  readonly ofClientsMs: readonly number[];
+}
+
+export class TimeoutLog {
+  readonly #ofProgramMs = new Set<number>();
+  readonly #ofClientsMs = new Set<number>();
+  readonly noteOfProgram = (delayMs: number): void => note(this.#ofProgramMs, delayMs);
+  readonly noteOfClient = (delayMs: number): void => note(this.#ofClientsMs, delayMs);
+
+  get seen(): SeenTimeouts {
+    return { ofProgramMs: [...this.#ofProgramMs], ofClientsMs: [...this.#ofClientsMs] };
+  }
+}
+
+function note(all: Set<number>, delayMs: number): void {
+  if (delayMs >= rangeMs.min && delayMs <= rangeMs.max) all.add(1_000 * Math.ceil(delayMs / 1_000));
+}
