@@ -14,7 +14,7 @@ import type { Figure } from './statistics.ts';
 
 const programsFolder = 'benchmarks/user-bugs';
 const search = { failuresMax: 1, threads: 1 };
-const fixedRuns = 300;
+const fixedRuns = Number(process.env['USER_BUGS_FIXED_RUNS'] ?? 300);
 
 /** Of the searches with the seeds from 1 to `seeds`, `needed` must find the bug within `runs`. */
 interface Aim {
@@ -29,11 +29,14 @@ const aims: Readonly<Record<string, Aim>> = {
   twophase: { runs: 200, seeds: 6, needed: 6 },
   paxos: { runs: 100, seeds: 6, needed: 4 },
   votes: { runs: 300, seeds: 6, needed: 4 },
+  ballots: { runs: 300, seeds: 3, needed: 2 },
 };
 
 interface Finding {
   /** Infinity if the search has missed the bug. */
   readonly runs: number;
+  /** The CPU time of the search until the failed run has ended, without the shrinking. */
+  readonly cpuSeconds: number;
   readonly showsCause: boolean;
 }
 
@@ -50,6 +53,8 @@ interface UserBug {
   /** A fault plan that shows the bug with this `seed`. */
   readonly faults: FaultPlan;
   readonly seed: number;
+  /** The length of that run, if the test has none. */
+  readonly seconds?: number | undefined;
   /** Tells the violation that the planted bug causes from others. */
   readonly symptom: RegExp;
   /** A trace shows the cause if it matches all of these. */
@@ -65,7 +70,7 @@ export function userBugNames(): string[] {
 /** Loads a program, and replaces each `@label` in its `cause` with the source location that traces print. */
 export async function loadUserBug(name: string): Promise<UserBug> {
   const buggy = `${programsFolder}/${name}.mjs`;
-  const { faults, seed, symptom, cause }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
+  const { faults, seed, seconds, symptom, cause }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
   const lines = readFileSync(buggy, 'utf8').split(/\r?\n/);
   const locationOf = (label: string): string => {
     const index = lines.findIndex((line) => line.endsWith(`// ${label}`));
@@ -73,7 +78,7 @@ export async function loadUserBug(name: string): Promise<UserBug> {
     return `${name}\\.mjs:${index + 1}\\]`;
   };
   const located = cause.map(({ source, flags }) => new RegExp(source.replace(/@\w+/g, locationOf), flags));
-  return { buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, faults, seed, symptom, cause: located };
+  return { buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, faults, seed, seconds, symptom, cause: located };
 }
 
 /** Fuzzes the programs among `names`, or all programs if it has none. */
@@ -83,7 +88,15 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
   const kept = process.env['USER_BUGS_FOLDER'];
   const root = kept ?? mkdtempSync(join(tmpdir(), 'user-bugs-'));
   const results: ProgramResult[] = [];
-  printRow('program', 'median', 'worst', 'random faults', 'cause in trace', 'fixed variant', 'runs by seed');
+  printRow(
+    'program',
+    'median',
+    'worst',
+    'random faults',
+    'cause in trace',
+    'fixed variant',
+    'runs (CPU seconds) by seed',
+  );
   try {
     for (const name of programs) results.push(await measure(name, root));
   } finally {
@@ -123,21 +136,33 @@ async function measure(name: string, root: string): Promise<ProgramResult> {
   const found = runs.filter(Number.isFinite).length;
   const explained = `${findings.filter(({ showsCause }) => showsCause).length} of ${found}`;
   const summary = [medianOf(runs), Math.max(...runs), medianOf(baseline)].map(runsText);
-  printRow(name, ...summary, explained, fixed ?? '-', runs.map(runsText).join(' '));
+  printRow(
+    name,
+    ...summary,
+    explained,
+    fixed ?? '-',
+    findings.map((each) => `${runsText(each.runs)} (${each.cpuSeconds.toFixed(1)})`).join(' '),
+  );
   return { findings, meetsAim: found * aim.seeds >= aim.needed * seeds.length, fixed };
 }
 
 /** A search that ends with another failure than the planted one has missed the bug. */
 async function find({ buggy, symptom, cause }: UserBug, options: FuzzOptions, folder: string): Promise<Finding> {
-  const [failure] = (await fuzz(buggy, { folder, ...search, ...options })).failures;
+  const start = process.cpuUsage();
+  let cpuSeconds = 0;
+  const onProgress = (): void => {
+    const { user, system } = process.cpuUsage(start);
+    cpuSeconds = (user + system) / 1e6;
+  };
+  const [failure] = (await fuzz(buggy, { folder, onProgress, ...search, ...options })).failures;
   if (failure === undefined || !symptom.test(`${failure.claim} ${failure.error}`)) {
     if (failure !== undefined) printRow(`${buggy} has another failure with seed ${options.seed}: ${failure.error}`);
-    return { runs: Infinity, showsCause: false };
+    return { runs: Infinity, cpuSeconds, showsCause: false };
   }
   using run = await replay(failure.file);
   const { text } = run.before(run.violation);
   writeFileSync(join(folder, 'trace.txt'), `${text}\n`);
-  return { runs: failure.firstRun, showsCause: cause.every((pattern) => pattern.test(text)) };
+  return { runs: failure.firstRun, cpuSeconds, showsCause: cause.every((pattern) => pattern.test(text)) };
 }
 
 /** Of two middle values, returns the higher one. */

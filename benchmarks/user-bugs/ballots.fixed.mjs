@@ -1,0 +1,3 @@
+import { ballots } from './ballots.mjs';
+
+export default ballots(false);

@@ -1,0 +1,3 @@
+import { leaseFence } from './lease-fence.mjs';
+
+export default leaseFence(false);

@@ -1,0 +1,32 @@
+// The test of services/lease-fence.mjs, whose bug is modelled on Jepsen's report on the locks of etcd 3.4.3.
+import assert from 'node:assert/strict';
+import { call, durable, serviceTest } from './services/deploying.mjs';
+
+let state;
+
+async function add({ client }) {
+  const item = `item-${++state.next}`;
+  if (await call(`http://worker-${client % 2}.worker/add`, { item })) state.acknowledged.push(item);
+}
+
+export const leaseFence = (hasBug) => ({
+  ...serviceTest(
+    'lease-fence',
+    hasBug,
+    { worker: { kind: 'StatefulSet', replicas: 2, isSpread: true }, locks: durable, store: durable },
+    () => (state = { next: 0, acknowledged: [] }),
+  ),
+  workloads: [{ run: add, clients: 2, rate: 4 }],
+  async check() {
+    const items = await call('http://store/items');
+    for (const item of state.acknowledged) assert(items.includes(item), `${item} was acknowledged and is lost`);
+  },
+});
+
+export default leaseFence(true);
+
+export const seed = 1;
+export const seconds = 12;
+export const faults = { steps: [{ when: 'pod/worker-0 sends POST /write', delay: 'that request', by: '7s' }] };
+export const symptom = /was acknowledged and is lost/;
+export const cause = [/POST \/write[^]*POST \/write/];

@@ -1,0 +1,3 @@
+import { offsetCommit } from './offset-commit.mjs';
+
+export default offsetCommit(false);

@@ -1,0 +1,3 @@
+import { poolLeak } from './pool-leak.mjs';
+
+export default poolLeak(false);

@@ -1,0 +1,3 @@
+import { recharge } from './recharge.mjs';
+
+export default recharge(false);

@@ -1,0 +1,3 @@
+import { sagaCancel } from './saga-cancel.mjs';
+
+export default sagaCancel(false);

@@ -1,0 +1,3 @@
+import { silentWatch } from './silent-watch.mjs';
+
+export default silentWatch(false);

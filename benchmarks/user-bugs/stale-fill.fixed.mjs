@@ -1,0 +1,3 @@
+import { staleFill } from './stale-fill.mjs';
+
+export default staleFill(false);

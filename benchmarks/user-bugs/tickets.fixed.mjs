@@ -1,0 +1,3 @@
+import { tickets } from './tickets.mjs';
+
+export default tickets(false);

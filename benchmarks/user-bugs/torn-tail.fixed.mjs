@@ -1,0 +1,3 @@
+import { tornTail } from './torn-tail.mjs';
+
+export default tornTail(false);
