@@ -127,6 +127,7 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   const setups = isLayered ? layered(whole) : [whole];
   const cheapest = {
     ...(setups.at(-1) ?? whole),
+    replicatedOptions: setups.findLast(({ masters }) => masters !== 1)?.options,
     hasSockets,
     mayLastLonger: test.seconds === undefined,
     testsCluster: hasBuiltInWorkloads(test),

@@ -17,7 +17,7 @@ import { Rules } from './rules.ts';
 import { drawIncidents, drawMaintenance, type IncidentSources, maintenanceOf, serviceAims } from './service-faults.ts';
 import type { Services } from './service-log.ts';
 import { TacticAims } from './tactic-aims.ts';
-import { outlastedMaxMs, Timeouts } from './timeouts.ts';
+import { outageMsOf, outlastedMaxMs, Timeouts } from './timeouts.ts';
 import type { Setup } from './workload-generator.ts';
 
 /** The turn `inner` goes to the next one of the other rows, if a test of pods also has actors or clients of the cluster. */
@@ -239,7 +239,12 @@ export class TrialScheduler implements FuzzGenerator {
   }
 
   #fresh({ seed, steps }: Draft, seconds: number): Trial {
-    const { module, options } = this.#setup;
+    const { module, replicatedOptions } = this.#setup;
+    // The later requests of an actor wait behind a held one, unless it has timed out and they go to another replica.
+    const needsReplicas = steps.some(
+      (step) => 'delay' in step && step.when?.startsWith('any actor') && outageMsOf(step) > this.#setup.seconds * 1_000,
+    );
+    const options = (needsReplicas ? replicatedOptions : undefined) ?? this.#setup.options;
     return {
       seed: seed ?? this.#random.integer(1, seedMax),
       subject: 'workloads',

@@ -51,6 +51,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
   readonly seconds: number;
   /** The test has not chosen that length. */
   readonly mayLastLonger?: boolean;
+  /** The options of a run with all replicas of the store, if `options` has only one. */
+  readonly replicatedOptions?: Trial['options'] | undefined;
   /** The test has `worker` pods or serves etcd's API. */
   readonly hasSockets?: boolean;
   /** The test has built-in workloads. */
