@@ -45,13 +45,13 @@ test.each(
   expect(corrected.text).toBe(corrected.search?.text);
 });
 
-const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0'];
+const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0', '0.6.0'];
 
-test.each(versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]))(
+test.each([...versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]), '0.6.0/shop-test'])(
   'the failure file %s still fails',
   async (name) => {
     using run = await replay(`test/fixtures/failure-files/${name}-1.json`);
-    expect(run.violation?.text).toMatch(/2 pages|has seat/);
+    expect(run.violation?.text).toMatch(/2 pages|has seat|charged twice/);
   },
 );
 
