@@ -61,9 +61,11 @@ interface UserBug {
   readonly cause: readonly RegExp[];
 }
 
+/** Those with PostgreSQL need `pg` from the folder PUBLISHED, which `.ci/published` fills. */
 export function userBugNames(): string[] {
   return readdirSync(programsFolder)
     .flatMap((file) => /^([\w-]+)\.mjs$/.exec(file)?.[1] ?? [])
+    .filter((name) => !name.startsWith('postgres-') || process.env['PUBLISHED'] !== undefined)
     .sort();
 }
 

@@ -4,7 +4,7 @@
  * has the same entries and is newer than its sources.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -131,6 +131,8 @@ await build({
   outdir: 'dist',
   entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
 });
+// The machine of the user compiles it.
+await copyFile('src/platform/postgres/lockstep.c', 'dist/lockstep.c');
 await writeFile('dist/descriptions.json.br', compressedDescriptions());
 // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
 // are instances of the class that the program imports.

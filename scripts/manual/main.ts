@@ -56,7 +56,13 @@ function install(): void {
     execFileSync('npm', ['--silent', ...args], { cwd, encoding: 'utf8' });
   const { devDependencies: versions } = JSON.parse(readFileSync('package.json', 'utf8'));
   const archive = npm('.', 'pack', '--pack-destination', project).trim();
-  const tools = [`vitest@${versions.vitest}`, versions['client-node-1'].replace('npm:', ''), 'tsx@4'];
+  const tools = [
+    `vitest@${versions.vitest}`,
+    versions['client-node-1'].replace('npm:', ''),
+    'tsx@4',
+    'express@5',
+    'pg@8',
+  ];
   const fuzzed = ['redlock@5.0.0-beta.2', '@markwylde/liferaft@1.4.0', 'memdown@6.1.1'];
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
   npm(project, 'install', '--no-audit', '--prefer-offline', `./${archive}`, ...tools, ...(values.slow ? fuzzed : []));

@@ -45,6 +45,8 @@ export interface ClusterView {
   takeLeaks(listener: (leak: Leak) => void): () => void;
   /** The timeouts that pods, actors and clients have set. Null on real threads. */
   readonly timeouts: TimeoutLog | null;
+  /** Returns the version of the PostgreSQL server that simulated pods have used, if any. */
+  postgresVersion(): string | undefined;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   /** The path of the data directory, or of the temporary folder. */
@@ -118,6 +120,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .filter(({ name }) => name === (thread ?? name))
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
+    postgresVersion: () => (fabric instanceof SimulatedFabric ? fabric.userCode.pods?.postgres.version : undefined),
     takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
     timeouts: fabric instanceof SimulatedFabric ? fabric.userCode.timeouts : null,
     identity,

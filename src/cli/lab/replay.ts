@@ -26,6 +26,11 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
     terminal.warn(
       `The file is from Node.js ${failure.node}, and this is ${process.versions.node}. Pods can run differently on it.`,
     );
+  const { postgres } = original.verdict;
+  if (!original.isSame && failure.postgres && postgres && failure.postgres !== postgres)
+    terminal.warn(
+      `The file is from PostgreSQL ${failure.postgres}, and this is ${postgres}. Set PG_CONFIG to choose one.`,
+    );
   if (original.search === null && !original.isSame) terminal.print('It still fails with the saved faults.');
   const isUsual = changes.length === 0 && about === null && until === null;
   if (!isUsual && !isDeterministic) terminal.print(original.divergence.join('\n'));

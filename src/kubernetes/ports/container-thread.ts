@@ -41,6 +41,9 @@ export interface NodeStartup {
   readonly project: ProjectPlace | null;
 }
 
+/** The variables of the cluster's process by which the image `postgres` finds its programs and its cache. */
+export type MachineVariables = Readonly<Record<'PATH' | 'PG_CONFIG' | 'HOME' | 'XDG_CACHE_HOME', string>>;
+
 export interface ContainerStartup {
   readonly container: string;
   /** The root folder of the container on the machine. */
@@ -61,6 +64,8 @@ export interface ContainerStartup {
     | { readonly type: 'tool' };
   /** Only for a module. */
   readonly node?: NodeStartup;
+  /** Only for the image `postgres`. */
+  readonly postgres?: { readonly image: string; readonly machine: MachineVariables };
   readonly argv: readonly string[];
   readonly workingDirectory: string;
   readonly hostname: string;

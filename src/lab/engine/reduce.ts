@@ -10,6 +10,8 @@ export interface FailedTrial {
   readonly trial: Trial;
   readonly trace: string | null;
   readonly violation: RunViolation;
+  /** The version of the PostgreSQL server of its pods. */
+  readonly postgres?: string | undefined;
   readonly coverage?: RecordedTrial['coverage'];
 }
 

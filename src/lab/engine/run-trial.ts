@@ -88,7 +88,8 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
       changesMessages: messageChanges(trial).length > 0,
     });
     const result = await Promise.race([flood, running]);
-    const verdict = { profile: cluster.inspection.options.profile, ...result.verdict };
+    const postgres = cluster.inspection.postgresVersion();
+    const verdict = { profile: cluster.inspection.options.profile, ...(postgres && { postgres }), ...result.verdict };
     return { trace: cluster.traceHash(), ...result, verdict };
   } finally {
     // The threads of a flooded cluster are gone, so its stop would wait for ever.

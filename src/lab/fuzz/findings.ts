@@ -54,6 +54,7 @@ export class Findings {
       const anchored = anchoredSteps(placed?.steps ?? [], failed.coverage?.hits ?? []);
       const file = writeFailure(wanted, {
         ...failed,
+        postgres: verdict.postgres,
         trial: { ...failed.trial, ...origin, ...(anchored && { anchored }) },
       });
       const runs = all.get(kind)?.runs ?? 1;

@@ -27,6 +27,7 @@ import { type Trial, withNeededLayers } from '../engine/core/trial.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
+import { hasHalted } from '../stress/core/leaks.ts';
 import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import { pathOfModule } from '../user-code/test-module.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
@@ -118,6 +119,7 @@ export async function fuzzWith(
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;
   let first: FinishedRun | undefined;
+  let isHalted = false;
   const progress = (): FuzzProgress => {
     const seconds = (performance.now() - startedMs) / 1_000;
     const quietSeconds = (performance.now() - newPointMs) / 1_000;
@@ -128,11 +130,12 @@ export async function fuzzWith(
     minutes,
     runsMax,
     signal,
-    isOver: () => findings.violated.size >= failuresMax,
+    isOver: () => isHalted || findings.violated.size >= failuresMax,
     onResult: (trial, result) => {
       if (fuzzer.points.size > counts.situations) newPointMs = performance.now();
       counts.situations = fuzzer.points.size;
       counts.runs += 1;
+      isHalted ||= hasHalted(result.verdict);
       if (result.trace === null) counts.endless += 1;
       else first ??= { trial: withNeededLayers(trial, result), trace: result.trace };
       findings.add(withNeededLayers(trial, result), result, counts.runs);
@@ -145,7 +148,7 @@ export async function fuzzWith(
     return result;
   };
   // A failure has reruns of its own.
-  const checked = findings.violated.size > 0 || signal?.aborted ? undefined : first;
+  const checked = findings.violated.size > 0 || isHalted || signal?.aborted ? undefined : first;
   const divergence = checked === undefined ? [] : await checkDeterminism(checked, rerun).catch(unlessAborted(signal));
   await findings.reduced();
   const gaps = fuzzer.gaps();

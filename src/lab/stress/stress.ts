@@ -79,7 +79,8 @@ export async function stress(
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;
   if (failureFile !== undefined) {
-    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation });
+    const { postgres } = verdict;
+    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation, postgres });
     return withAdvice(verdict, replayAdvice(file));
   }
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;

@@ -123,6 +123,16 @@ export const internals = {
     names: ['spawn'],
     sample: () => Object.create(builtIn('node:child_process').ChildProcess.prototype),
   },
+  'pipe handles': {
+    neededFor: 'the image postgres',
+    names: ['fd', 'readStop', 'setBlocking'],
+    sample() {
+      const socket = builtIn('node:net').connect('/dev/null/none');
+      const handle: unknown = Reflect.get(socket, '_handle');
+      socket.on('error', () => {}).destroy();
+      return handle;
+    },
+  },
   'module loaders': {
     neededFor: 'the modules of pods',
     names: ['_resolveFilename', '_nodeModulePaths'],

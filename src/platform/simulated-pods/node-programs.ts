@@ -16,19 +16,24 @@ import { describeOperation } from '../../simulated-os/disk/change.ts';
 import type { NetworkHost } from '../../simulated-os/network/network.ts';
 import { ConnectionProgram } from '../io/programs/connection-program.ts';
 import { placeProject, startOfProject } from '../io/programs/image-project.ts';
-import { findImage } from '../io/programs/images.ts';
+import { findImage, isPostgres } from '../io/programs/images.ts';
 import { probeNetwork } from '../io/programs/network-probe.ts';
-import { ContainerProcess } from '../nodejs/simulated-process/container-process.ts';
+import { type ContainerOptions, ContainerProcess } from '../nodejs/simulated-process/container-process.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/simulated-process/event-loop.ts';
 import { ContainerFiles } from '../nodejs/simulated-process/files/container-files.ts';
 import { putFile } from '../nodejs/simulated-process/files/project-files.ts';
 import { warnOfNodeFlags } from '../nodejs/simulated-process/node-flags.ts';
 import { notSimulated } from '../nodejs/simulated-process/not-simulated.ts';
 import { NodeRoutes } from './node-routes.ts';
+import type { NoteHead } from './pod-tracer.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
+import { postgresCommandOf } from './postgres-pods.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
+
+type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'>;
+type Note = (type: NoteHead, text: string) => void;
 
 export interface NodeOptions {
   readonly name: string;
@@ -121,7 +126,7 @@ export class NodePrograms {
         if (command.changes.isLate !== true) this.#world.latestRoutes = this.#routes;
         return this.#routes.apply(command.changes);
       case 'findImage':
-        this.#moduleOf(command.image);
+        if (!isPostgres(command.image, this.#node.settings.images)) this.#moduleOf(command.image);
         return this.#emit({ type: 'image', id: command.id, imageId: '', sizeBytes: 0, note: '' });
       case 'readVolumeFile': {
         const mounts = [{ volume: command.volume, containerPath: '/volume', subPath: '', isReadOnly: true }];
@@ -235,29 +240,26 @@ export class NodePrograms {
   #start({ program, spec }: Command<'start'>): void {
     const { tracer, simulation } = this.#world;
     if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
-    const url = this.#moduleOf(spec.image);
     const { files } = must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
-    const note = (type: 'log' | 'start' | 'exit', text: string): void =>
-      simulation.defer(() => tracer.note(host, type, text));
-    const place = placeProject(url, spec, files.mountPaths);
-    files.showProject(place);
+    const isExec = spec.image === null;
+    const note: Note = (type, text) => void (isExec || simulation.defer(() => tracer.note(host, type, text)));
+    const launch = this.#launchPostgres(spec, host, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
-    const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
-    warnOfNodeFlags(start.flags);
     const started = new ContainerProcess({
       spec,
-      start,
-      place,
+      ...launch,
       files,
       ...this.#loopOptions(host),
       output: (stream, bytes) => {
-        note('log', Buffer.from(bytes).toString().trimEnd());
+        // A program of our own says itself what belongs into a trace.
+        if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());
         this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });
       },
       exited: (exitCode) => {
         const message = files.text(spec.messagePath).slice(0, messageBytesMax);
         this.#running.delete(program);
+        if (!isExec) this.#world.postgres.ended(spec.container);
         note('exit', `with code ${exitCode}`);
         this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
       },
@@ -266,6 +268,29 @@ export class NodePrograms {
     this.applyPauses();
     note('start', `on ${this.#node.name}`);
     this.#emit({ type: 'started', program });
+  }
+
+  #launchModule(spec: ProgramSpec, files: ContainerFiles): Launch {
+    const url = this.#moduleOf(spec.image);
+    const place = placeProject(url, spec, files.mountPaths);
+    files.showProject(place);
+    const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
+    warnOfNodeFlags(start.flags);
+    return { start, place };
+  }
+
+  /** Returns null for another image, and for an exec that is not `pg_isready`. */
+  #launchPostgres(spec: ProgramSpec, { address }: NetworkHost, note: Note): Launch | null {
+    const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
+    if (!isPostgres(spec.image ?? main?.image ?? null, this.#node.settings.images)) return null;
+    const command = postgresCommandOf(spec);
+    const { postgres, random } = this.#world;
+    if (command !== null) return postgres.launch({ ...command, spec, address, note, seed: random.uint32() });
+    if (spec.image === null) return null;
+    throw this.#refusal(
+      `this command of the image "${spec.image}"`,
+      'run postgres or pg_isready, list its container in notSimulated.containers',
+    );
   }
 
   /** Serves a forwarded port. */

@@ -9,16 +9,19 @@ import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { FileOperation } from '../../simulated-os/disk/change.ts';
 import type { Delivery, NetworkHost, TrafficObserver } from '../../simulated-os/network/network.ts';
+import { withoutPasswords } from '../postgres/sql-text.ts';
 import { EtcdReader, type StreamTraffic } from './etcd-reader.ts';
 import { startsHttp2 } from './http2/frame-reader.ts';
+import { PostgresReader, startsPostgres } from './postgres-reader.ts';
 import { Secrets } from './secrets.ts';
 import { TrafficReader } from './traffic-reader.ts';
 
-type NoteHead = 'start' | 'signal' | 'exit' | 'log';
+export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 type Read = (bytes: Buffer, sender: NetworkHost) => readonly StreamTraffic[];
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
+const untraced: Read = () => [];
 
 export class PodTracer {
   readonly #universe: Universe;
@@ -53,6 +56,7 @@ export class PodTracer {
         );
       },
       ended: (from, to, how) => {
+        if (read === untraced) return;
         const head = how === 'close' && unanswered.size > 0 ? 'close without a reply' : how;
         this.#record(from, to, { type: 'connection', head }).arrived?.();
       },
@@ -61,7 +65,7 @@ export class PodTracer {
 
   /** Records something that happens within a pod. Returns the time for which a fault holds it up. */
   note(pod: NetworkHost | undefined, head: NoteHead | DiskNoteHead, text: string): number {
-    const traffic: Traffic = { type: 'note', head, payload: () => this.#secrets.redact(text) };
+    const traffic: Traffic = { type: 'note', head, payload: () => withoutPasswords(this.#secrets.redact(text)) };
     return pod === undefined ? 0 : this.#record(pod, pod, traffic).delayMs;
   }
 
@@ -70,6 +74,11 @@ export class PodTracer {
     if (to.serves === 'etcd' && startsHttp2(first)) {
       const reader = new EtcdReader(this.#secrets);
       return (bytes, sender) => reader.read(bytes, sender === from);
+    }
+    if (startsPostgres(first)) {
+      const reader = new PostgresReader(this.#secrets);
+      // The hosts of a connection within a pod do not tell its two ends apart. Most of those are probes.
+      return from === to ? untraced : (bytes, sender) => reader.read(bytes, sender === from);
     }
     const reader = new TrafficReader(this.#secrets);
     const isOfApi = from.serves === 'kubernetes' || to.serves === 'kubernetes';

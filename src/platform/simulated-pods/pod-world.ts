@@ -7,12 +7,14 @@ import type { PodSimulation } from '../nodejs/simulated-process/event-loop.ts';
 import type { NodeRoutes } from './node-routes.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
+import type { PostgresPods } from './postgres-pods.ts';
 
 export interface PodWorld {
   readonly simulation: PodSimulation;
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
+  readonly postgres: PostgresPods;
   readonly faults: PodFaults;
   /** Clients of a test use the routes that have changed last, because a node behind a partition has old ones. */
   latestRoutes: NodeRoutes | undefined;

@@ -27,6 +27,7 @@ import type { NodeRoutes } from './node-routes.ts';
 import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
+import { PostgresPods } from './postgres-pods.ts';
 
 export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
   return new Pods(universe, simulation);
@@ -37,6 +38,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
+  readonly postgres: PostgresPods;
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
@@ -56,6 +58,7 @@ class Pods implements SimulatedPods, PodWorld {
     this.random = universe.random;
     this.volumes = new PodVolumes(universe);
     this.tracer = new PodTracer(universe);
+    this.postgres = new PostgresPods(simulation.onLeak);
     const network = new Network<BoundSocket>({
       random: this.random,
       nowMs: simulation.nowMs,
@@ -150,6 +153,7 @@ class Pods implements SimulatedPods, PodWorld {
 
   close(): void {
     if (this.#leave === undefined) return;
+    this.postgres.close();
     this.#undoChanges();
     inNextTurn(this.#leave);
     this.#leave = undefined;

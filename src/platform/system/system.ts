@@ -12,6 +12,8 @@ export interface System {
   readonly hasLoopbackNetwork: boolean;
   /** Namespaces and control groups, as Linux containers need them. */
   readonly hasNamespaces: boolean;
+  /** LD_PRELOAD can replace the system calls of a program. */
+  readonly canPreloadLibraries: boolean;
   /** A single thread can have its own priority. */
   readonly hasThreadPriorities: boolean;
   /** A process can handle signals from others, be paused, and lead a process group. */
@@ -50,6 +52,7 @@ function systemNamed(name: NodeJS.Platform): System {
     hasProc: isLinux,
     hasLoopbackNetwork: isLinux,
     hasNamespaces: isLinux,
+    canPreloadLibraries: isLinux,
     hasThreadPriorities: isLinux,
     hasSignals: isPosix,
     hasPosixShell: isPosix,

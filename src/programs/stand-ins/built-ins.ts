@@ -48,6 +48,7 @@ export const builtIns: Readonly<Record<string, ContainerMain>> = {
   nginx: nginxOrWeb,
   httpd: usually('httpd-foreground'),
   redis: usually('redis-server'),
+  postgres: usually('postgres'),
   pause: always('/pause'),
   ...tutorials,
   ...Object.fromEntries(singleCommands.map((name) => [name, always(`/${name}`)])),

@@ -33,6 +33,8 @@ export const tools: Readonly<Record<string, AsyncTool>> = {
   nginx: later(async () => (await import('./nginx/nginx.ts')).nginx),
   'redis-server': later(async () => (await import('./redis/server.ts')).redisServer),
   'redis-cli': later(async () => (await import('./redis/client.ts')).redisCli),
+  postgres: later(async () => (await import('./postgres.ts')).postgres),
+  pg_isready: later(async () => (await import('./postgres.ts')).isReady),
   pause,
   agnhost,
   // Tests use this name instead of the entry point of the image.

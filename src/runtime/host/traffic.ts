@@ -3,13 +3,15 @@ import { type Envelope, operation } from './delivery/envelope.ts';
 
 export interface Traffic {
   /**
-   * A `request` of HTTP/1.1 or to etcd is an ask, and its `response` a reply. The others are tells: a later
-   * part of a `body`, the `bytes` of another protocol, the end of a `connection`, and a `note` about what happens
+   * A `request` of HTTP/1.1, to etcd or to PostgreSQL is an ask, and its `response` a reply. The others are tells: a
+   * later part of a `body`, the `bytes` of another protocol, the end of a `connection`, and a `note` about what happens
    * within a pod.
    */
   readonly type: 'request' | 'response' | 'body' | 'bytes' | 'connection' | 'note';
   /** Such as `POST /charges`, `etcd Put seats/7`, `201`, `ECONNRESET` or `log`. */
   readonly head: string;
+  /** What triggers call it, if that is not its head. */
+  readonly name?: string;
   /** Without secrets. It is computed on demand, because most runs have no trace. */
   readonly payload?: () => unknown;
   /** True if a partition keeps it back. */

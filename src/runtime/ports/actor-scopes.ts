@@ -45,8 +45,11 @@ export interface ScopeSimulation {
 
 /** Something real that simulated code has used. */
 export interface Leak {
-  /** With `timing` and `randomness`, a seed may not repeat its run. An `escape` is also out of the reach of faults. */
-  readonly type: 'timing' | 'randomness' | 'escape';
+  /**
+   * With `timing` and `randomness`, a seed may not repeat its run. An `escape` is also out of the reach of faults.
+   * After a `halt`, a real server does not run as it would in a cluster, so no failure says anything.
+   */
+  readonly type: 'timing' | 'randomness' | 'escape' | 'halt';
   /** The file and line of the call. */
   readonly caller: string;
   /** Names the line, and says what to use instead. */

@@ -92,10 +92,10 @@ describe('images', () => {
 
   test('any other image cannot be pulled, and the message says which there are', async () => {
     const { config: sandbox } = await node.sandbox();
-    const reply = await node.ask('pullImage', { image: 'postgres:16', sandbox });
+    const reply = await node.ask('pullImage', { image: 'mysql:9', sandbox });
     expect(reply).toMatchObject({ type: 'failed', code: 'pullFailed' });
     const { message } = reply as { message: string };
-    for (const name of ['postgres:16', 'threemaster/shell', 'mapped', 'file:']) expect(message).toContain(name);
+    for (const name of ['mysql:9', 'threemaster/shell', 'mapped', 'file:']) expect(message).toContain(name);
     const missing = await node.ask('pullImage', { image: 'file:///nowhere/module.mjs', sandbox });
     expect(missing).toMatchObject({ message: expect.stringContaining('no module at') });
   });

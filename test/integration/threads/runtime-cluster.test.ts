@@ -81,7 +81,7 @@ test('a RuntimeClass selects the runtime, and a pod is rejected until its class 
 
 test('an image that the runtime does not know is not pulled', async () => {
   cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker' });
-  await cluster.apply(pod('alien', { image: 'postgres:16' }));
+  await cluster.apply(pod('alien', { image: 'mysql:9' }));
   await expect.poll(() => eventsOf('alien'), { timeout: 30_000 }).toContain('there are threemaster/web');
   const reason = async () => (await podNamed('alien')).status?.containerStatuses?.[0]?.state?.waiting?.reason;
   await expect.poll(reason).toBeOneOf(['ErrImagePull', 'ImagePullBackOff']);

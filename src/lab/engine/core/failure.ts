@@ -13,6 +13,8 @@ export interface Failure extends Trial {
   readonly version: string;
   /** The version of Node.js, on which the run of a pod can depend. Absent in files before 0.6.0. */
   readonly node?: string;
+  /** The version of the PostgreSQL server, if a pod had one. */
+  readonly postgres?: string;
   /** The violated claims, such as `cluster: nobody has two seats`. */
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */

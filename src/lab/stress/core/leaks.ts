@@ -3,17 +3,26 @@ import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
 import { type Finding, type StressVerdict, unknownFinding, verdictOf, withAdvice } from './verdict.ts';
 
 const claim = 'faults reach all that the code does';
+const haltClaim = 'its servers can run';
 
-/** Returns the leak to report: the first escape, or else the first one. */
+const gravity: Readonly<Record<Leak['type'], number>> = { timing: 0, randomness: 0, escape: 1, halt: 2 };
+
+/** Returns the leak to report: the first of the gravest type. */
 export function worseLeak(earlier: Leak | undefined, later: Leak): Leak {
-  return earlier === undefined || (later.type === 'escape' && earlier.type !== 'escape') ? later : earlier;
+  return earlier === undefined || gravity[later.type] > gravity[earlier.type] ? later : earlier;
 }
 
 /** A run proves nothing about code that no fault can reach, so it cannot be OK. */
 export function withLeak(verdict: StressVerdict, { type, text: warning }: Leak): StressVerdict {
+  if (type === 'halt') return verdictOf({ ...verdict, findings: [unknownFinding('simulation', haltClaim, warning)] });
   if (type !== 'escape') return withAdvice({ ...verdict, warning }, `warning: ${warning}`);
   const findings = [...verdict.findings, ...verdict.notApplied, unknownFinding('simulation', claim, warning)];
   return verdictOf({ ...verdict, findings, warning });
+}
+
+/** Other runs of the test would halt, too, and each would take long. */
+export function hasHalted({ findings }: StressVerdict): boolean {
+  return findings.some((finding) => finding.claim === haltClaim);
 }
 
 export function isEscape(finding: Finding): boolean {

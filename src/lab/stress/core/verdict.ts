@@ -88,6 +88,8 @@ export interface StressVerdict extends TextReport {
   readonly seed: number;
   /** The timing profile of the cluster. */
   readonly profile?: string;
+  /** The version of the PostgreSQL server of simulated pods. @internal */
+  readonly postgres?: string;
   /** The duration of the load, in cluster time. */
   readonly seconds: number;
   readonly workloads: readonly WorkloadFigures[];

@@ -1,8 +1,14 @@
 /** The variables of programs that are no Linux containers. */
+import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 
 /** The default PATH of a container, if neither its image nor its pod sets one. */
 export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+export function machineVariables(): MachineVariables {
+  const { PATH = imagePath, PG_CONFIG = '', HOME = '', XDG_CACHE_HOME = '' } = process.env;
+  return { PATH, PG_CONFIG, HOME, XDG_CACHE_HOME };
+}
 
 export function environmentOf(
   { env, hostname }: ProgramSpec,

@@ -19,6 +19,7 @@ const library: Readonly<Record<string, BuiltInImage>> = {
   nginx: 'nginx',
   httpd: 'httpd',
   redis: 'redis',
+  postgres: 'postgres',
 };
 
 /** The registries and folders with copies of these images. */
@@ -85,7 +86,13 @@ export function findImage(image: string, images: Readonly<Record<string, string>
   return { type: 'builtIn', name: known, note: noteOf(known) };
 }
 
+export function isPostgres(image: string | null, images: Readonly<Record<string, string>>): boolean {
+  const found = image === null ? null : findImage(image, images);
+  return found?.type === 'builtIn' && found.name === 'postgres';
+}
+
 function noteOf(name: string): string {
+  if (name === 'postgres') return 'Under the runtime "worker" it stands for the PostgreSQL server of this machine.';
   return `Under the runtime "worker" it stands for the built-in program threemaster/${name}.`;
 }
 

@@ -8,11 +8,11 @@ import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
-import { environmentOf, imagePath } from './environment.ts';
+import { environmentOf, imagePath, machineVariables } from './environment.ts';
 import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
-import { findImage } from './images.ts';
+import { findImage, isPostgres } from './images.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
@@ -109,6 +109,7 @@ export class WorkerRuntime implements ProgramRuntime {
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         ...(node === undefined ? {} : { node }),
+        ...this.#postgresOf(spec),
         argv,
         workingDirectory,
         hostname,
@@ -157,6 +158,11 @@ export class WorkerRuntime implements ProgramRuntime {
   #disconnect(address: string): void {
     this.#podAt.delete(address);
     this.#node.connections.removePod(address);
+  }
+
+  #postgresOf({ image }: ProgramSpec): Pick<ContainerStartup, 'postgres'> {
+    if (image === null || !isPostgres(image, this.#node.settings.images)) return {};
+    return { postgres: { image, machine: machineVariables() } };
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {

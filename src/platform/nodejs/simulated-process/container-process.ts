@@ -22,12 +22,20 @@ import { threadPool } from './files/thread-pool.ts';
 import { NoFinalization } from './net/fetch.ts';
 import { notSimulated } from './not-simulated.ts';
 
+/** A program of this package. It gets the container's modules, and resolves with its exit code. */
+export type OwnProgram = (modules: {
+  readonly fs: typeof import('node:fs');
+  readonly process: NodeJS.Process;
+}) => Promise<number>;
+
 export interface ContainerOptions extends LoopOptions, FileListener {
   readonly spec: ProgramSpec;
   readonly start: ProjectStart;
   readonly place: ProjectPlace;
   readonly files: ContainerFiles;
   readonly exited: (exitCode: number) => void;
+  /** Loads what runs in place of the module of `start`. */
+  readonly ownProgram?: () => Promise<OwnProgram>;
 }
 
 /** The exit codes of Node.js. */
@@ -84,7 +92,7 @@ export class ContainerProcess {
         if (!isAlive()) throw new ProcessExit(0);
       },
     };
-    this.loop.post(() => this.#load());
+    this.loop.post(() => (options.ownProgram === undefined ? this.#load() : this.#loadOwn(options.ownProgram)));
   }
 
   /** Sends the SIGTERM of the runtime to the container's first process. */
@@ -132,6 +140,17 @@ export class ContainerProcess {
       // The end of this immediate makes the loop look whether the module has started anything.
       setImmediate(() => {});
       this.#run(compiled, container).catch((error: unknown) => this.#uncaught(error));
+    });
+  }
+
+  #loadOwn(load: () => Promise<OwnProgram>): void {
+    const loaded = unscoped(load);
+    const modules = { fs: this.#process.builtIn('node:fs'), process: this.#process.builtIn('node:process') };
+    this.loop.hold();
+    deliverAfter(this.loop.simulated, loaded, () => {
+      loaded
+        .then(async (program) => process.exit(await program(modules as Parameters<OwnProgram>[0])))
+        .catch((error: unknown) => this.#uncaught(error));
     });
   }
 

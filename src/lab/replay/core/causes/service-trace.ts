@@ -26,6 +26,7 @@ const processEvents: ReadonlySet<string> = new Set(['starts', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);
+const databaseEvents: ReadonlySet<string> = new Set(['flushes', 'waits']);
 const ext4Remark =
   'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. ' +
   'POSIX allows it, and other losses of the unsynced data may cause the same failure on ext4.';
@@ -160,7 +161,9 @@ function namedIn(
   const about = (term: string): readonly Exchange[] => {
     const found = all.filter((exchange) => exchange.some((each) => each?.parts.some((part) => mentions(part, term))));
     const repeated = groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
-    return [...repeated.values()].flatMap((same) => same.slice(0, same[0]?.[0].type.startsWith('GET') ? 1 : 2));
+    return [...repeated.values()].flatMap((same) =>
+      same.slice(0, /^(?:GET|SQL SELECT)/.test(same[0]?.[0].type ?? '') ? 1 : 2),
+    );
   };
   const groups = termsOf(violation, (term) => about(term).length > 0)
     .map((term) => ({ term, found: about(term) }))
@@ -195,7 +198,9 @@ function withFileChanges([request, reply]: Exchange, traffic: readonly RunMessag
   if (request.traffic !== 'request') return [request];
   const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);
   const end = (reply ?? later.find((message) => message.traffic === 'request'))?.number ?? Infinity;
-  const changes = later.filter(({ type, number }) => fileChanges.has(type) && number < end);
+  const changes = later.filter(
+    ({ type, number }) => (fileChanges.has(type) || databaseEvents.has(type)) && number < end,
+  );
   return reply === undefined ? [request, ...changes.slice(0, 4)] : [request, ...changes.slice(-4), reply];
 }
 

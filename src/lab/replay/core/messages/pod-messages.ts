@@ -26,6 +26,8 @@ const notes: Readonly<Record<string, string>> = {
   truncate: 'truncates',
   setattr: 'sets the attributes of',
   sync: 'syncs',
+  flush: 'flushes',
+  wait: 'waits',
   interrupted: 'is stopped at',
   lost: 'loses',
   lostBeyondExt4: lossBeyondExt4,

@@ -1,0 +1,3 @@
+import { serviceTest } from './postgres/service-test.mjs';
+
+export default serviceTest('skip-locked', false);

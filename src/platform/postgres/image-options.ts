@@ -1,0 +1,167 @@
+/** Reads the arguments, variables and files of a container as the official image does. */
+import { gunzipSync } from 'node:zlib';
+import { PostgresError } from './errors.ts';
+
+export interface ImageInput {
+  /** Such as `postgres:16-alpine`. */
+  readonly image: string;
+  /** The arguments of the server. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly files: {
+    exists(path: string): boolean;
+    readFile(path: string): Promise<Uint8Array>;
+    readdir(path: string): Promise<readonly string[]>;
+  };
+}
+
+export interface ServerArguments {
+  /** Such as `lock_timeout=1s`. */
+  readonly settings: readonly string[];
+  readonly port: number;
+  readonly keepAliveMs: number;
+}
+
+/** What a new data directory begins with. */
+export interface InitialData {
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
+  readonly authMethod: string;
+  readonly initdbArgs: readonly string[];
+  readonly scripts: readonly { readonly path: string; readonly sql: string }[];
+}
+
+const scriptsFolder = '/docker-entrypoint-initdb.d';
+const formerData = '/var/lib/postgresql/data';
+const shortOptions: Readonly<Record<string, string>> = {
+  B: 'shared_buffers',
+  N: 'max_connections',
+  h: 'listen_addresses',
+  p: 'port',
+};
+export const noReplication = 'replication is not supported, because each pod is a single server';
+const refusedSettings: readonly (readonly [RegExp, string])[] = [
+  [/^(?:primary_|restore_command|recovery_target|synchronous_standby_names=.)/, noReplication],
+  [/^hba_file=/, 'set POSTGRES_HOST_AUTH_METHOD instead'],
+  [/^data_directory=/, 'set PGDATA instead'],
+  [/^include(?:_dir|_if_exists)?=/, 'put all settings into one file'],
+];
+const secondsOfUnit: Readonly<Record<string, number>> = { min: 60, h: 3_600 };
+
+/** Returns null if the tag names no version. */
+export function majorOf(image: string): number | null {
+  const [, major] = /^[^@]*\bpostgres:(\d+)/.exec(image) ?? [];
+  return major === undefined ? null : Number(major);
+}
+
+/** Returns PGDATA. Version 18 of the image has moved it. */
+export function dataPathOf({ image, env, files }: ImageInput): string {
+  const major = majorOf(image) ?? 0;
+  if (env['PGDATA'] || major < 18) return env['PGDATA'] || formerData;
+  if (files.exists(formerData))
+    throw new PostgresError(`${image} does not use the volume at ${formerData}: mount it at /var/lib/postgresql`);
+  return `/var/lib/postgresql/${major}/docker`;
+}
+
+export async function readArguments({ args, env, files }: ImageInput): Promise<ServerArguments> {
+  const given = settingsIn(args);
+  const file = lastValue(given, 'config_file');
+  const ofFile = file === undefined ? [] : settingsInFile(await textOf(files, file));
+  const settings = [...ofFile, ...given.filter((setting) => !setting.startsWith('config_file='))];
+  for (const [pattern, remedy] of refusedSettings) {
+    const refused = settings.find((setting) => pattern.test(setting));
+    if (refused !== undefined) throw new PostgresError(`the setting ${refused.split('=')[0]} is refused: ${remedy}`);
+  }
+  const port = Number(lastValue(settings, 'port') ?? (env['PGPORT'] || 5_432));
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new PostgresError('the port must be from 1 to 65535');
+  const [, idle, unit = ''] = /^(\d+) *(\w*)/.exec(lastValue(settings, 'tcp_keepalives_idle') ?? '') ?? [];
+  return { settings, port, keepAliveMs: 1_000 * (Number(idle) * (secondsOfUnit[unit] ?? 1) || 7_200) };
+}
+
+export async function readInitialData({ env, files }: ImageInput): Promise<InitialData> {
+  const variable = async (name: string): Promise<string> => {
+    const file = env[`${name}_FILE`];
+    if (file && env[name]) throw new PostgresError(`both ${name} and ${name}_FILE are set: remove one`);
+    return file ? (await textOf(files, file)).replace(/\n+$/, '') : (env[name] ?? '');
+  };
+  const user = (await variable('POSTGRES_USER')) || 'postgres';
+  const password = await variable('POSTGRES_PASSWORD');
+  const authMethod = env['POSTGRES_HOST_AUTH_METHOD'] || 'scram-sha-256';
+  if (!['trust', 'password', 'md5', 'scram-sha-256'].includes(authMethod))
+    throw new PostgresError(
+      `POSTGRES_HOST_AUTH_METHOD must be scram-sha-256, md5, password or trust, not "${authMethod}"`,
+    );
+  if (password === '' && authMethod !== 'trust')
+    throw new PostgresError(
+      'the database is uninitialized and the superuser has no password: set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust',
+    );
+  const database = (await variable('POSTGRES_DB')) || user;
+  const initdbArgs = initdbArgsIn(await variable('POSTGRES_INITDB_ARGS'));
+  return { user, password, database, authMethod, initdbArgs, scripts: await readScripts(files) };
+}
+
+function settingsIn(args: readonly string[]): readonly string[] {
+  const settings: string[] = [];
+  for (let rest = [...args], word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, letter = '', attached] = /^-([-cBNhp])(.*)$/s.exec(word) ?? [];
+    const value = letter === '' ? '' : attached || (rest.shift() ?? '');
+    const setting = letter in shortOptions ? `${shortOptions[letter]}=${value}` : value;
+    const [, name, text] = /^([\w.-]+)=(.*)$/s.exec(setting.trimStart()) ?? [];
+    if (name === undefined)
+      throw new PostgresError(
+        `the argument "${word.split('=')[0]}" is not supported: give settings as "-c NAME=VALUE"`,
+      );
+    settings.push(`${name.replaceAll('-', '_').toLowerCase()}=${text}`);
+  }
+  return settings;
+}
+
+function settingsInFile(text: string): readonly string[] {
+  return text.split('\n').flatMap((line, index) => {
+    if (/^\s*(?:#|$)/.test(line)) return [];
+    const [, name, quoted, bare] =
+      /^\s*([\w.]+)[\s=]+(?:'((?:[^'\\]|''|\\.)*)'|([^\s#']+))\s*(?:#.*)?$/s.exec(line) ?? [];
+    if (name === undefined) throw new PostgresError(`line ${index + 1} of config_file is not "NAME = VALUE"`);
+    return `${name.toLowerCase()}=${bare ?? quoted?.replace(/['\\](.)/g, '$1')}`;
+  });
+}
+
+function lastValue(settings: readonly string[], name: string): string | undefined {
+  return settings.findLast((setting) => setting.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+/** The other options of `initdb` name files of the machine. Those for authentication only concern local clients. */
+function initdbArgsIn(text: string): readonly string[] {
+  const joined = text
+    .replace(/["']/g, '')
+    .replace(/(?<=^|\s)-E\s*/, '--encoding=')
+    .replace(/\s+(?=[^\s-])/g, '=');
+  const args = joined.split(/\s+/).filter((word) => word !== '' && !word.startsWith('--auth'));
+  const refused = args.find(
+    (word) => !/^(?:-k|--(?:no-)?(?:data-checksums|locale)|--(?:encoding|locale|lc-|icu-).*)$/.test(word),
+  );
+  if (refused === undefined) return args;
+  throw new PostgresError(`POSTGRES_INITDB_ARGS can choose the encoding, the locale and checksums: remove ${refused}`);
+}
+
+async function readScripts(files: ImageInput['files']): Promise<InitialData['scripts']> {
+  const names = files.exists(scriptsFolder) ? await files.readdir(scriptsFolder) : [];
+  const scripts: InitialData['scripts'][number][] = [];
+  for (const name of names.filter((each) => !each.startsWith('.')).sort()) {
+    const path = `${scriptsFolder}/${name}`;
+    if (/\.(?:sh|sql\.xz|sql\.zst)$/.test(name))
+      throw new PostgresError(`${path} cannot be run: put its statements into a file that ends with .sql or .sql.gz`);
+    if (/\.sql(?:\.gz)?$/.test(name)) scripts.push({ path, sql: await textOf(files, path) });
+  }
+  return scripts;
+}
+
+async function textOf(files: ImageInput['files'], path: string): Promise<string> {
+  try {
+    const bytes = await files.readFile(path);
+    return new TextDecoder().decode(path.endsWith('.gz') ? gunzipSync(bytes) : bytes);
+  } catch (error) {
+    throw new PostgresError(`cannot read ${path}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,49 @@
+/** The lab reads SQL: in triggers, in its search, and in traces. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { fuzz, replay, stress } from '../../../src/lab/index.ts';
+import { installedPostgres } from '../../installed-postgres.ts';
+import { temporaryProject } from '../../integration/platform/loading/projects.ts';
+
+const module = 'test/external/postgres/payments.mjs';
+
+describe.runIf(installedPostgres !== null)('with PostgreSQL', () => {
+  test('a trigger names a statement, and the replay shows the SQL without passwords', async () => {
+    const failureFile = join(temporaryProject({}), 'failure.json');
+    const steps = [{ when: 'any client sends SQL COMMIT', at: '2ms', kill: 'pod/db-0', times: 5 }] as const;
+    const verdict = await stress({ module, simulated: { seed: 1 }, faults: { steps }, failureFile });
+    const [, order] = /(order-\d+) was paid twice/.exec(verdict.text) ?? [];
+    expect(order, verdict.text).toBeDefined();
+    expect(JSON.parse(readFileSync(failureFile, 'utf8')).postgres).toBe(installedPostgres?.version);
+
+    using run = await replay(failureFile);
+    expect(run.isSame).toBe(true);
+    const insert = `SQL INSERT INTO payments VALUES \\('…'\\) \\["${order}"\\]`;
+    expect(run.before(run.violation).text).toMatch(new RegExp(`${insert}[^]*SQL COMMIT[^]*exits[^]*${insert}`));
+    const all = run.about('pod/db-0').text;
+    for (const part of [
+      'SQL login {"user":"shop"}',
+      'error 42710',
+      'waits for a lock in UPDATE till',
+      'flushes the WAL',
+    ])
+      expect(all).toContain(part);
+    expect(all + run.toHtml()).not.toMatch(/sesame|hunter-two/);
+  });
+
+  test('a statement that never ends makes a search UNKNOWN, and ends it', async () => {
+    const folder = temporaryProject({
+      'endless.mjs': `import { deploy, query } from '${new URL('database.mjs', import.meta.url)}';
+        export default {
+          masters: 1, nodes: 1, runtime: 'worker', seconds: 1, settleMs: 1000,
+          setup: (cluster) => deploy(cluster),
+          workloads: [{ run: () => query('DO $$ BEGIN LOOP END LOOP; END $$'), rate: 2 }],
+          check: () => query('SELECT 1'),
+        };`,
+    });
+    const report = await fuzz(join(folder, 'endless.mjs'), { seed: 1, runs: 50, threads: 1, folder });
+    expect(report).toMatchObject({ outcome: 'unknown', runs: 1 });
+    expect(report.text).toContain('the statement "DO $$ BEGIN LOOP END LOOP; END $$" did not end');
+  });
+});

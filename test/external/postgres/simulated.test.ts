@@ -1,0 +1,168 @@
+/** The image `postgres` in a simulated cluster, as a client of the test sees it. */
+import { describe, expect, test } from 'vitest';
+import type { Cluster } from '../../../src/index.ts';
+import { stress } from '../../../src/lab/index.ts';
+import { installedPostgres } from '../../installed-postgres.ts';
+import { deploy as deployModule, server, withImages } from '../../integration/sim/pods/services.ts';
+import { database, deploy, query, session } from './database.mjs';
+
+const table = { scripts: { 'a.sql': 'CREATE TABLE t (k int PRIMARY KEY)' } };
+const codeOf = (work: Promise<unknown>): Promise<string> =>
+  work.then(
+    () => 'ok',
+    (error) => error.code,
+  );
+
+/** Only the code of a test is on the simulated network. Resolves with the hash of the run. */
+async function inSimulation(work: (cluster: Cluster) => Promise<unknown>, options: object = {}): Promise<string> {
+  let hash = '';
+  const setup = async (cluster: Cluster) => {
+    await work(cluster);
+    hash = cluster.traceHash();
+  };
+  const cluster = { masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } } as const;
+  await stress({ ...cluster, seconds: 0.1, workloads: [{ run() {} }], setup, ...options });
+  return hash;
+}
+
+async function untilServing(cluster: Cluster): Promise<void> {
+  for (let tries = 0; tries < 300 && (await codeOf(query('SELECT 1'))) !== 'ok'; tries++) await cluster.sleep(200);
+}
+
+describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
+  test('follows the conventions of the official image', () =>
+    inSimulation(async (cluster) => {
+      const scripts = {
+        '1.sql':
+          "CREATE TABLE t (k text);\nCOPY t FROM stdin;\nB\na;\n\\.\nCREATE DATABASE other;\n\\c other\nCREATE TABLE u AS SELECT 'é;'",
+        '2.sql': "INSERT INTO t VALUES ('c'); VACUUM t",
+        'notes.txt': 'no SQL',
+      };
+      await deploy(cluster, {
+        env: { POSTGRES_DB: 'orders' },
+        args: ['-c', 'lock_timeout=7s', '--work-mem=5MB'],
+        scripts,
+      });
+      const run = await session({ database: 'orders' });
+      expect(await run('SELECT k FROM t ORDER BY k')).toEqual(['a;', 'B', 'c']);
+      expect(await run('SHOW lock_timeout; SHOW work_mem')).toEqual(['7s', '5MB']);
+      expect(await run('SELECT rolname FROM pg_roles WHERE rolsuper')).toEqual(['shop']);
+      expect(await query('TABLE u', { database: 'other' })).toEqual(['é;']);
+      expect(await codeOf(session({ password: 'wrong' }))).toBe('28P01');
+      await expect(session({ replication: 'database' })).rejects.toThrow('replication is not supported');
+      await expect(run("CREATE SUBSCRIPTION s CONNECTION 'host=db' PUBLICATION p")).rejects.toThrow(
+        'could not connect',
+      );
+      // More than the buffers of all sockets on the way.
+      const [long] = await run(`SELECT repeat('${'x'.repeat(1_000_000)}', 3)`);
+      expect(long).toHaveLength(3_000_000);
+    }));
+
+  test('has real locks and isolation, with timers in virtual time', () =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster, table);
+      const one = await session();
+      const other = await session();
+      await one('BEGIN; INSERT INTO t VALUES (1)');
+      await other('BEGIN; INSERT INTO t VALUES (2)');
+      expect(await other('TABLE t')).toEqual(['2']);
+      const startMs = Date.now();
+      const codes = await Promise.all([one('INSERT INTO t VALUES (2)'), other('INSERT INTO t VALUES (1)')].map(codeOf));
+      expect(codes.sort()).toEqual(['40P01', 'ok']);
+      expect(await codeOf(query("SET statement_timeout = '30s'; SELECT pg_sleep(3600)"))).toBe('57014');
+      expect(Math.round((Date.now() - startMs) / 1_000)).toBe(31);
+    }));
+
+  test('meets pauses, partitions and the clock of its node', () =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster);
+      const run = await session();
+      const faults = [
+        [() => cluster.pause('pod/db-0'), () => cluster.resume('pod/db-0')],
+        [() => cluster.isolate('pod/db-0'), () => cluster.heal()],
+      ];
+      for (const [begin, end] of faults) {
+        await begin();
+        const reply = run('SELECT 1');
+        expect(await Promise.race([reply, cluster.sleep(1_500)])).toBeUndefined();
+        await end();
+        expect(await reply).toEqual(['1']);
+      }
+      void cluster.faults.run({ steps: [{ skewClock: 'node-0', by: '3s', for: '1s' }] });
+      await cluster.sleep(100);
+      const [seconds] = await run('SELECT extract(epoch FROM now())');
+      expect(Number(seconds) - Date.now() / 1_000).toBeCloseTo(3, 1);
+      await cluster.sleep(1_000);
+    }));
+
+  test('recovers from its WAL, and keeps its data as long as its claim', () =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster, table);
+      await query('INSERT INTO t VALUES (1)');
+      await (await session())('BEGIN; INSERT INTO t VALUES (2)');
+      await query('SET synchronous_commit = off; INSERT INTO t VALUES (3)');
+      await cluster.kill('pod/db-0');
+      await untilServing(cluster);
+      expect(await query('TABLE t')).toEqual(['1']);
+      expect(await cluster.podLog('pod/db-0')).toContain('automatic recovery in progress');
+
+      await cluster.kill('node-0');
+      await cluster.restart('node-0');
+      await untilServing(cluster);
+      const ended = codeOf((await session())('SELECT pg_sleep(100)'));
+      await cluster.api.delete('pod/db-0');
+      expect(await ended).toBe('57P01');
+      await untilServing(cluster);
+      expect(await query('TABLE t')).toEqual(['1']);
+      expect(await cluster.podLog('pod/db-0')).toContain('database system was shut down');
+    }));
+
+  test('loses the data of an emptyDir with its pod', () =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster, { ...table, volume: { emptyDir: {} } });
+      await query('INSERT INTO t VALUES (1)');
+      await cluster.api.delete('pod/db-0');
+      await cluster.sleep(1_000);
+      await untilServing(cluster);
+      expect(await query('TABLE t')).toEqual([]);
+    }));
+
+  test('repeats its time, random numbers and IDs with the seed', async () => {
+    const values: string[][] = [];
+    const work = async (cluster: Cluster) => {
+      await deploy(cluster, table);
+      await query('INSERT INTO t VALUES (1); CREATE TABLE u ()');
+      await cluster.kill('pod/db-0');
+      await untilServing(cluster);
+      values.push(await query("SELECT (now(), random(), gen_random_uuid(), pg_backend_pid(), 'u'::regclass::oid)"));
+    };
+    const hashes = [await inSimulation(work), await inSimulation(work)];
+    await inSimulation(work, { simulated: { seed: 2 } });
+    expect(hashes[1]).toBe(hashes[0]);
+    expect(values[1]).toEqual(values[0]);
+    expect(values[2]).not.toEqual(values[0]);
+  });
+
+  test.for([
+    [
+      { scripts: { 'a.sql': 'SELECT 1; SELEKT' } },
+      '/docker-entrypoint-initdb.d/a.sql: syntax error at or near "SELEKT"',
+    ],
+    [{ args: ['-c', 'no_such=1'] }, 'unrecognized configuration parameter "no_such"'],
+    [
+      { image: 'postgres:9', env: { POSTGRES_PASSWORD: '' } },
+      /postgres:9 runs this machine's[^]*set POSTGRES_PASSWORD/,
+    ],
+  ] as const)('says in its log why it does not start: %j', ([options, reason]) =>
+    inSimulation(async (cluster) => {
+      await cluster.apply(database(options));
+      await expect(cluster.waitFor('pod/db-0', 'Ready', { timeoutMs: 500 })).rejects.toThrow(reason);
+    }),
+  );
+});
+
+test('an image of that name that the test maps itself wins', () =>
+  inSimulation(
+    (cluster) => deployModule(cluster, 'postgres', { image: 'postgres:16' }),
+    withImages({ postgres: server() }),
+  ));
