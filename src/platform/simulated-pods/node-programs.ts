@@ -240,9 +240,12 @@ export class NodePrograms {
   #start({ program, spec }: Command<'start'>): void {
     const { tracer, simulation } = this.#world;
     if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
-    const { files } = must(this.#roots.get(spec.container), 'a container has a root');
-    const host = this.#hostOf(spec);
     const isExec = spec.image === null;
+    // The system calls of a root belong to one process, and `pg_isready` reads no file.
+    const { files } = isExec
+      ? { files: this.#filesOf({ podUid: spec.podUid, mounts: [], files: [] }) }
+      : must(this.#roots.get(spec.container), 'a container has a root');
+    const host = this.#hostOf(spec);
     const note: Note = (type, text) => void (isExec || simulation.defer(() => tracer.note(host, type, text)));
     const launch = this.#launchPostgres(spec, host, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
