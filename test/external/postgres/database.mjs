@@ -12,7 +12,11 @@ export function database({ env = {}, scripts = {}, volume, ...container } = {}) 
     name: 'db',
     image: 'postgres',
     env: envOf({ ...login, ...env }),
-    readinessProbe: { exec: { command: ['sh', '-c', 'exec pg_isready -U "$POSTGRES_USER"'] }, periodSeconds: 1, timeoutSeconds: 30 },
+    readinessProbe: {
+      exec: { command: ['sh', '-c', 'exec pg_isready -U "$POSTGRES_USER"'] },
+      periodSeconds: 1,
+      timeoutSeconds: 30,
+    },
     volumeMounts: [
       { name: 'data', mountPath: '/var/lib/postgresql/data' },
       { name: 'scripts', mountPath: '/docker-entrypoint-initdb.d' },

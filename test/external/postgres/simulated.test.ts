@@ -25,8 +25,12 @@ async function inSimulation(work: (cluster: Cluster) => Promise<unknown>, option
   return hash;
 }
 
+/** A restarted server can answer before its kubelet has reported that it was not ready, so one reply is not enough. */
 async function untilServing(cluster: Cluster): Promise<void> {
-  for (let tries = 0; tries < 300 && (await codeOf(query('SELECT 1'))) !== 'ok'; tries++) await cluster.sleep(200);
+  for (let tries = 0, streak = 0; tries < 60 && streak < 3; tries++) {
+    await cluster.sleep(1_000);
+    streak = (await codeOf(query('SELECT 1'))) === 'ok' ? streak + 1 : 0;
+  }
 }
 
 describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
@@ -122,7 +126,6 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
       await deploy(cluster, { ...table, volume: { emptyDir: {} } });
       await query('INSERT INTO t VALUES (1)');
       await cluster.api.delete('pod/db-0');
-      await cluster.sleep(1_000);
       await untilServing(cluster);
       expect(await query('TABLE t')).toEqual([]);
     }));
