@@ -2,8 +2,8 @@
 
 const mappedPrefix = '::ffff:';
 
-export const loopbackV4 = '127.0.0.1';
-export const loopbackV6 = '::1';
+const loopbackV4 = '127.0.0.1';
+const loopbackV6 = '::1';
 
 export function isIpv6(address: string): boolean {
   return address.includes(':');

@@ -139,7 +139,8 @@ export class Rules {
   /** Returns the next single fault at a few requests of each kind, one kind after another. Null once all have had a run. */
   survey(length: RunLength): Draft | null {
     const random = this.#random;
-    const usual = this.#usualKinds();
+    // The tactics already aim these faults at the requests of actors and clients of the cluster.
+    const usual = this.#usualKinds().filter(({ kind }) => kind.hasConnection);
     const fault = usual.length === 0 ? undefined : this.#unsurveyed.shift();
     if (fault === undefined) return null;
     const fitting = random
@@ -165,7 +166,7 @@ export class Rules {
     const random = this.#random;
     const all = [...this.#kinds.values()].flatMap(({ kind, context, rules }) => {
       const rarity = kind.isRead || context.length > 0 ? rarerBy : 1;
-      return rules.map((rule) => ({ kind, context, rule, cost: rarity * costOf(rule) }));
+      return rules.map((rule) => ({ kind, context, rule, cost: rarity * costOf(rule, kind) }));
     });
     const recoveries = all.filter(({ context, rule }) => context.length > 0 && rule.tries === 0);
     const wanted = recoveries.length > 0 && random.chance(recoveryChance) ? recoveries : all;
@@ -173,7 +174,7 @@ export class Rules {
     if (due === undefined) return null;
     const { kind, context, rule } = due;
     const skip = Math.floor((random.fraction() * kind.count) / 3);
-    const heldMs = isFirstHold(rule) ? this.#timeouts.outlasting('program', length.outlastedMs, random) : null;
+    const heldMs = isFirstHold(rule, kind) ? this.#timeouts.outlasting('program', length.outlastedMs, random) : null;
     const variant = this.#variant(kind, length, rule.tries === 0, heldMs);
     // If each request timed out, none would succeed, and so none could be lost.
     const isOutage = rule.faults.includes('hold') && msOf(variant.long) > length.usualMs / 2;
@@ -296,16 +297,17 @@ function combinationsFor({
   return all;
 }
 
-function isFirstHold({ faults, tries }: Rule): boolean {
-  return tries === 0 && faults.join() === 'hold';
+/** Nobody waits for a tell, so it has no timeout to outlast. */
+function isFirstHold({ faults, tries }: Rule, { canDuplicate: isTell }: RequestKind): boolean {
+  return tries === 0 && faults.join() === 'hold' && !isTell;
 }
 
 /**
  * No other fault lets later requests overtake one, so each kind is held first. After that, pairs get twice the turns,
  * because the surveys and the random faults have also tried most of what a single fault does.
  */
-function costOf(rule: Rule): number {
-  return isFirstHold(rule) ? 0.15 : (rule.tries + 1) / rule.faults.length;
+function costOf(rule: Rule, kind: RequestKind): number {
+  return isFirstHold(rule, kind) ? 0.15 : (rule.tries + 1) / rule.faults.length;
 }
 
 function seedOf(kinds: readonly { readonly kind: RequestKind }[]): number | undefined {
