@@ -167,6 +167,7 @@ function confineStreams(network: PodNetwork): void {
   });
   const { connect } = Socket.prototype;
   replace(Socket.prototype, 'connect', function (this: Socket, ...args: unknown[]): Socket {
+    if (hostIn(args) === 'localhost') process.nextTick(() => this.emit('lookup', null, machine, 4, 'localhost'));
     return Reflect.apply(connect, this, network.connectArguments(args)) as Socket;
   } as typeof connect);
   // A name can stand for 127.0.0.1, too, as with `hostAliases`.
@@ -177,6 +178,12 @@ function confineStreams(network: PodNetwork): void {
   });
 }
 
+/** Returns the host among the arguments of net.Socket.connect. */
+function hostIn([first, second]: readonly unknown[]): unknown {
+  if (Array.isArray(first)) return hostIn(first);
+  return isOptions(first) ? first['host'] : second;
+}
+
 /** Sockets have this property, but the types of Node.js do not. */
 type Typed = Datagrams & { readonly type?: string };
 
@@ -185,7 +192,7 @@ function confineDatagrams(network: PodNetwork): void {
   function notePort(this: Typed): void {
     const { address, port } = this.address();
     // Without a port, it has stayed at the address that it has asked for.
-    if (address !== machine) this.once('close', network.opened(port));
+    if (address !== machine && address !== '0.0.0.0') this.once('close', network.opened(port));
   }
   replace(Datagrams.prototype, 'bind', function (this: Typed, ...args: unknown[]): Datagrams {
     onceListening(this, notePort);

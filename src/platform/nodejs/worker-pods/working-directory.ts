@@ -2,6 +2,7 @@
 import children from 'node:child_process';
 import fs from 'node:fs';
 import { resolve } from 'node:path';
+import { inspect } from 'node:util';
 import { type InternalChildProcess, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
 import { envFileLoader } from '../pod-process.ts';
@@ -16,6 +17,10 @@ export function enterWorkingDirectory(paths: PodPaths): void {
   if (paths.workingDirectory === null) return;
   replace(process, 'cwd', () => paths.workingDirectory as string);
   replace(process, 'chdir', (path) => {
+    if (typeof path !== 'string') {
+      const message = `The "directory" argument must be of type string. Received ${inspect(path)}`;
+      throw Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
+    }
     const folder = resolve(path);
     fs.opendirSync(folder).closeSync();
     paths.workingDirectory = folder;
