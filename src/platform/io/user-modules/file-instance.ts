@@ -3,7 +3,7 @@ import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-po
 import { evaluate, evaluateAsync } from './evaluation.ts';
 import { type FileScope, type Importer, scopeOf } from './file-scope.ts';
 import { asNamespace, asNodeNamespace, asRequired, asRequiredByNode, type Exports, exportAll } from './interop.ts';
-import { type FileFunction, functionOf } from './module-files.ts';
+import { type FileFunction, functionOf, withoutCommonJs } from './module-files.ts';
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>;
 
@@ -28,7 +28,10 @@ export class FileInstance implements Evaluation {
       (importer.isOfPackages || importer.container !== undefined) && !/\.[cm]?tsx?(\?|$)/.test(file.url);
     this.#scope = scopeOf(file, importer);
     if (file.format === 'commonjs') return;
-    this.#steps = (functionOf(file)(...this.#scope.values, this.#imports) as () => Steps)();
+    const isStrict = this.#followsNode && importer.container !== undefined && !file.hasCommonJsImports;
+    this.#steps = (
+      functionOf(isStrict ? withoutCommonJs(file) : file)(...this.#scope.values, this.#imports) as () => Steps
+    )();
     void this.#steps.next();
   }
 

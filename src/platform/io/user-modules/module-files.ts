@@ -7,7 +7,7 @@ import { type Transforming, transformAsync, transformSync } from './esbuild.ts';
 import { pathOf } from './module-url.ts';
 import { resolveLink } from './resolve.ts';
 import { mapStackTraces } from './source-maps.ts';
-import { dataUrlOf } from './transform.ts';
+import { dataUrlOf, moduleHead } from './transform.ts';
 import { startCounting } from './vitest/thread-counts.ts';
 
 /** A file from which specifiers are resolved. */
@@ -17,6 +17,7 @@ export type FileFunction = (...scope: readonly unknown[]) => unknown;
 
 const filesByScript = new Map<string, ModuleFiles>();
 const functions = new WeakMap<CompiledFile, FileFunction>();
+const strictFiles = new WeakMap<CompiledFile, CompiledFile>();
 const loadedPaths = new Set<string>();
 
 export function filesOfModule(script: ModuleScript): ModuleFiles {
@@ -37,6 +38,20 @@ export function functionOf(file: CompiledFile): FileFunction {
   functions.set(file, created);
   loadedPaths.add(filename).add(pathOf(file.url));
   return created;
+}
+
+/** Returns an ES module as Node.js has it, without `require` and `__dirname`. All its positions stay the same. */
+export function withoutCommonJs(file: CompiledFile): CompiledFile {
+  const head = moduleHead.replace(/require|module|__dirname|__filename/g, (name) => `$${name.slice(0, -2)}$`);
+  const strict =
+    strictFiles.get(file) ??
+    (hasCommonJsNames(file) ? { ...file, code: file.code.replace(moduleHead, () => head) } : file);
+  strictFiles.set(file, strict);
+  return strict;
+}
+
+function hasCommonJsNames({ code }: CompiledFile): boolean {
+  return /\b(require|module|__dirname|__filename)\b/.test(code.slice(code.indexOf('\n')));
 }
 
 /** Returns whether a file runs through this loader, and not through that of Node.js. */

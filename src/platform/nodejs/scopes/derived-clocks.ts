@@ -13,6 +13,17 @@ interface MeasureOptions {
   readonly duration?: number;
 }
 
+type ZonedDateTime = Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>;
+
+interface Instant {
+  toZonedDateTimeISO(zone: unknown): ZonedDateTime;
+}
+
+interface TemporalApi {
+  readonly Now: object;
+  readonly Instant: { fromEpochMilliseconds(ms: number): Instant };
+}
+
 /** The marks and measures of each process or test, which Node.js would keep for the whole thread. */
 const timelines = new WeakMap<object, PerformanceEntry[]>();
 const eventTimes = new WeakMap<object, number>();
@@ -36,6 +47,7 @@ export function simulateDerivedClocks(): readonly Restore[] {
     }),
     withDefaultOption('File', 2, ({ now }) => ({ lastModified: Math.floor(now().wallMs) })),
     withDefaultOption('PerformanceMark', 1, ({ now }) => ({ startTime: now().monotonicMs })),
+    ...simulateTemporal(),
     patch(os, 'uptime', ({ now, uptimeAtOriginMs = 0 }) => (uptimeAtOriginMs + now().monotonicMs) / 1_000),
     patch(performance, 'mark', mark),
     patch(performance, 'measure', measure),
@@ -45,6 +57,23 @@ export function simulateDerivedClocks(): readonly Restore[] {
     patch(performance, 'clearMarks', (simulated, [name]) => clear(simulated, 'mark', name)),
     patch(performance, 'clearMeasures', (simulated, [name]) => clear(simulated, 'measure', name)),
   ];
+}
+
+function simulateTemporal(): readonly Restore[] {
+  const { Temporal } = globalThis as { readonly Temporal?: TemporalApi };
+  if (Temporal === undefined) return [];
+  const instant = (): Instant => Temporal.Instant.fromEpochMilliseconds(Date.now());
+  const timeZoneId = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zoned = (zone: unknown = timeZoneId()): ZonedDateTime => instant().toZonedDateTimeISO(zone);
+  const calls: Record<string, (zone: unknown) => unknown> = {
+    instant,
+    timeZoneId,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+  };
+  return Object.entries(calls).map(([name, call]) => patch(Temporal.Now, name, (_, [zone]) => call(zone)));
 }
 
 function patchGetter(holder: object, name: string, simulate: Simulate): Restore {

@@ -74,5 +74,15 @@ function replaceEnvironment(variables: unknown): boolean {
 
 /** Returns a copy that holds only strings, like `process.env`. */
 export function asEnvironment(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return new Proxy({ ...variables }, { set: (own, name, value) => Reflect.set(own, name, String(value)) });
+  const set = (own: object, name: string | symbol, value: unknown): boolean =>
+    Reflect.set(own, `${name as string}`, `${value}`);
+  const defineProperty = (own: object, name: string | symbol, member: PropertyDescriptor): boolean => {
+    if (member.configurable && member.writable && member.enumerable) return set(own, name, member.value);
+    const rule =
+      member.get || member.set
+        ? 'does not accept an accessor(getter/setter) descriptor'
+        : 'only accepts a configurable, writable, and enumerable data descriptor';
+    throw Object.assign(new TypeError(`'process.env' ${rule}`), { code: 'ERR_INVALID_OBJECT_DEFINE_PROPERTY' });
+  };
+  return new Proxy<NodeJS.ProcessEnv>({ ...variables }, { set, defineProperty });
 }

@@ -1,17 +1,26 @@
 /**
  * Keeps what a container changes in a class or a prototype from outliving it. Those objects cannot be copied, because
  * Node.js creates their instances. So they are compared before and after the code that is likely to change them: the
- * loading of a file, and code that has just taken a class from a built-in module.
+ * loading of a file, and code that has just taken a class from a built-in module. Later changes are undone after the run.
  */
+import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
 import net from 'node:net';
 import stream from 'node:stream';
+import { inspect } from 'node:util';
 import { type Restore, redefine, restoreAll, whileUsed } from '../patch.ts';
 import { currentSimulation } from './scope.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 
 type Members = ReadonlyMap<PropertyKey, PropertyDescriptor | undefined>;
 type Overrides = WeakMap<SimulatedProcess, PropertyDescriptor>;
+
+interface Change {
+  readonly holder: object;
+  readonly key: PropertyKey;
+  readonly former: PropertyDescriptor | undefined;
+  readonly now: PropertyDescriptor;
+}
 
 /**
  * The objects of JavaScript itself, with the keys that pods have changed. Those stay plain values until the run ends,
@@ -24,6 +33,18 @@ const ofLanguage = new Map(
     .map((object) => [object, new Set<PropertyKey>()]),
 );
 const globalClasses = [Buffer, URL, EventTarget].flatMap(withPrototype);
+/** Programs seldom change these, so they are only compared after the run. */
+const otherClasses = [
+  Object.getPrototypeOf(Uint8Array),
+  Uint8Array,
+  ArrayBuffer,
+  DataView,
+  WeakMap,
+  WeakSet,
+  Boolean,
+  URLSearchParams,
+  AbortController,
+].flatMap(withPrototype);
 
 /** Node.js keeps these in variables of its own. Each returns a function that brings back the current value. */
 const settings: readonly (() => Restore)[] = [
@@ -39,6 +60,11 @@ const settings: readonly (() => Restore)[] = [
       (value) => stream.setDefaultHighWaterMark(isOfObjects, value),
     ),
   ),
+  setting(dns.getDefaultResultOrder, dns.setDefaultResultOrder),
+  setting(
+    () => ({ ...inspect.defaultOptions }),
+    (value) => (inspect.defaultOptions = value),
+  ),
   setting(net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily),
   setting(net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout),
 ];
@@ -47,16 +73,28 @@ const restores: Restore[] = [];
 /** By the getter that serves them. */
 const overridesOf = new WeakMap<object, Overrides>();
 const taken = new WeakMap<SimulatedProcess, Set<object>>();
+/** The members of each object when this run first saw it. Some classes belong to one container, and must end with it. */
+const atFirst = new WeakMap<object, Members>();
+const seen: WeakRef<object>[] = [];
+/** The code that the containers of this run have loaded. */
+const sources = new Set<string>();
 let watched: { readonly process: SimulatedProcess; readonly before: Map<object, Members> } | null = null;
 
 /** Must be called before a pod runs. When the last user has called the result, all changes are undone. */
 export const undoChangesOfPods = whileUsed(() => {
-  restores.push(...settings.map((remember) => remember()));
+  restores.push(...settings.map((save) => save()));
+  for (const object of [...ofLanguage.keys(), ...globalClasses, ...otherClasses]) remember(object);
   return () => {
     settle();
     restoreAll(restores.splice(0));
+    undoLateChanges();
   };
 });
+
+/** Returns whether the changes of an object are undone after the run. */
+export function isWatched(object: unknown): boolean {
+  return atFirst.has(object as object);
+}
 
 export function afterRun(restore: Restore): void {
   restores.push(restore);
@@ -69,12 +107,16 @@ export function watchShared(value: object): void {
   const objects = withPrototype(value);
   const known = taken.get(process) ?? new Set();
   taken.set(process, known);
-  for (const object of objects) known.add(object);
+  for (const object of objects) {
+    known.add(object);
+    remember(object);
+  }
   watch(process, objects);
 }
 
 /** Must be called before a container evaluates a file. */
-export function watchLoading(process: SimulatedProcess): void {
+export function watchLoading(process: SimulatedProcess, code: string): void {
+  sources.add(code);
   if (watched?.process === process && watched.before.has(Object)) return;
   watch(process, [...ofLanguage.keys(), ...globalClasses, ...(taken.get(process) ?? [])]);
 }
@@ -86,6 +128,12 @@ export function unwatched<Result>(run: () => Result): Result {
   const result = run();
   if (former !== null) watch(former.process, [...former.before.keys()]);
   return result;
+}
+
+function remember(object: object): void {
+  if (atFirst.has(object)) return;
+  atFirst.set(object, membersOf(object));
+  seen.push(new WeakRef(object));
 }
 
 function watch(process: SimulatedProcess, objects: readonly object[]): void {
@@ -101,28 +149,47 @@ function settle(): void {
   if (watched === null) return;
   const { process, before } = watched;
   watched = null;
+  for (const change of changesSince(before)) takeChange(process, change);
+}
+
+function changesSince(before: ReadonlyMap<object, Members>): readonly Change[] {
+  const changes = [];
   for (const [holder, members] of before) {
     for (const key of Reflect.ownKeys(holder)) {
       const now = Reflect.getOwnPropertyDescriptor(holder, key) as PropertyDescriptor;
       const former = members.get(key);
       if (former !== undefined && Object.is(former.value, now.value) && former.get === now.get) continue;
-      if (now.configurable) takeChange(process, holder, key, former, now);
+      if (now.configurable) changes.push({ holder, key, former, now });
     }
   }
+  return changes;
 }
 
-function takeChange(
-  process: SimulatedProcess,
-  holder: object,
-  key: PropertyKey,
-  former: PropertyDescriptor | undefined,
-  now: PropertyDescriptor,
-): void {
+/** The test can have made changes, too. So a function only goes if its text is in a file of a container. */
+function undoLateChanges(): void {
+  const objects = seen.splice(0).flatMap((each) => [each.deref()].filter((object) => object !== undefined));
+  const before = new Map(objects.map((object) => [object, atFirst.get(object) as Members]));
+  for (const { holder, key, former, now } of changesSince(before)) {
+    const member: unknown = now.get ?? now.set ?? now.value;
+    const text = typeof member === 'function' ? Function.prototype.toString.call(member) : null;
+    if (text?.endsWith('[native code] }')) continue;
+    const isOfPod = text === null ? former?.writable === true : [...sources].some((code) => code.includes(text));
+    if (isOfPod) putBack(holder, key, former);
+  }
+  for (const object of objects) atFirst.delete(object);
+  sources.clear();
+}
+
+function putBack(holder: object, key: PropertyKey, former: PropertyDescriptor | undefined): void {
+  if (former === undefined) Reflect.deleteProperty(holder, key);
+  else Reflect.defineProperty(holder, key, former);
+}
+
+function takeChange(process: SimulatedProcess, { holder, key, former, now }: Change): void {
   const known = former?.get && overridesOf.get(former.get);
   // Node.js replaces the getter of a lazy member with its value.
   if (former?.get !== undefined && now.get === undefined && known === undefined) return;
-  const undo = (): unknown =>
-    former ? Reflect.defineProperty(holder, key, former) : Reflect.deleteProperty(holder, key);
+  const undo = (): void => putBack(holder, key, former);
   // A package that adds a member only if it is missing would skip that in all other containers.
   const isAdded = former === undefined && !(key in Object(Object.getPrototypeOf(holder)));
   const changed = ofLanguage.get(holder);

@@ -14,6 +14,8 @@ export class SimulatedProcess {
   /** Set once it has imported one of `sharedPackages`. Returns whether such a package is making the current call. */
   isSharedCall: (() => boolean) | undefined;
   isExiting = false;
+  /** Takes its uncaught errors in place of the listeners. */
+  captureError: ((error: unknown) => void) | null = null;
   /** A pod shares no package with others, and not even the `fetch` of Node.js. */
   readonly isPod: boolean;
   /** Returns what its files get for a built-in module or an add-on, or undefined for the real one. */

@@ -11,7 +11,7 @@ export interface TimerOwner {
   /** Lets virtual time pass until the returned function is called. Absent if others see to that. */
   readonly letTimePass?: () => () => void;
   /** Keeps the owner's process alive until the returned function is called. */
-  readonly hold?: () => () => void;
+  readonly hold?: (resource: string) => () => void;
   /** Takes the delay of each new timeout. Absent if the code is not the user's. */
   readonly noteTimeout?: ((delayMs: number) => void) | undefined;
 }
@@ -24,7 +24,8 @@ const numbered = new Map<number, WeakRef<SimulatedTimer>>();
 let lastNumber = 0;
 
 export function simulatedTimers(owner: TimerOwner): StartTimer {
-  return (kind, callback, delayMs, args) => new SimulatedTimer(owner, kind, callback, delayMs, args);
+  return (kind, callback, delayMs, args) =>
+    new (kind === 'setImmediate' ? Immediate : Timeout)(owner, kind, callback, delayMs, args);
 }
 
 export class SimulatedTimer implements Timer {
@@ -57,6 +58,15 @@ export class SimulatedTimer implements Timer {
     this.#repeats = kind === 'setInterval';
     if (kind === 'setTimeout') owner.noteTimeout?.(this.#delayMs);
     this.refresh();
+  }
+
+  /** Packages read these two, because Node.js has no public names for them. */
+  get _destroyed(): boolean {
+    return this.#cancel === null;
+  }
+
+  get _idleTimeout(): number {
+    return this.#isCleared ? -1 : this.#delayMs;
   }
 
   /** Begins the delay again, also after the timer has fired. */
@@ -115,7 +125,8 @@ export class SimulatedTimer implements Timer {
   /** A timeout that would keep a process alive is awaited by somebody. */
   #updateWait(): this {
     if (this.#cancel !== null && this.#hasRef) {
-      this.#stopTime ??= this.#owner.hold?.() ?? (this.#repeats ? undefined : this.#owner.letTimePass?.());
+      this.#stopTime ??=
+        this.#owner.hold?.(this.constructor.name) ?? (this.#repeats ? undefined : this.#owner.letTimePass?.());
     } else {
       this.#stopTime?.();
       this.#stopTime = undefined;
@@ -123,3 +134,6 @@ export class SimulatedTimer implements Timer {
     return this;
   }
 }
+
+class Timeout extends SimulatedTimer {}
+class Immediate extends SimulatedTimer {}

@@ -33,14 +33,12 @@ export const globalTable = table({
     URLSearchParams Uint16Array Uint32Array Uint8Array Uint8ClampedArray WeakMap WeakRef WeakSet WebAssembly
     WritableStream WritableStreamDefaultController WritableStreamDefaultWriter atob btoa decodeURI decodeURIComponent
     encodeURI encodeURIComponent escape eval isFinite isNaN parseFloat parseInt structuredClone undefined unescape`,
-  own: `EventSource FinalizationRegistry FormData Headers PerformanceObserver Request Response console global
-    globalThis process`,
-  simulated: `AbortSignal Date Event File Intl Math PerformanceMark WebSocket clearImmediate clearInterval
+  own: `BroadcastChannel EventSource FinalizationRegistry FormData Headers PerformanceObserver Request Response console
+    global globalThis process`,
+  simulated: `AbortSignal Date Event File Intl Math PerformanceMark Temporal WebSocket clearImmediate clearInterval
     clearTimeout crypto fetch navigator performance queueMicrotask setImmediate setInterval setTimeout`,
+  refused: 'localStorage sessionStorage',
 });
-
-/** The globals that reach the machine or other pods. A `BroadcastChannel` is reported as real I/O. */
-export const unsimulatedGlobals: readonly string[] = ['BroadcastChannel', 'Temporal', 'localStorage', 'sessionStorage'];
 
 function table(rows: Partial<Record<Treatment, string>>): ReadonlyMap<string, Treatment> {
   return new Map(

@@ -1,14 +1,11 @@
 /** The built-in modules of a simulated container. It shares none with others: see built-in-table.ts. */
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
-import type fs from 'node:fs';
-import os from 'node:os';
-import { resolve, sep } from 'node:path';
-import { PassThrough, Readable, Writable } from 'node:stream';
-import { pathToFileURL } from 'node:url';
+import { sep } from 'node:path';
+import { PassThrough } from 'node:stream';
 import type { ContainerModules } from '../../io/user-modules/container/container-modules.ts';
-import { envFileLoader, signalName } from '../pod-process.ts';
 import type { SimulatedProcess } from '../scopes/simulated-process.ts';
+import { broadcastChannelClass } from './broadcast-channel.ts';
 import { moduleTable } from './built-in-table.ts';
 import { simulatedContexts } from './contexts.ts';
 import { type ContainerFiles } from './files/container-files.ts';
@@ -16,15 +13,15 @@ import { Descriptors, type FileListener } from './files/descriptors.ts';
 import { FsCalls } from './files/fs-calls.ts';
 import { type FsTiming, fsModule } from './files/fs-module.ts';
 import * as machine from './machine-values.ts';
-import { realModule, viewOf } from './module-views.ts';
+import { realModule, viewOf, watchingClasses } from './module-views.ts';
 import { datagramModule } from './net/datagrams.ts';
-import { systemError } from './net/handles.ts';
 import { dnsModule } from './net/names.ts';
 import type { ProcessNetwork } from './net/process-network.ts';
-import { notSimulated } from './not-simulated.ts';
-import { observedConnect, observerClass, ownChannels, ownHooks } from './observers.ts';
+import { inAnotherPod, notSimulated, refusals } from './not-simulated.ts';
+import { observedConnect, observerClass, ownChannels, ownHooks, ownPromiseHooks } from './observers.ts';
+import { processModule } from './process-module.ts';
 import { threadStreamClass } from './thread-stream.ts';
-import { ownDeprecate, warningEmitter } from './warnings.ts';
+import { ownDeprecate } from './warnings.ts';
 
 export interface ContainerParts extends FileListener, FsTiming {
   readonly process: SimulatedProcess;
@@ -35,6 +32,7 @@ export interface ContainerParts extends FileListener, FsTiming {
   readonly modules: ContainerModules;
   readonly files: ContainerFiles;
   readonly network: ProcessNetwork;
+  readonly activeResources: () => string[];
   /** Sends a signal to the process itself. */
   readonly raise: (signal: string) => void;
 }
@@ -44,23 +42,21 @@ type Create = (parts: ContainerParts) => object;
 const realProcess = process;
 const { mebibyte } = machine;
 const spawning = ['execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
-const inAnotherPod = 'run that code in another container, or leave out the option simulated';
-const machineBindings = /^(fs|fs_event_wrap|os|spawn_sync|(cares|pipe|process|tcp|udp)_wrap)$/;
 const replacedPackage = /\/node_modules\/(thread-stream|real-require)\/(?:src\/)?index\.js$/;
 
 const modules: Readonly<Record<string, Create>> = {
-  'node:process': processOf,
-  'node:os': osOf,
+  'node:process': (parts) => processModule(parts, (url) => builtInOf(parts, url)),
   'node:module': (parts) => parts.modules.module.class,
   'node:console'(parts) {
     const { stdout, stderr } = ownProcess(parts);
     return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
   },
-  'node:fs': (parts) => fsModule(new FsCalls(parts.files, new Descriptors(parts.files, parts)), parts),
+  'node:fs': (parts) => watchingClasses(fsModule(new FsCalls(parts.files, new Descriptors(parts.files, parts)), parts)),
   'node:fs/promises': (parts) => Reflect.get(builtInOf(parts, 'node:fs') ?? {}, 'promises'),
   'node:dns': ({ network }) => dnsModule(network),
   'node:dns/promises': (parts) => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'promises'),
-  'node:dgram': ({ network }) => datagramModule(network),
+  'node:dgram': (parts) =>
+    watchingClasses(datagramModule(parts.network, () => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'lookup'))),
   'node:tty': () => ({ ...realProcess.getBuiltinModule('node:tty'), isatty: () => false }),
   'node:child_process': childProcesses,
   'node:cluster': () => refusing('node:cluster', ['fork'], 'child processes', 'give the Deployment more replicas'),
@@ -72,6 +68,8 @@ const modules: Readonly<Record<string, Create>> = {
     threadId: 0,
     parentPort: null,
     workerData: null,
+    BroadcastChannel: broadcastChannelClass(),
+    ...environmentData(),
   }),
   'thread-stream': ({ modules: own, output }) =>
     threadStreamClass({
@@ -94,6 +92,7 @@ const members: Readonly<Record<string, Create>> = {
   'node:http2': (parts) => ({ connect: observedConnect(parts.process) }),
   'node:inspector': () => refusals(['open'], 'the inspector'),
   'node:inspector/promises': () => refusals(['open'], 'the inspector'),
+  'node:os': osOf,
   'node:path': (parts) => submodules(parts, 'node:path', ['posix', 'win32']),
   'node:perf_hooks': (parts) => ({
     PerformanceObserver: observerClass(parts.process, ownProcess(parts).emitWarning),
@@ -105,11 +104,14 @@ const members: Readonly<Record<string, Create>> = {
   'node:trace_events': () => refusals(['createTracing'], 'trace events'),
   'node:util': (parts) =>
     Object.assign(submodules(parts, 'node:util', ['types']), { deprecate: ownDeprecate(() => ownProcess(parts)) }),
-  'node:v8': () => ({
+  'node:v8': (parts) => ({
+    promiseHooks: ownPromiseHooks(parts.process),
+    setFlagsFromString: (flags: string) =>
+      ownProcess(parts).emitWarning(`a simulated pod ignores the V8 flags ${flags}`),
     ...machine.heapValues,
     ...refusals(['getHeapSnapshot', 'writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit'], 'heap snapshots'),
   }),
-  'node:vm': () => simulatedContexts,
+  'node:vm': () => ({ ...simulatedContexts, ...refusals(['measureMemory'], 'vm.measureMemory') }),
   'node:wasi': () => refusals(['WASI'], 'WASI, which has the files of the machine'),
 };
 
@@ -140,6 +142,14 @@ function byTable(url: string, real: object): Create | undefined {
   return () => refusals(functions, url);
 }
 
+function environmentData(): object {
+  const data = new Map<unknown, unknown>();
+  return {
+    getEnvironmentData: (key: unknown) => data.get(key),
+    setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
+  };
+}
+
 /** Node.js must see this assignment, so it goes to the real module. See net/http.ts. */
 function globalAgentOf(url: string): object {
   const real = realModule(url) as { globalAgent: unknown };
@@ -163,13 +173,6 @@ function submodules(parts: ContainerParts, url: string, names: readonly string[]
     Object.defineProperty(own, name, { get, set, configurable: true, enumerable: true });
   }
   return own;
-}
-
-function refusals(names: readonly string[], what: string, instead?: string): object {
-  function refuse(): never {
-    throw notSimulated(what, instead);
-  }
-  return Object.fromEntries(names.map((name) => [name, refuse]));
 }
 
 function refusing(url: string, names: readonly string[], what: string, instead: string): object {
@@ -197,79 +200,12 @@ function childProcesses(): object {
   });
 }
 
-/** It inherits the members that all simulated code has for itself, such as `env` and `on`. */
-function processOf(parts: ContainerParts): object {
-  const { argv, execArgv, files, output, raise } = parts;
-  const startMs = performance.now();
-  const memory = { ...machine.memory, external: 0, arrayBuffers: 0 };
-  const stream = (name: 'stdout' | 'stderr', fd: number): Writable => {
-    const write = (bytes: Buffer, _: unknown, done: () => void): void => {
-      output(name, bytes);
-      done();
-    };
-    return Object.assign(new Writable({ write }), { fd });
-  };
-  const ownFiles = (): typeof fs => builtInOf(parts, 'node:fs') as typeof fs;
-  const own = {
-    ...machine.processValues,
-    ...('execve' in realProcess && refusals(['execve'], 'process.execve', inAnotherPod)),
-    binding: ownBinding,
-    argv,
-    execArgv,
-    pid: 1,
-    ppid: 0,
-    title: 'node',
-    exitCode: undefined as number | undefined,
-    send: undefined,
-    stdin: Object.assign(Readable.from([], { objectMode: false }), { fd: 0 }),
-    stdout: stream('stdout', 1),
-    stderr: stream('stderr', 2),
-    cwd: () => files.workingDirectory,
-    chdir(path: string): void {
-      ownFiles().opendirSync(path);
-      files.workingDirectory = resolve(files.workingDirectory, path);
-    },
-    loadEnvFile: (path?: string) => envFileLoader(ownFiles())(path),
-    get mainModule() {
-      return parts.modules.main;
-    },
-    umask: () => 0o022,
-    uptime: () => (performance.now() - startMs) / 1_000,
-    memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    emit: (event: string, ...args: unknown[]) => parts.process.events.emit(event, ...args),
-    emitWarning: warningEmitter(() => ownProcess(parts)),
-    exit: (code?: number): never => realProcess.exit((own.exitCode = code ?? own.exitCode)),
-    abort: () => raise('SIGABRT'),
-    kill(pid: number, signal?: string | number): true {
-      const name = signalName(signal);
-      if (Math.abs(pid) > 1) throw systemError('kill', 'ESRCH');
-      if (name !== null) raise(name);
-      return true;
-    },
-    dlopen(module: { exports: unknown }, path: string): void {
-      module.exports = parts.modules.addOns.load(pathToFileURL(path).href);
-    },
-    getBuiltinModule: (name: string) => builtInOf(parts, name.replace(/^(node:)?/, 'node:')),
-  };
-  return Object.setPrototypeOf(own, realProcess);
-}
-
-/** Old packages take a binding when they are loaded, so only its calls are refused. */
-function ownBinding(name: string): object {
-  const real: object = Reflect.get(realProcess, 'binding')(name);
-  if (!machineBindings.test(name)) return real;
-  const functions = Object.keys(real).filter((key) => typeof Reflect.get(real, key) === 'function');
-  return { ...real, ...refusals(functions, `process.binding('${name}')`, 'use the public module') };
-}
-
 /** The same on every machine, so that a run is, too. */
 function osOf({ hostname, address }: ContainerParts): object {
   const card = (ip: string, internal: boolean): object[] => [
     { address: ip, netmask: '255.255.255.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${ip}/24` },
   ];
   return {
-    ...os,
     hostname: () => hostname,
     homedir: () => process.env['HOME'],
     tmpdir: () => process.env['TMPDIR'] ?? '/tmp',

@@ -20,7 +20,7 @@ import type { ContainerFiles } from './files/container-files.ts';
 import type { FileListener } from './files/descriptors.ts';
 import { threadPool } from './files/thread-pool.ts';
 import { NoFinalization } from './net/fetch.ts';
-import { notSimulated } from './not-simulated.ts';
+import { notSimulated, refusals } from './not-simulated.ts';
 
 /** A program of this package. It gets the container's modules, and resolves with its exit code. */
 export type OwnProgram = (modules: {
@@ -41,6 +41,9 @@ export interface ContainerOptions extends LoopOptions, FileListener {
 /** The exit codes of Node.js. */
 const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13, terminated: 143 };
 
+/** Without its flag, `localStorage` is undefined, and reading it prints a warning. */
+const hasLocalStorage = `${process.execArgv} ${process.env['NODE_OPTIONS']}`.includes('--localstorage-file');
+
 export class ContainerProcess {
   readonly loop: EventLoop;
   readonly #options: ContainerOptions;
@@ -48,6 +51,7 @@ export class ContainerProcess {
   readonly #parts: ContainerParts;
   #isLoaded = false;
   #hasExited = false;
+  #isFinishing = false;
 
   constructor(options: ContainerOptions) {
     const { spec, start, place, files, host, random, output } = options;
@@ -81,6 +85,7 @@ export class ContainerProcess {
         const copy = new Uint8Array(bytes);
         if (isAlive()) files.calls.mainThread.afterCalls(() => output(stream, copy));
       },
+      activeResources: () => this.loop.activeResources,
       raise: (signal) => {
         // The code has got this far, so the signal interrupts none of its calls.
         files.calls.mainThread.completeThrough();
@@ -131,6 +136,7 @@ export class ContainerProcess {
       FinalizationRegistry: NoFinalization,
       PerformanceObserver: Reflect.get(this.#process.builtIn('node:perf_hooks') ?? {}, 'PerformanceObserver'),
     });
+    defineOwnStorage(global, () => this.#process.builtIn('node:worker_threads'));
     const container = containerObject({ ...spec, args: start.args }, host.address);
     Object.assign(global, { container });
     // A collection must have no effect that a simulated program can see.
@@ -162,8 +168,11 @@ export class ContainerProcess {
   }
 
   #finish(): void {
-    this.#process.events.emit('beforeExit', process.exitCode ?? 0);
+    if (this.#isFinishing) return;
+    this.#isFinishing = true;
+    attempt(() => this.#process.events.emit('beforeExit', process.exitCode ?? 0));
     this.loop.post(() => {
+      this.#isFinishing = false;
       if (!this.loop.isIdle) return;
       attempt(() => process.exit(process.exitCode ?? (this.#isLoaded ? undefined : exitCodes.unsettledAwait)));
       // The loop has ended, even if the program has handled an error of an `exit` listener.
@@ -173,11 +182,12 @@ export class ContainerProcess {
 
   #uncaught(error: unknown, rejected?: unknown): void {
     const origin = rejected === undefined ? 'uncaughtException' : 'unhandledRejection';
-    const { events } = this.#process;
+    const { events, captureError } = this.#process;
     if (error instanceof ProcessExit) return;
     try {
       if (rejected !== undefined && events.emit(origin, error, rejected)) return;
       events.emit('uncaughtExceptionMonitor', error, origin);
+      if (captureError !== null) return captureError(error);
       if (events.emit('uncaughtException', error, origin)) return;
     } catch (second) {
       this.#print(second);
@@ -205,7 +215,7 @@ export class ContainerProcess {
   }
 
   #print(error: unknown): void {
-    if (this.loop.simulated.isAlive()) this.#parts.output('stderr', Buffer.from(`${inspect(error)}\n`));
+    if (this.loop.simulated.isAlive()) this.#parts.output('stderr', Buffer.from(`${describeError(error)}\n`));
   }
 
   #die(exitCode: number): void {
@@ -214,6 +224,29 @@ export class ContainerProcess {
     this.#options.files.calls.kill();
     this.loop.end();
     this.#options.exited(exitCode);
+  }
+}
+
+/** The real ones would connect the pods of all clusters. */
+function defineOwnStorage(global: typeof globalThis, threads: () => object | undefined): void {
+  const calls = ['getItem', 'setItem', 'removeItem', 'clear', 'key'];
+  const own = {
+    BroadcastChannel: () => Reflect.get(threads() ?? {}, 'BroadcastChannel'),
+    ...(hasLocalStorage && { localStorage: () => undefined }),
+    sessionStorage: () => refusals(calls, 'sessionStorage', 'use a Map'),
+  };
+  for (const [name, get] of Object.entries(own)) {
+    const set = (value: unknown): unknown => Object.defineProperty(global, name, { value, writable: true });
+    if (name in globalThis) Object.defineProperty(global, name, { get, set, configurable: true });
+  }
+}
+
+/** The getters of an error are code of the program, and can throw. */
+function describeError(error: unknown): string {
+  try {
+    return inspect(error);
+  } catch {
+    return 'Uncaught exception, which throws when it is inspected';
   }
 }
 

@@ -11,7 +11,7 @@ const adaptation = `(now, random, given) => {
     construct: (real, args, type) => Reflect.construct(real, args.length > 0 ? args : [now()], type),
   });
   Object.assign(Date.prototype, { constructor: value });
-  Object.defineProperty(globalThis, 'Date', { value, configurable: true, writable: true, enumerable: false });
+  Date = value;
 }`;
 
 function createContext(sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context {
@@ -22,6 +22,8 @@ function createContext(sandbox?: vm.Context, options?: vm.CreateContextOptions):
   const given = { Date: 'Date' in Object(sandbox), Math: 'Math' in Object(sandbox) };
   const context = vm.createContext(sandbox, options);
   vm.runInContext(adaptation, context)(Date.now, Math.random, given);
+  // The assignment has reached both the global object and the sandbox.
+  if (!given.Date && typeof sandbox !== 'symbol') Reflect.deleteProperty(context, 'Date');
   return context;
 }
 

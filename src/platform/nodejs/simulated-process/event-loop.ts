@@ -70,7 +70,7 @@ export class EventLoop {
   readonly #unread = new Set<SocketEvent>();
   #isPaused = false;
   #wasLastTaskTimer = false;
-  #holds = 0;
+  readonly #holds = new Set<{ readonly resource: string }>();
   #busyUntilMs = 0;
   #isAlive = true;
 
@@ -129,14 +129,20 @@ export class EventLoop {
   }
 
   get isIdle(): boolean {
-    return this.#holds === 0;
+    return this.#holds.size === 0;
+  }
+
+  /** The names of what keeps the loop alive, as Node.js has them. */
+  get activeResources(): string[] {
+    return Array.from(this.#holds, ({ resource }) => resource);
   }
 
   /** Keeps the loop alive until the result is called. */
-  readonly hold = (): (() => void) => {
-    this.#holds += 1;
+  readonly hold = (resource: string): (() => void) => {
+    const hold = { resource };
+    this.#holds.add(hold);
     return () => {
-      this.#holds -= 1;
+      this.#holds.delete(hold);
       if (this.isIdle && this.#onIdle !== undefined) this.post(() => this.isIdle && this.#onIdle?.());
     };
   };

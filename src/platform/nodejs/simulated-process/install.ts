@@ -10,6 +10,7 @@ import { simulateFetch } from './net/fetch.ts';
 import { adaptHttpServer, simulateHttp } from './net/http.ts';
 import { simulateLookups } from './net/names.ts';
 import { simulateSockets } from './net/sockets.ts';
+import { guardDefinitions } from './shared-definitions.ts';
 
 const patches = [
   () => simulateSockets(adaptHttpServer),
@@ -28,6 +29,7 @@ const patches = [
   () => (['argv', 'execArgv'] as const).map((name) => route(process, name, (real) => podProcess()?.[name] ?? real)),
   separateTimeZones,
   simulateMachineValues,
+  guardDefinitions,
 ];
 
 function podProcess(): NodeJS.Process | undefined {

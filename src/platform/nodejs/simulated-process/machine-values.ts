@@ -4,10 +4,13 @@ import v8 from 'node:v8';
 import type { Restore } from '../patch.ts';
 import { currentSimulation } from '../scopes/scope.ts';
 import { route } from '../scopes/scoped-patch.ts';
+import { refusals } from './not-simulated.ts';
 
 export const mebibyte = 1024 * 1024;
 export const memory = { rss: 64 * mebibyte, heapTotal: 32 * mebibyte, heapUsed: 16 * mebibyte };
-const { resourceUsage } = process;
+const { resourceUsage, cpuUsage, threadCpuUsage } = process as NodeJS.Process & {
+  readonly threadCpuUsage?: typeof process.cpuUsage;
+};
 const heapLimit = 2_048 * mebibyte;
 
 /** Members of `node:v8`. */
@@ -35,11 +38,21 @@ export const processValues = {
   resourceUsage: () => ({ ...zeroed(resourceUsage()), maxRSS: memory.rss / 1024 }),
   constrainedMemory: () => 0,
   availableMemory: () => heapLimit,
-  ...('threadCpuUsage' in process && { threadCpuUsage: () => ({ user: 0, system: 0 }) }),
-  getActiveResourcesInfo: () => [],
+  cpuUsage: (former?: NodeJS.CpuUsage) => zeroed(cpuUsage(former)),
+  ...(threadCpuUsage && { threadCpuUsage: (former?: NodeJS.CpuUsage) => zeroed(threadCpuUsage(former)) }),
   _getActiveHandles: () => [],
   _getActiveRequests: () => [],
 };
+
+/** Returns `process.report`. Packages read it to tell glibc from musl. */
+export function diagnosticReport(): object {
+  const { version: nodejsVersion, arch, platform } = process;
+  const header = { nodejsVersion, arch, platform, ...(platform === 'linux' && { glibcVersionRuntime: '2.36' }) };
+  return {
+    getReport: () => ({ header: { ...header }, libuv: [], workers: [], sharedObjects: [] }),
+    ...refusals(['writeReport'], 'diagnostic reports'),
+  };
+}
 
 /** Code takes no virtual time, so the loop is always idle. */
 export function eventLoopUtilization(later?: EventLoopUtilization, earlier?: EventLoopUtilization): object {

@@ -29,11 +29,16 @@ export function viewOf(real: object, own: object = {}): object {
     const member = Object.getOwnPropertyDescriptor(own, key) ?? memberOf(real, key, view);
     Object.defineProperty(view, key, member);
   }
-  if (!keys.some(isClassName)) return view;
-  return new Proxy(view, {
+  return keys.some(isClassName) ? watchingClasses(view) : view;
+}
+
+/** Returns a module that notes which of the real classes a container takes from it. */
+export function watchingClasses(module: object): object {
+  return new Proxy(module, {
     get(target, key, receiver) {
       const value: unknown = Reflect.get(target, key, receiver);
       if (typeof value === 'function' && isClassName(key)) watchShared(value);
+      else if (key === 'STATUS_CODES') watchShared(value as object);
       return value;
     },
   });

@@ -1,6 +1,16 @@
 /** The error for what a pod can only do in real time. */
 
+export const inAnotherPod = 'run that code in another container, or leave out the option simulated';
+
 export function notSimulated(what: string, instead = 'leave out the option simulated'): Error {
   const message = `a simulated pod cannot use ${what}: ${instead}`;
   return Object.assign(new Error(message), { code: 'ERR_NOT_SIMULATED' });
+}
+
+/** Returns functions with these names that throw it. */
+export function refusals(names: readonly string[], what: string, instead?: string): object {
+  function refuse(): never {
+    throw notSimulated(what, instead);
+  }
+  return Object.fromEntries(names.map((name) => [name, refuse]));
 }

@@ -3,6 +3,7 @@ import { createHook, type HookCallbacks } from 'node:async_hooks';
 import channels, { type Channel } from 'node:diagnostics_channel';
 import http2 from 'node:http2';
 import type { PerformanceEntry } from 'node:perf_hooks';
+import { promiseHooks } from 'node:v8';
 import { currentSimulation } from '../scopes/scope.ts';
 import { afterRun } from '../scopes/shared-objects.ts';
 import { newEntry, type SimulatedProcess } from '../scopes/simulated-process.ts';
@@ -81,6 +82,27 @@ export function ownHooks(process: SimulatedProcess): object {
     return hook;
   }
   return { createHook: createOwnHook };
+}
+
+/** Returns a container's `v8.promiseHooks`. */
+export function ownPromiseHooks(process: SimulatedProcess): object {
+  const ifOwn = (hook: unknown): unknown =>
+    typeof hook === 'function'
+      ? (...args: unknown[]) => currentSimulation()?.process === process && hook(...args)
+      : hook;
+  function createHook(hooks: object = {}): unknown {
+    const own = Object.entries(hooks).map(([name, hook]) => [name, ifOwn(hook)]);
+    const stop = promiseHooks.createHook(Object.fromEntries(own)) as () => void;
+    afterRun(stop);
+    return stop;
+  }
+  return {
+    createHook,
+    onInit: (init: unknown) => createHook({ init }),
+    onBefore: (before: unknown) => createHook({ before }),
+    onAfter: (after: unknown) => createHook({ after }),
+    onSettled: (settled: unknown) => createHook({ settled }),
+  };
 }
 
 /** Returns a container's `http2.connect`. The entries of Node.js have real times, and do not say whose they are. */

@@ -84,4 +84,20 @@ export default {
     const times = vm.runInNewContext('added = given; [Date.now(), new Date().getTime()]', sandbox);
     return [sandbox, times.map((time) => Math.abs(time - Date.now()) < 60_000)];
   },
+  'keys of a sandbox': () => Reflect.ownKeys(vm.createContext({ given: 1 })),
+  'promise hooks'() {
+    let count = 0;
+    const stop = v8.promiseHooks.onInit(() => (count += 1));
+    void Promise.resolve();
+    stop();
+    return count;
+  },
+  async 'broadcast channel'() {
+    const [sender, receiver] = [new BroadcastChannel('probe'), new BroadcastChannel('probe')];
+    sender.postMessage({ lamp: 'on' });
+    const { data } = await new Promise((resolve) => (receiver.onmessage = resolve));
+    for (const channel of [sender, receiver]) channel.close();
+    return data;
+  },
+  Temporal: () => Math.abs((globalThis.Temporal?.Now.instant().epochMilliseconds ?? Date.now()) - Date.now()) < 60_000,
 };

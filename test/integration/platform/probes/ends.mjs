@@ -1,6 +1,8 @@
 /** Each is a whole process, of which the exit code and the output count. */
-import { createServer } from 'node:net';
-import { host } from './tools.mjs';
+import { createSocket } from 'node:dgram';
+import http2 from 'node:http2';
+import { connect, createServer } from 'node:net';
+import { host, listening } from './tools.mjs';
 
 const fail = () => {
   throw new Error('planted');
@@ -30,4 +32,23 @@ export default {
   'error in an exit listener after an exception': () => void setTimeout(fail, 1, sayExit().on('exit', fail)),
   'endless await': () => new Promise(() => {}),
   'fatal signal': () => void setTimeout(fail, 60_000, sayExit().kill(process.pid, 'SIGTERM')),
+  async 'sockets that do not read'() {
+    const server = createServer((peer) => server.close() && peer.end('unread'));
+    connect({ host, port: await listening(server) }).end('unread');
+    createSocket('udp4');
+    sayExit();
+  },
+  async 'session of HTTP/2 without a reference'() {
+    const server = http2.createServer().on('session', (session) => session.unref());
+    const session = http2.connect(`http://${host}:${await listening(server.unref())}`, () => session.unref());
+    sayExit();
+  },
+  'timer without a reference in beforeExit': () =>
+    void process.on('beforeExit', () => console.log('once', setTimeout(fail, 1_000).unref().hasRef())),
+  'captured exception': () =>
+    void setTimeout(
+      fail,
+      1,
+      process.setUncaughtExceptionCaptureCallback(({ message }) => console.log(message)),
+    ),
 };

@@ -158,4 +158,54 @@ export default {
     fs.appendFileSync(at('watched'), '!');
     return changed;
   },
+  'invalid arguments throw at once'() {
+    const descriptor = fs.openSync(file('checked'), 'r+');
+    const unused = () => console.log('called');
+    return [
+      () => fs.readFile(at('checked'), 'utf9', unused),
+      () => fs.stat(at('checked')),
+      () => fs.rename(at('checked'), 'a\0b', unused),
+      () => fs.chmodSync(at('checked'), 'rwx'),
+      () => fs.closeSync('3'),
+      () => fs.writeSync(descriptor, Buffer.alloc(2), 1, 2),
+      () => fs.readSync(descriptor, Buffer.alloc(2), 0, 3),
+      () => fs.truncateSync(at('checked'), 1.5),
+      () => fs.cp(at('checked'), at('other'), { mode: -1 }, unused),
+      () => fs.rmSync(at('')),
+    ].map((call) => {
+      try {
+        return call();
+      } catch ({ code }) {
+        return code;
+      }
+    });
+  },
+  'close without a callback': () => fs.close(fs.openSync(file('unattended'))),
+  async 'closed directory'() {
+    const directory = fs.opendirSync(join(file('listed/one'), '..'));
+    const names = [directory.readSync().name, await directory.read()];
+    await directory.close();
+    return [directory instanceof fs.Dir, names, await codeOf(() => directory.readSync())];
+  },
+  async 'aborted write'() {
+    const abort = new AbortController();
+    const written = promises.writeFile(at('aborted'), Buffer.alloc(4 << 20), { signal: abort.signal });
+    abort.abort();
+    return codeOf(() => written);
+  },
+  async 'stream of a handle'() {
+    const handle = await promises.open(at('streamed'), 'w');
+    await once(fs.createWriteStream(null, { fd: handle }).end('text'), 'close');
+    return [read('streamed'), handle.fd];
+  },
+  async 'watch of a missing file'() {
+    const stats = await new Promise((resolve) => fs.watchFile(at('missing'), resolve));
+    fs.unwatchFile(at('missing'));
+    return [stats.ino, stats.isFile()];
+  },
+  async 'watch of a short-lived file'() {
+    const changed = once(fs.watch(join(file('brief/kept'), '..')), 'change');
+    fs.unlinkSync(file('brief/gone'));
+    return changed;
+  },
 };

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
+import { openSync, writeFileSync } from 'node:fs';
 import http, { createServer, get, request } from 'node:http';
 import http2 from 'node:http2';
 import https from 'node:https';
-import { connect } from 'node:net';
+import net, { connect } from 'node:net';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -110,5 +112,49 @@ export default {
   async 'HTTP/2 timeout'() {
     const session = http2.connect(`http://${host}:${await listening(http2.createServer(() => {}))}`);
     return new Promise((resolve) => session.request().setTimeout(20, () => resolve('timed out')));
+  },
+  async 'order of headers'() {
+    const url = await serve((_, response) => response.setHeader('first', 1).end('x'));
+    return (await responseOf(get(url))).rawHeaders.filter((_, index) => index % 2 === 0);
+  },
+  async 'HTTP/2 connection'() {
+    const server = http2.createServer();
+    const port = await listening(server);
+    const session = http2.connect(`http://${host}:${port}`);
+    const wasConnecting = session.connecting;
+    const [[peer]] = await Promise.all([once(server, 'session'), once(session, 'connect')]);
+    const hasPorts = [session.socket.remotePort === port, peer.socket.localPort === port];
+    server.close();
+    return [wasConnecting, hasPorts, await codeOf(() => once(http2.connect(`http://${host}:${port}`), 'connect'))];
+  },
+  async 'HTTP/2 response in one segment'() {
+    const port = await listening(http2.createServer((_, response) => response.end('whole')));
+    const joining = net.createServer((client) => {
+      const server = client.pipe(connect(port, host));
+      const chunks = [];
+      const flush = () => client.write(Buffer.concat(chunks.splice(0)));
+      server.on('data', (chunk) => chunks.push(chunk) === 1 && setTimeout(flush, 30));
+    });
+    const stream = http2.connect(`http://${host}:${await listening(joining)}`).request();
+    await responseOf(stream);
+    return text(stream);
+  },
+  async 'HTTP/2 files'() {
+    const path = join(process.env.FOLDER, 'page');
+    writeFileSync(path, 'abcdef');
+    const replies = {
+      '/file': (stream) => stream.respondWithFile(path, {}, { offset: 1, length: 3 }),
+      '/descriptor': (stream) => stream.respondWithFD(openSync(path)),
+      '/absent': (stream) =>
+        stream.respondWithFile(`${path}-absent`, {}, { onError: ({ code }) => stream.end(code, stream.respond()) }),
+    };
+    const server = http2.createServer().on('stream', (stream, headers) => replies[headers[':path']](stream));
+    const session = http2.connect(`http://${host}:${await listening(server)}`);
+    const call = async (route) => {
+      const stream = session.request({ ':path': route });
+      const [headers, body] = await Promise.all([responseOf(stream), text(stream)]);
+      return [headers['content-length'], isNow(headers.date), body];
+    };
+    return Promise.all(Object.keys(replies).map(call));
   },
 };

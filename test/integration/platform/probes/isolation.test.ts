@@ -2,17 +2,16 @@
 import { execFileSync } from 'node:child_process';
 import { hasSubscribers } from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
+import { ReadStream } from 'node:fs';
 import http from 'node:http';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { inspect } from 'node:util';
+import { receiveMessageOnPort } from 'node:worker_threads';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import {
-  globalTable,
-  moduleTable,
-  unsimulatedGlobals,
-} from '../../../../src/platform/nodejs/simulated-process/built-in-table.ts';
+import { globalTable, moduleTable } from '../../../../src/platform/nodejs/simulated-process/built-in-table.ts';
 import { podLog } from '../../../pod-log.ts';
 import { temporaryProject } from '../loading/projects.ts';
 
@@ -44,7 +43,7 @@ test('the table has each built-in module and global of this Node.js', () => {
     'list.mjs',
   );
   const globals = execFileSync(process.execPath, [file], { encoding: 'utf8', env: {} }).trim().split(' ');
-  expect(globals.filter((name) => !globalTable.has(name) && !unsimulatedGlobals.includes(name))).toEqual([]);
+  expect(globals.filter((name) => !globalTable.has(name))).toEqual([]);
 });
 
 test('wrappers and subscribers see only their own container, and end with it', async () => {
@@ -88,12 +87,15 @@ test('measurements and new contexts repeat with the seed', async () => {
   expect(await logsOf(program)).toEqual([first]);
 });
 
-test('calls that would go below the simulated files are refused', async () => {
+test('calls that would reach the machine or the objects of the cluster are refused', async () => {
   const calls = [
     "require('node:v8').writeHeapSnapshot()",
     "new (require('node:wasi').WASI)({ version: 'preview1' })",
     "require('node:trace_events').createTracing({ categories: ['node'] })",
     "process.binding('fs').existsSync('.')",
+    'process.report.writeReport()',
+    "Object.defineProperty(Object.prototype, 'type', { get() {} })",
+    ...('sessionStorage' in globalThis ? ["sessionStorage.setItem('lamp', 'on')"] : []),
   ];
   const program = calls.map((call) => `try { ${call} } catch ({ code }) { console.log(code) }`).join('\n');
   expect(await logsOf(program)).toEqual([calls.map(() => 'ERR_NOT_SIMULATED').join('\n')]);
@@ -123,4 +125,66 @@ test('a reset of the event loop delay leaves a number, and a sandbox can be a pr
     const sandbox = new Proxy({ a: 1 }, { has: (own, key) => key in own, get: (own, key) => own[key] });
     console.log(delay.mean > 0, require('node:vm').runInNewContext('a', sandbox));`;
   expect(await logsOf(program)).toEqual(['true 1']);
+});
+
+test('late changes of shared objects end with the run, and those of the test stay', async () => {
+  const program = `const http = require('node:http');
+    Object.defineProperty(Array.prototype, 'lamp', { value: () => 'defined again' });
+    setTimeout(() => {
+      Set.prototype.lamp = () => 'late';
+      Uint8Array.prototype.lamp = () => 'typed';
+      http.STATUS_CODES[200] = 'Fine';
+      require('node:util').inspect.defaultOptions.depth = 77;
+      require('node:fs').ReadStream.prototype.open = () => {};
+      console.log([].lamp());
+    }, 10);`;
+  const { open } = ReadStream.prototype as { open?: unknown };
+  // The changes of pods are undone when the last open cluster stops.
+  const other = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } });
+  const logs = await logsOf(program, program);
+  const lamp = (): string => 'of the test';
+  Reflect.defineProperty(Map.prototype, 'lamp', { value: lamp, configurable: true });
+  onTestFinished(() => void Reflect.deleteProperty(Map.prototype, 'lamp'));
+  await other.stop();
+  expect(logs).toEqual(['defined again', 'defined again']);
+  expect([[], new Set(), new Uint8Array(), new Map()].map((each) => 'lamp' in each)).toEqual([
+    false,
+    false,
+    false,
+    true,
+  ]);
+  expect([http.STATUS_CODES[200], inspect.defaultOptions.depth]).toEqual(['OK', 2]);
+  expect(ReadStream.prototype).toHaveProperty('open', open);
+});
+
+test('a pod has its own broadcast channels and error capture, and cannot set flags or name servers', async () => {
+  const outside = new BroadcastChannel('lamp');
+  onTestFinished(() => outside.close());
+  const program = `const channel = new BroadcastChannel('lamp');
+    channel.postMessage('of the pod');
+    channel.close();
+    process.setUncaughtExceptionCaptureCallback(() => {});
+    require('node:v8').setFlagsFromString('--expose-gc');
+    const dns = require('node:dns');
+    dns.setServers(['127.0.0.1:5353']);
+    dns.resolve4('kubernetes.default.svc.cluster.local', (error) => console.log(error?.code));`;
+  expect(await logsOf(program)).toEqual([
+    '(node:1) Warning: a simulated pod ignores the V8 flags --expose-gc\nERR_NOT_SIMULATED',
+  ]);
+  expect(receiveMessageOnPort(outside as never)).toBeUndefined();
+  expect(process.hasUncaughtExceptionCaptureCallback()).toBe(false);
+});
+
+test('the umask of a pod applies to its own files only', async () => {
+  const program = `const fs = require('node:fs');
+    const former = process.umask('077');
+    fs.mkdirSync('/tmp/folder');
+    fs.writeFileSync('/tmp/file', '');
+    console.log([former, fs.statSync('/tmp/folder').mode, fs.statSync('/tmp/file').mode].map((mode) => (mode & 0o777).toString(8)).join());`;
+  expect(await logsOf(program, program)).toEqual(['22,700,600', '22,700,600']);
+});
+
+test('a pod that deletes a timer function leaves that of others alone', async () => {
+  const logs = await logsOf('delete globalThis.setImmediate;', "setImmediate(console.log, 'called');");
+  expect(logs).toEqual(['', 'called']);
 });

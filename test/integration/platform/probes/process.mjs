@@ -31,4 +31,23 @@ export default {
       process.once('SIGHUP', (...args) => resolve(args)).kill(process.pid, 'SIGHUP');
     }),
   'unknown signal': () => codeOf(() => process.kill(process.pid, 'SIGNONE')),
+  'invalid arguments': () =>
+    Promise.all([
+      codeOf(() => process.chdir(1)),
+      codeOf(() => process.cpuUsage(1)),
+      codeOf(() => Object.defineProperty(process.env, 'LAMP', { get: () => 'on' })),
+      codeOf(() => process.setUncaughtExceptionCaptureCallback(1)),
+    ]),
+  timers() {
+    const count = () => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
+    const before = count();
+    const timer = setTimeout(() => {}, 700);
+    const running = [timer.constructor.name, timer._idleTimeout, timer._destroyed, count() - before];
+    return [running, timer.close()._destroyed, count() - before];
+  },
+  'an ES module has no names of CommonJS': () => [typeof require, typeof __dirname, typeof __filename, typeof module],
+  async 'require of a top-level await'() {
+    const required = () => codeOf(() => createRequire(import.meta.url)('./awaiting.mjs'));
+    return [await required(), globalThis.hasAwaited, (await import('./awaiting.mjs')).default, await required()];
+  },
 };

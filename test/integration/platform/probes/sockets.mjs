@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createSocket } from 'node:dgram';
+import dns from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, createServer, isIP } from 'node:net';
@@ -164,5 +165,33 @@ export default {
     await once(server.bind(0, host), 'listening');
     client.send(['a', 'b'], server.address().port, host);
     return String((await once(client, 'message'))[0]);
+  },
+  async 'datagrams to itself'() {
+    const socket = createSocket('udp4');
+    await once(socket.bind(0), 'listening');
+    await new Promise((resolve) => socket.connect(socket.address().port, resolve));
+    socket.send(new Uint16Array([1, 2]));
+    return [(await once(socket, 'message'))[0].length, await codeOf(() => socket.setTTL(1_000))];
+  },
+  'aborted datagrams': () => once(createSocket({ type: 'udp4', signal: AbortSignal.abort() }), 'close'),
+  async 'replaced lookup'() {
+    const { lookup: former } = dns;
+    const port = await listening(createServer());
+    dns.lookup = (_name, _options, done) => process.nextTick(done, null, host, 4);
+    const client = connect({ host: 'own.invalid', port, family: 4 });
+    dns.lookup = former;
+    return once(client, 'connect');
+  },
+  'lookup event': async () =>
+    (
+      await once(
+        connect(await listening(createServer()), 'localhost').on('error', () => {}),
+        'lookup',
+      )
+    )[3],
+  async 'servers of a resolver'() {
+    const resolver = new dns.Resolver();
+    resolver.setServers(['127.0.0.1:5353']);
+    return [resolver.getServers(), await codeOf(() => resolver.setServers(['none']))];
   },
 };

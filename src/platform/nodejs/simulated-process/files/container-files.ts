@@ -34,6 +34,7 @@ export const ownDevices = 2;
 export class ContainerFiles {
   workingDirectory = '/';
   isRootReadOnly = false;
+  umask = 0o022;
   readonly calls: SystemCalls;
   readonly #root: Volume;
   /** By path. */

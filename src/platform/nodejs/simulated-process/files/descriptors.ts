@@ -29,7 +29,6 @@ const flagsOfLetters: Readonly<Record<string, number>> = {
   '+': O_RDWR,
 };
 const standardStreams = ['/dev/null', '/dev/stdout', '/dev/stderr'];
-const umask = 0o022;
 const fileBytesMax = 256 * 1024 * 1024;
 
 export class Descriptors {
@@ -50,7 +49,7 @@ export class Descriptors {
     const located = this.#files.locate(path, !isExclusive && !(flags & O_NOFOLLOW));
     if (located.node?.type === 'link' && !isExclusive) throw new Errno('ELOOP');
     const mustCreate = isExclusive || (flags & O_CREAT && located.node === undefined);
-    const found = mustCreate ? this.#files.createFile(located, mode & ~umask) : this.#files.find(path);
+    const found = mustCreate ? this.#files.createFile(located, mode & ~this.#files.umask) : this.#files.find(path);
     if (flags & O_DIRECTORY && found.node.type !== 'folder') throw new Errno('ENOTDIR');
     const hasTruncated = Boolean(flags & (O_WRONLY | O_RDWR) && flags & O_TRUNC && !mustCreate);
     if (flags & (O_WRONLY | O_RDWR)) {

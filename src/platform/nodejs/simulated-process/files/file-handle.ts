@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
 import { Readable } from 'node:stream';
+import type { Callback } from '../../scopes/timer-functions.ts';
 
 type Call = (name: string, ...args: unknown[]) => Promise<unknown>;
 
@@ -22,7 +23,9 @@ export class FileHandle extends EventEmitter {
     this.#module = module;
     for (const name of [...sameNames, ...prefixedNames])
       Reflect.set(this, name, (...args: unknown[]) => {
-        const result = call(sameNames.includes(name) ? name : `f${name}`, this.fd, ...args);
+        const syscall = sameNames.includes(name) ? name : `f${name}`;
+        if (this.fd === -1) return Promise.reject(Object.assign(new Error('file closed'), { code: 'EBADF', syscall }));
+        const result = call(syscall, this.fd, ...args);
         this.#pending.add(result);
         return result.finally(() => this.#pending.delete(result));
       });
@@ -43,11 +46,11 @@ export class FileHandle extends EventEmitter {
   }
 
   createReadStream(options?: object): fs.ReadStream {
-    return this.#module.createReadStream('', this.#streamOptions(options));
+    return this.#module.createReadStream('', { ...options, fd: this as never });
   }
 
   createWriteStream(options?: object): fs.WriteStream {
-    return this.#module.createWriteStream('', this.#streamOptions(options));
+    return this.#module.createWriteStream('', { ...options, fd: this as never });
   }
 
   readLines(options?: object): Interface {
@@ -57,9 +60,19 @@ export class FileHandle extends EventEmitter {
   readableWebStream(): unknown {
     return Readable.toWeb(this.createReadStream({ autoClose: false }));
   }
+}
 
-  #streamOptions(options: object | undefined): object {
-    const close = (_: number, done: (error?: unknown) => void): unknown => this.close().then(done, done);
-    return { ...options, fd: this.fd, fs: { ...this.#module, close } };
-  }
+/** Returns the options with which a real stream uses the methods of a handle. */
+export function streamOptionsOf(handle: FileHandle): object {
+  const through =
+    (name: string) =>
+    (_fd: number, ...args: unknown[]): void => {
+      const done = args.pop() as Callback;
+      (Reflect.get(handle, name) as (...args: unknown[]) => Promise<object | undefined>).apply(handle, args).then(
+        (result) => process.nextTick(done, null, ...Object.values(result ?? {})),
+        (error) => process.nextTick(done, error),
+      );
+    };
+  const calls = Object.fromEntries(['read', 'write', 'writev', 'close'].map((name) => [name, through(name)]));
+  return { fd: handle.fd, fs: { ...calls, fsync: through('sync') } };
 }

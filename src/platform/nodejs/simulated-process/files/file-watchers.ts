@@ -1,9 +1,11 @@
 /** `fs.watch` and `fs.watchFile` of a simulated container. Both poll, which costs no real time. */
 import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { isWithin } from '../../project-paths.ts';
 import type { Callback } from '../../scopes/timer-functions.ts';
-import { encoded, pathOf } from './fs-values.ts';
+import { checkArguments, refuseCallback } from './fs-checks.ts';
+import { absentStats, encoded, pathOf } from './fs-values.ts';
 
 interface WatchOptions {
   readonly interval?: number;
@@ -16,6 +18,7 @@ const watchIntervalMs = 50;
 const watchFileIntervalMs = 5_007;
 
 class Watcher extends EventEmitter {
+  isClosed = false;
   readonly #timer: NodeJS.Timeout;
 
   constructor(poll: () => void, { interval, persistent = true, signal }: WatchOptions, listener: unknown) {
@@ -23,7 +26,8 @@ class Watcher extends EventEmitter {
     this.#timer = setInterval(poll, interval);
     if (!persistent) this.unref();
     if (typeof listener === 'function') this.on('change', listener as Callback);
-    signal?.addEventListener('abort', () => this.close());
+    if (signal?.aborted) this.close();
+    else signal?.addEventListener('abort', () => this.close());
   }
 
   ref(): this {
@@ -37,22 +41,32 @@ class Watcher extends EventEmitter {
   }
 
   close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
     clearInterval(this.#timer);
     process.nextTick(() => this.emit('close'));
   }
+
+  /** That is its name for `watchFile`. */
+  stop(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    clearInterval(this.#timer);
+    process.nextTick(() => this.emit('stop'));
+  }
 }
 
-export function watchFunctions(own: typeof fs): object {
+/** `beforeRemoval` gets a function for each watch, so that a file is seen even if it is gone before the next poll. */
+export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string) => void>): object {
   const polled = new Map<string, Watcher>();
-  const statsOf = (path: string): Partial<fs.Stats> =>
-    own.statSync(path, { throwIfNoEntry: false }) ?? { ino: 0, size: 0, mtimeMs: 0, mtime: new Date(0) };
+  const statsOf = (path: string): Partial<fs.Stats> => own.statSync(path, { throwIfNoEntry: false }) ?? absentStats();
   const versionOf = ({ ino, size, mtimeMs }: Partial<fs.Stats>): string => [ino, size, mtimeMs].join();
   const optionsIn = ([first]: unknown[]): WatchOptions => (typeof first === 'object' ? { ...first } : {});
 
   /** As with inotify, a watch stays with the file or folder that its path first led to, and ends with that. */
   function watch(given: unknown, ...rest: unknown[]): Watcher {
     const { recursive = false, ...options } = optionsIn(rest);
-    const watched = own.statSync(pathOf(given));
+    const watched = own.statSync(given as string);
     const path = own.realpathSync(pathOf(given));
     const title = basename(pathOf(given));
     const scan = (): ReadonlyMap<string, Partial<fs.Stats>> => {
@@ -61,40 +75,52 @@ export function watchFunctions(own: typeof fs): object {
     };
     let last = scan();
     let isGone = false;
+    const announce = (event: string, name: string): void =>
+      void setImmediate(() => watcher.isClosed || watcher.emit('change', event, encoded(name, rest[0])));
     const poll = (): void => {
       if (isGone) return;
       const before = last;
       isGone = statsOf(path).ino !== watched.ino;
       last = isGone ? new Map() : scan();
-      if (isGone && !watched.isDirectory()) watcher.emit('change', 'change', encoded(title, rest[0]));
+      if (isGone && !watched.isDirectory()) announce('change', title);
       for (const name of new Set([...before.keys(), ...last.keys()])) {
         const former = before.get(name) ?? {};
         const current = last.get(name) ?? {};
-        if (versionOf(former) !== versionOf(current))
-          watcher.emit('change', former.ino === current.ino ? 'change' : 'rename', encoded(name, rest[0]));
+        if (versionOf(former) !== versionOf(current)) announce(former.ino === current.ino ? 'change' : 'rename', name);
       }
     };
     const watcher = new Watcher(poll, { ...options, interval: watchIntervalMs }, rest.at(-1));
-    return watcher;
+    const pollIfInside = (removed: string): void => void (isWithin(resolve(removed), folder) && poll());
+    const folder = resolve(pathOf(given));
+    beforeRemoval.add(pollIfInside);
+    return watcher.once('close', () => beforeRemoval.delete(pollIfInside));
   }
 
   function watchFile(given: unknown, ...rest: unknown[]): Watcher {
+    checkArguments('stat', [given]);
     const path = pathOf(given);
+    if (!rest.some((each) => typeof each === 'function')) refuseCallback('stat', [path]);
     let last = statsOf(path);
+    // Node.js reports once that the file is missing.
+    let isDue = last.ino === 0;
     const poll = (): void => {
       const before = last;
       last = statsOf(path);
-      if (versionOf(last) !== versionOf(before)) watcher.emit('change', last, before);
+      const hasChanged = isDue || versionOf(last) !== versionOf(before);
+      isDue = false;
+      if (hasChanged) watcher.emit('change', last, before);
     };
+    if (isDue && !polled.has(path)) setImmediate(() => watcher.isClosed || poll());
     const watcher = polled.get(path) ?? new Watcher(poll, { interval: watchFileIntervalMs, ...optionsIn(rest) }, null);
     polled.set(path, watcher);
     return watcher.on('change', rest.at(-1) as Callback);
   }
 
   function unwatchFile(given: unknown, listener?: Callback): void {
+    checkArguments('stat', [given]);
     const watcher = polled.get(pathOf(given));
     if (listener !== undefined && watcher?.off('change', listener).listenerCount('change') !== 0) return;
-    watcher?.close();
+    watcher?.stop();
     polled.delete(pathOf(given));
   }
 

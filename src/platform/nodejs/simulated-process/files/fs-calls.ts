@@ -4,8 +4,10 @@ import { dirname, join } from 'node:path';
 import type { Attributes } from '../../../../simulated-os/disk/inode.ts';
 import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
 import type { Descriptors } from './descriptors.ts';
+import { Directory } from './directory.ts';
 import {
   bytesOf,
+  directoryError,
   encoded,
   entryOf,
   type Mode,
@@ -142,7 +144,7 @@ export class FsCalls {
     const first = recursive && !this.#exists(dirname(path)) ? this.mkdir(dirname(path), options) : undefined;
     const located = this.#files.locate(path);
     if (recursive && located.node?.type === 'folder') return first;
-    this.#files.createFolder(located, modeOf(mode) & 0o755);
+    this.#files.createFolder(located, modeOf(mode) & ~this.#files.umask);
     return recursive ? (first ?? path) : undefined;
   }
 
@@ -168,21 +170,9 @@ export class FsCalls {
     return found;
   }
 
-  opendir(path: unknown, options?: unknown): object {
-    const entries = this.readdir(path, { ...optionsOf(options), withFileTypes: true }).values();
-    const readSync = (): unknown => entries.next().value ?? null;
-    const later = (run: () => unknown) => (callback?: (...results: unknown[]) => void) =>
-      callback === undefined ? Promise.resolve(run()) : process.nextTick(callback, null, run());
-    return {
-      path,
-      readSync,
-      read: later(readSync),
-      closeSync() {},
-      close: later(() => {}),
-      async *[Symbol.asyncIterator]() {
-        yield* entries;
-      },
-    };
+  opendir(path: unknown, given?: unknown): object {
+    const options = optionsOf(given);
+    return new Directory(pathOf(path), options, this.readdir(path, { ...options, withFileTypes: true }) as Dirent[]);
   }
 
   rename(from: unknown, to: unknown): void {
@@ -194,7 +184,7 @@ export class FsCalls {
   }
 
   rmdir(path: unknown, options?: unknown): void {
-    if (optionsOf(options).recursive) this.rm(path, options);
+    if (optionsOf(options).recursive && this.#find(path, false).node.type === 'folder') this.rm(path, options);
     else this.#files.remove(this.#find(path, false), true);
   }
 
@@ -202,7 +192,8 @@ export class FsCalls {
     const { force, recursive } = optionsOf(options);
     if (force && !this.#exists(path, false)) return;
     const { node } = this.#find(path, false);
-    if (node.type !== 'folder' || !recursive) return this.unlink(path);
+    if (node.type !== 'folder') return this.unlink(path);
+    if (!recursive) throw directoryError(pathOf(path));
     for (const name of node.children.keys()) this.rm(join(pathOf(path), name), options);
     this.rmdir(path);
   }

@@ -5,10 +5,11 @@ import type { Callback } from '../../scopes/timer-functions.ts';
 import { notSimulated } from '../not-simulated.ts';
 import { Errno } from './container-files.ts';
 import { copyFunctions } from './copy.ts';
-import { FileHandle } from './file-handle.ts';
+import { FileHandle, streamOptionsOf } from './file-handle.ts';
 import { watchFunctions } from './file-watchers.ts';
 import { FsCalls } from './fs-calls.ts';
-import { bytesOf, fsError, isPath, optionsOf, pathOf } from './fs-values.ts';
+import { checkArguments, pathCountOf, refuseCallback } from './fs-checks.ts';
+import { bytesOf, fsError, optionsOf, pathOf, secondsOf, throwIfAborted, validPath } from './fs-values.ts';
 
 type AsyncCall = (...args: unknown[]) => Promise<unknown>;
 type NamedCall = (name: string, ...args: unknown[]) => Promise<unknown>;
@@ -40,6 +41,8 @@ const syscalls: Readonly<Record<string, string>> = {
   readdir: 'scandir',
   rm: 'lstat',
 };
+/** What `writeFile` writes at once. */
+const stepBytes = 512 * 1024;
 /** The calls that pass on their buffer, with the names of both results. */
 const transfers: Readonly<Record<string, readonly [string, string]>> = {
   read: ['bytesRead', 'buffer'],
@@ -51,26 +54,72 @@ const transfers: Readonly<Record<string, readonly [string, string]>> = {
 export function fsModule(calls: FsCalls, timing: FsTiming): typeof fs {
   const module = refusing(fs);
   const promises = refusing(fs.promises);
+  const beforeRemoval = new Set<(path: string) => void>();
   const later: Record<string, AsyncCall> = {};
-  const call = (name: string, ...args: unknown[]): Promise<unknown> => (later[name] as AsyncCall)(...args);
+  const step = (name: string, ...args: unknown[]): Promise<unknown> => (later[name] as AsyncCall)(...args);
+  const start = (name: string, args: readonly unknown[]): Promise<unknown> => step(name, ...checked(name, args));
+  const promised = async (name: string, ...args: unknown[]): Promise<unknown> => start(name, inPromiseForm(name, args));
   for (const name of names) {
-    const now = synchronous(calls, name, timing);
-    later[name] = /^(write|append)File$/.test(name) ? writingInSteps(call, name) : asynchronous(now, name, timing);
-    module[`${name}Sync`] = now;
-    module[name] = withCallback(later[name], name);
-    if (name in promises) promises[name] = later[name];
+    const now = announcing(name, beforeRemoval, synchronous(calls, name, timing));
+    later[name] = /^(write|append)File$/.test(name) ? writingInSteps(step, name) : asynchronous(now, name, timing);
+    module[`${name}Sync`] = (...args: unknown[]): unknown => {
+      checkArguments(name, args);
+      return now(...args);
+    };
+    module[name] = withCallback(name, (...args) => start(name, args));
+    if (name in promises) promises[name] = (...args: unknown[]) => promised(name, ...args);
   }
   const own = module as unknown as typeof fs;
   for (const realpath of [own.realpath, own.realpathSync]) Object.assign(realpath, { native: realpath });
-  promises['open'] = async (...args: unknown[]) => new FileHandle((await call('open', ...args)) as number, call, own);
+  promises['open'] = async (...args: unknown[]) => new FileHandle((await start('open', args)) as number, promised, own);
   const { cp, cpSync } = copyFunctions(own, timing.wait);
-  Object.assign(module, { cp: withCallback(cp, 'cp'), cpSync });
-  promises['cp'] = cp;
+  Object.assign(module, { cp: withCallback('cp', cp), cpSync, _toUnixTimestamp: secondsOf });
+  promises['cp'] = async (...args: unknown[]) => cp(...args);
+  return Object.assign(own, { promises }, existence(calls), streamsOf(own), watchFunctions(own, beforeRemoval));
+}
+
+function existence(calls: FsCalls): object {
   const existsSync = (path: unknown): boolean =>
-    isPath(path) && calls.stat(path, { throwIfNoEntry: false }) !== undefined;
-  const exists = (path: unknown, callback: Callback): unknown => setImmediate(() => callback(existsSync(path)));
-  Object.assign(exists, { [promisify.custom]: async (path: unknown) => existsSync(path) });
-  return Object.assign(own, { promises, existsSync, exists }, streamsOf(own), watchFunctions(own));
+    validPath(path) !== null && calls.stat(path, { throwIfNoEntry: false }) !== undefined;
+  const exists = (path: unknown, callback: Callback): void => {
+    if (typeof callback !== 'function') refuseCallback('exists', [path, callback]);
+    setImmediate(() => callback(existsSync(path)));
+  };
+  return {
+    existsSync,
+    exists: Object.assign(exists, { [promisify.custom]: async (path: unknown) => existsSync(path) }),
+  };
+}
+
+/** Only promises take a `FileHandle` and an iterable, and can leave out the length of a read. */
+function inPromiseForm(name: string, [target, ...args]: readonly unknown[]): readonly unknown[] {
+  const [data, offset, length, position] = args;
+  if (name === 'read' && ArrayBuffer.isView(data) && (typeof offset !== 'object' || offset === null))
+    return [target, data, { offset: offset ?? 0, length: length ?? undefined, position }];
+  const isStream =
+    /^(write|append)File$/.test(name) &&
+    data instanceof Object &&
+    !ArrayBuffer.isView(data) &&
+    (Symbol.asyncIterator in data || Symbol.iterator in data);
+  if (isStream) args[0] = new Chunks(data as Iterable<unknown>);
+  return [target instanceof FileHandle ? target.fd : target, ...args];
+}
+
+class Chunks {
+  readonly all: Iterable<unknown> | AsyncIterable<unknown>;
+
+  constructor(all: Chunks['all']) {
+    this.all = all;
+  }
+}
+
+/** Returns the arguments of an asynchronous call, as the synchronous one takes them. */
+function checked(name: string, given: readonly unknown[]): readonly unknown[] {
+  const args = [...given];
+  if (name === 'read' && args.length <= 2 && !ArrayBuffer.isView(args[1]))
+    args.splice(1, 0, (args[1] as { readonly buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(16_384));
+  checkArguments(name, args[1] instanceof Chunks ? args.with(1, '') : args);
+  return args;
 }
 
 /** Returns the constants and classes of a module, with functions that throw. */
@@ -86,19 +135,26 @@ function refusing(real: object): Record<string, unknown> {
 
 function synchronous(calls: FsCalls, name: string, { assertAlive }: FsTiming): Callback {
   const method = calls[aliases[name] ?? (name as Name)] as Callback;
-  const pathCount = /^(rename|link|symlink|copyFile)$/.test(name) ? 2 : 1;
   return (target, ...args) => {
     assertAlive();
     try {
-      return method.call(calls, target instanceof FileHandle ? target.fd : target, ...args);
+      return method.call(calls, target, ...args);
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       throw fsError(
         error.message,
         syscalls[name] ?? name,
-        [target, ...args].slice(0, pathCount).filter(isPath).map(pathOf),
+        [target, ...args].slice(0, pathCountOf(name)).flatMap((each) => validPath(each) ?? []),
       );
     }
+  };
+}
+
+function announcing(name: string, listeners: ReadonlySet<(path: string) => void>, call: Callback): Callback {
+  if (!/^(unlink|rename|rmdir|rm)$/.test(name)) return call;
+  return (path, ...args) => {
+    for (const listener of listeners) listener(pathOf(path));
+    return call(path, ...args);
   };
 }
 
@@ -110,9 +166,7 @@ function asynchronous(now: Callback, name: string, { wait, inPool }: FsTiming): 
     // A sync need not cover what is written after it was asked for.
     const beginsAtOnce = isLog || name.endsWith('sync');
     if (!beginsAtOnce) await wait();
-    if (name === 'readFile') optionsOf(args[0]).signal?.throwIfAborted();
-    if (name === 'read' && !ArrayBuffer.isView(args[0]))
-      args.unshift((args[0] as { readonly buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(16_384));
+    if (name === 'readFile') throwIfAborted(optionsOf(args[0]).signal);
     const result = await inPool(() => now(target, ...args));
     if (beginsAtOnce) await wait();
     const [count, buffer = ''] = transfers[name] ?? [];
@@ -124,13 +178,11 @@ function asynchronous(now: Callback, name: string, { wait, inPool }: FsTiming): 
 function writingInSteps(call: NamedCall, name: string): AsyncCall {
   return async (target, data, given) => {
     const { encoding, flag = name[0], mode, flush, signal } = optionsOf(given);
-    const isStream =
-      data instanceof Object && !ArrayBuffer.isView(data) && (Symbol.asyncIterator in data || Symbol.iterator in data);
-    const chunks = isStream ? (data as AsyncIterable<unknown>) : [bytesOf(data, encoding)];
-    signal?.throwIfAborted();
-    const descriptor = isPath(target) ? await call('open', target, flag, mode) : target;
+    const chunks = data instanceof Chunks ? data.all : [bytesOf(data, encoding)];
+    throwIfAborted(signal);
+    const descriptor = typeof target === 'number' ? target : await call('open', target, flag, mode);
     try {
-      for await (const chunk of chunks) await writeAll(call, descriptor, bytesOf(chunk, encoding));
+      for await (const chunk of chunks) await writeAll(call, descriptor, bytesOf(chunk, encoding), signal);
       if (flush) await call('fsync', descriptor);
     } finally {
       if (descriptor !== target) await call('close', descriptor);
@@ -138,32 +190,44 @@ function writingInSteps(call: NamedCall, name: string): AsyncCall {
   };
 }
 
-async function writeAll(call: NamedCall, descriptor: unknown, bytes: Buffer): Promise<void> {
-  const { bytesWritten } = (await call('write', descriptor, bytes)) as { readonly bytesWritten: number };
-  if (bytesWritten < bytes.length) await writeAll(call, descriptor, bytes.subarray(bytesWritten));
+async function writeAll(call: NamedCall, descriptor: unknown, bytes: Buffer, signal?: AbortSignal): Promise<void> {
+  throwIfAborted(signal);
+  const { bytesWritten } = (await call('write', descriptor, bytes.subarray(0, stepBytes))) as {
+    readonly bytesWritten: number;
+  };
+  if (bytesWritten < bytes.length) await writeAll(call, descriptor, bytes.subarray(bytesWritten), signal);
 }
 
-function withCallback(later: AsyncCall, name: string): Callback {
+/** `start` throws at once for invalid arguments. */
+function withCallback(name: string, start: AsyncCall): Callback {
   const resultsOf = (result: unknown): unknown[] =>
     name in transfers ? Object.values(result as object) : result === undefined ? [] : [result];
   const call: Callback = (...args) => {
-    const callback = (typeof args.at(-1) === 'function' ? args.pop() : () => {}) as Callback;
+    const index = args.findLastIndex((each) => typeof each === 'function');
+    const isOptional = name === 'close' && args[1] === undefined;
+    if (index < 1 && !isOptional) refuseCallback(name, args);
+    const [callback = throwIfFailed] = (index < 1 ? [] : args.splice(index)) as Callback[];
     // An error in the callback belongs to the program, not to this promise.
-    later(...args).then(
+    start(...args).then(
       (result) => process.nextTick(callback, null, ...resultsOf(result)),
       (error: unknown) => process.nextTick(callback, error),
     );
   };
-  return Object.assign(call, { [promisify.custom]: later });
+  return Object.assign(call, { [promisify.custom]: async (...args: unknown[]) => start(...args) });
+}
+
+function throwIfFailed(error: unknown): void {
+  if (error !== null) throw error;
 }
 
 /** The real streams take the functions that they call as an option. */
 function streamsOf(own: typeof fs): object {
   const withOwnCalls = (Stream: typeof fs.ReadStream | typeof fs.WriteStream): Callback => {
     const argumentsOf = ([path, given]: unknown[]): unknown[] => {
+      // Node.js throws its own error for anything else.
+      if (!/^(string|object|function|undefined)$/.test(typeof given)) return [path, given];
       const options: { fd?: unknown } = { fs: own, ...(optionsOf(given) as object) } as object;
-      if (options.fd instanceof FileHandle) options.fd = options.fd.fd;
-      return [path, options];
+      return [path, options.fd instanceof FileHandle ? { ...options, ...streamOptionsOf(options.fd) } : options];
     };
     return new Proxy(Stream as unknown as Callback, {
       apply: (real, self, args) => real.apply(self, argumentsOf(args)),

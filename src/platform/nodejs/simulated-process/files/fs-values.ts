@@ -1,7 +1,7 @@
 /** The arguments, results and errors of `node:fs`. */
 import fs, { type Dirent, type Stats } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { getSystemErrorMap, inspect } from 'node:util';
+import { getSystemErrorMap, inspect, types } from 'node:util';
 import { type Inode, linkCountOf } from '../../../../simulated-os/disk/inode.ts';
 import { errorNumber } from '../../sockets/socket-handles.ts';
 
@@ -30,13 +30,31 @@ export function optionsOf(given: unknown): FsOptions {
   return typeof given === 'string' ? { encoding: given as BufferEncoding } : ((given ?? {}) as FsOptions);
 }
 
-export function isPath(given: unknown): given is string | Buffer | URL {
-  return typeof given === 'string' || given instanceof URL || Buffer.isBuffer(given);
+/** Returns null for all that Node.js does not accept as a path. */
+export function validPath(given: unknown): string | null {
+  try {
+    const path =
+      typeof given === 'string'
+        ? given
+        : types.isUint8Array(given)
+          ? String(bytesOf(given))
+          : fileURLToPath(given as URL);
+    return path.includes('\0') ? null : path;
+  } catch {
+    return null;
+  }
 }
 
 export function pathOf(given: unknown): string {
-  if (!isPath(given)) throw invalidArgument('path', 'Buffer or URL', given);
-  return given instanceof URL ? fileURLToPath(given) : String(given);
+  const path = validPath(given);
+  if (path === null) throw invalidArgument('path', 'Buffer or URL', given);
+  return path;
+}
+
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  const error = new Error('The operation was aborted', { cause: signal.reason });
+  throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
 }
 
 export function bytesOf(data: unknown, encoding?: unknown): Buffer {
@@ -56,8 +74,14 @@ export function modeOf(mode: Mode): number {
   return (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777;
 }
 
+/** A negative number stands for the current time. */
+export function secondsOf(time: Time): number {
+  const seconds: number = Reflect.get(fs, '_toUnixTimestamp')(time);
+  return typeof time === 'number' && time < 0 ? Date.now() / 1_000 : seconds;
+}
+
 export function millisecondsOf(time: Time): number {
-  return typeof time === 'object' ? time.getTime() : Number(time) * 1_000;
+  return typeof time === 'object' ? time.getTime() : secondsOf(time) * 1_000;
 }
 
 /** Returns the part of a buffer and the position that `read` or `write` gets, as arguments or as options. */
@@ -111,6 +135,16 @@ export function statsOf(node: Inode, { bigint }: FsOptions): Stats {
   return Object.setPrototypeOf(stats, methods);
 }
 
+/** What `watchFile` reports for a file that does not exist. */
+export function absentStats(): Stats {
+  const stats = Object.create(fs.Stats.prototype);
+  for (const name of ['dev', 'mode', 'nlink', 'uid', 'gid', 'rdev', 'blksize', 'ino', 'size', 'blocks'])
+    stats[name] = 0;
+  for (const time of ['atime', 'mtime', 'ctime', 'birthtime'])
+    Object.assign(stats, { [`${time}Ms`]: 0, [time]: new Date(0) });
+  return stats;
+}
+
 export function entryOf(name: string | Buffer, { type }: Inode, parent: string): Dirent {
   return Reflect.construct(fs.Dirent, [name, entryTypes[type], parent]);
 }
@@ -123,7 +157,13 @@ export function fsError(code: string, syscall: string, paths: readonly string[])
   return Object.assign(new Error(message.trimEnd()), { errno, code, syscall }, path && { path }, dest && { dest });
 }
 
-function invalidArgument(name: string, types: string, given: unknown): TypeError {
-  const message = `The "${name}" argument must be of type string or an instance of ${types}. Received ${inspect(given)}`;
+/** The error of `rm` without `recursive`. */
+export function directoryError(path: string): Error {
+  const error = new Error(`Path is a directory: rm returned EISDIR (is a directory) ${path}`);
+  return Object.assign(error, { name: 'SystemError', code: 'ERR_FS_EISDIR', syscall: 'rm', path });
+}
+
+function invalidArgument(name: string, classes: string, given: unknown): TypeError {
+  const message = `The "${name}" argument must be of type string or an instance of ${classes}. Received ${inspect(given)}`;
   return Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
 }

@@ -14,7 +14,7 @@ export function threadPool(calls: SystemCalls, loop: EventLoop, random: Random):
         return calls.runOn(thread, run);
       } finally {
         if (thread.isBlocked) {
-          const release = loop.hold();
+          const release = loop.hold('FSReqCallback');
           await new Promise<void>((resolve) => thread.afterCalls(() => loop.post(resolve)));
           release();
         }

@@ -21,15 +21,28 @@ export abstract class Handle implements Receiver {
   protected bound: SocketEnds['local'] | undefined;
   readonly #context = new AsyncResource('SimulatedHandle');
   #release: (() => void) | undefined;
+  #hasRef = true;
 
   constructor(network: ProcessNetwork, socket = network.nextSocket()) {
     this.network = network;
     this.socket = socket;
     network.receivers.set(socket, this);
-    this.ref();
   }
 
   protected abstract take(event: SocketEvent): void;
+
+  /** Returns the name of the resource that keeps the event loop alive. As in libuv, an open handle alone does not. */
+  protected abstract activeResource(): string | null;
+
+  /** Must be called after each change of that. */
+  protected updateHold(): void {
+    const resource = this.isOpen ? this.activeResource() : null;
+    if (resource !== null) this.#release ??= this.network.access.hold(resource);
+    else {
+      this.#release?.();
+      this.#release = undefined;
+    }
+  }
 
   protected get isOpen(): boolean {
     return this.network.receivers.has(this.socket);
@@ -45,30 +58,32 @@ export abstract class Handle implements Receiver {
 
   receive(event: SocketEvent): void {
     this.#context.runInAsyncScope(this.take, this, event);
+    this.updateHold();
   }
 
   ref(): void {
-    if (this.isOpen) this.#release ??= this.network.access.hold();
+    this.#hasRef = true;
+    this.updateHold();
   }
 
   unref(): void {
-    this.#release?.();
-    this.#release = undefined;
+    this.#hasRef = false;
+    this.updateHold();
   }
 
   hasRef(): boolean {
-    return this.#release !== undefined;
+    return this.#hasRef;
   }
 
   getAsyncId(): number {
     return this.#context.asyncId();
   }
 
-  close(done?: () => void): void {
-    if (done !== undefined) setImmediate(done);
+  close(done = (): void => {}): void {
+    setImmediate(done);
     this.network.receivers.delete(this.socket);
     this.network.access.ports?.unbind(this.socket);
-    this.unref();
+    this.updateHold();
   }
 }
 
@@ -84,11 +99,17 @@ export class ListenHandle extends Handle {
   }
 
   listen(): number {
-    return this.bound === undefined ? this.bindTo(this.#request) : 0;
+    const error = this.bound === undefined ? this.bindTo(this.#request) : 0;
+    this.updateHold();
+    return error;
   }
 
   getsockname(out: object): number {
     return describe(out, this.bound);
+  }
+
+  protected activeResource(): string | null {
+    return this.hasRef() ? 'TCPServerWrap' : null;
   }
 
   protected take(event: SocketEvent): void {
@@ -118,6 +139,7 @@ export class StreamHandle extends Handle {
 
   connect(request: ConnectRequest, host: string, port: number): number {
     this.#connecting = request;
+    this.updateHold();
     this.network.access.send({ type: 'connect', socket: this.socket, to: { host, port }, alpn: this.alpn });
     return 0;
   }
@@ -129,7 +151,6 @@ export class StreamHandle extends Handle {
   readonly connect6 = this.connect;
   readonly bind6 = this.bind;
   readonly setNoDelay = succeed;
-  readonly readStop = succeed;
 
   setKeepAlive(isOn: boolean, idleSeconds = 0): number {
     this.#idleMs = isOn ? idleSeconds * 1_000 || this.#idleMs || keepAliveDefaultMs : 0;
@@ -139,6 +160,12 @@ export class StreamHandle extends Handle {
 
   readStart(): number {
     if (this.#unread.length > 0) setImmediate(() => this.#read());
+    this.updateHold();
+    return 0;
+  }
+
+  readStop(): number {
+    this.updateHold();
     return 0;
   }
 
@@ -149,6 +176,7 @@ export class StreamHandle extends Handle {
     this.bytesWritten += bytes.length;
     this.#unsent = { bytes, done };
     this.#flush();
+    this.updateHold();
   }
 
   /** 1 tells Node.js that the call is complete. */
@@ -180,6 +208,11 @@ export class StreamHandle extends Handle {
 
   abandon(): void {
     this.#hangUp();
+  }
+
+  protected activeResource(): string | null {
+    const isReading = this.hasRef() && this.reading && !this.#hasReadEnd;
+    return isReading || this.#connecting !== undefined || this.#unsent !== undefined ? 'TCPSocketWrap' : null;
   }
 
   protected take(event: SocketEvent): void {
@@ -242,6 +275,7 @@ export class StreamHandle extends Handle {
       owner.push(null);
       owner.read(0);
     }
+    this.updateHold();
   }
 
   #push(owner: InternalSocket, bytes: Uint8Array): void {

@@ -1,12 +1,13 @@
 /** The few places where the real `node:http` and `node:http2` read the real clock, or share state among processes. */
 import http from 'node:http';
-import http2, { type Http2Server, type ServerHttp2Stream } from 'node:http2';
+import http2, { type Http2Server } from 'node:http2';
 import https from 'node:https';
 import type { Server } from 'node:net';
 import { connectionsOf, type HttpParser, httpAgentModule, parserPool, requireInternals } from '../../internals.ts';
 import { type Restore, replace } from '../../patch.ts';
 import { currentSimulation, unscoped } from '../../scopes/scope.ts';
 import { route } from '../../scopes/scoped-patch.ts';
+import { adaptReplies } from './http2-replies.ts';
 import type { NativeObjects } from './native-objects.ts';
 import type { ProcessNetwork } from './process-network.ts';
 import { onNetwork } from './sockets.ts';
@@ -25,7 +26,9 @@ export function simulateHttp(): readonly Restore[] {
     // A server need not listen itself: another one can pass connections to it.
     ...['createServer', 'createSecureServer'].map((name) =>
       onNetwork(http2, name, (_network, _args, real) =>
-        (real() as Http2Server).prependListener('session', (session) => session.prependListener('stream', dateReplies)),
+        (real() as Http2Server).prependListener('session', (session) =>
+          session.prependListener('stream', adaptReplies),
+        ),
       ),
     ),
     separateGlobalAgent(http, httpAgentModule()),
@@ -38,19 +41,23 @@ export function simulateHttp(): readonly Restore[] {
       Object.assign(args[0] as object, { agent: own });
       return own.addRequest(...args);
     }),
-    onNetwork<http.OutgoingMessage & { _header: string }>(
-      http.OutgoingMessage.prototype,
-      '_storeHeader',
-      (_, _args, real, message) => {
-        const { sendDate } = message;
-        message.sendDate = false;
-        real();
-        message.sendDate = sendDate;
-        if (sendDate && !/\r\ndate:/i.test(message._header))
-          message._header = `${message._header.slice(0, -2)}Date: ${new Date().toUTCString()}\r\n\r\n`;
-      },
-    ),
+    onNetwork(http.OutgoingMessage.prototype, '_storeHeader', storeHeader),
   ];
+}
+
+/** Node.js keeps the real date for all its servers, with a timer that must stay real. */
+function storeHeader(
+  _: ProcessNetwork,
+  [, headers]: unknown[],
+  real: () => unknown,
+  message: { _header: string },
+): void {
+  const names = Array.isArray(headers)
+    ? headers.flatMap((each, index) => (Array.isArray(headers[0]) ? each[0] : index % 2 === 0 ? each : []))
+    : Object.keys(headers ?? {});
+  unscoped(real);
+  if (!names.some((name) => /^date$/i.test(name)))
+    message._header = message._header.replace(/(?<=\r\nDate: ).*/, () => new Date().toUTCString());
 }
 
 /** Each process reads and assigns its own `globalAgent`. Node.js keeps that of `module` in `holder`. */
@@ -113,17 +120,4 @@ function expireInVirtualTime(server: Server): void {
       const limitMs = parser.incoming?.complete === false ? requestMs : headersMs || requestMs;
       return limitMs > 0 && ageMs(parser) >= limitMs;
     });
-}
-
-function dateReplies(stream: ServerHttp2Stream): void {
-  const respond = stream.respond.bind(stream);
-  stream.respond = (
-    headers = {},
-    options: { readonly sendDate?: boolean; readonly endStream?: boolean } = {},
-  ): void => {
-    const isDated =
-      options.sendDate === false || Array.isArray(headers) || Object.keys(headers).some((name) => /^date$/i.test(name));
-    const dated = isDated ? headers : { ...headers, date: new Date().toUTCString() };
-    respond(dated as never, { ...options, sendDate: false } as never);
-  };
 }

@@ -12,7 +12,7 @@ import { NativeTimers } from './native-timers.ts';
 export interface NetworkAccess {
   readonly send: (command: SocketCommand) => void;
   /** Keeps the event loop alive until the result is called. */
-  readonly hold: () => () => void;
+  readonly hold: (resource: string) => () => void;
   readonly names: (network: ProcessNetwork) => PodNames;
   /** Absent for a client, which cannot listen. */
   readonly ports?: {

@@ -14,7 +14,8 @@ import {
 import type { Restore } from '../../patch.ts';
 import { patch } from '../../scopes/scoped-patch.ts';
 import { notSimulated } from '../not-simulated.ts';
-import { ListenHandle, StreamHandle } from './handles.ts';
+import { ListenHandle, StreamHandle, systemError } from './handles.ts';
+import { adaptWrapper } from './http2-wrapper.ts';
 import type { ProcessNetwork } from './process-network.ts';
 
 interface Chunk {
@@ -43,6 +44,11 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
       if (!(socket._handle instanceof StreamHandle)) return real();
       return socket.connecting ? socket.once('connect', () => socket._reset()) : socket._reset();
     }),
+    // A session of HTTP/2 calls this before it looks at its socket.
+    onNetwork<InternalSocket>(sockets, 'setNoDelay', (_, _args, real, socket) => {
+      adaptWrapper(socket);
+      return real();
+    }),
     onNetwork(sockets, 'setTimeout', ({ timers }, _, real) => {
       timers.isExpected = true;
       try {
@@ -54,7 +60,9 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
     onNetwork<net.Server>(net.Server.prototype, '_listen2', (network, args, real, server) => {
       // Without a host, Node.js listens at all addresses of both families.
       if (!args[0] && args[2] !== -1) args.splice(0, 3, '::', args[1], 6);
-      const [host, port, family, , , flags] = args;
+      const [host, port, family, , fd, flags] = args;
+      // A container inherits no sockets.
+      if (typeof fd === 'number') return process.nextTick(() => server.emit('error', systemError('listen', 'EINVAL')));
       if (family === -1) throw notSimulated('Unix sockets', 'listen at a port');
       if (network.access.ports === undefined) throw notSimulated('a server of its test', 'run that server in a pod');
       if (!adaptedServers.has(server)) {
@@ -82,12 +90,7 @@ function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, 
     return Object.assign(new StreamHandle(network), { alpn, onreadOption });
   });
   Object.defineProperty(socket, '_writeGeneric', { value: writeInAnyScope, configurable: true, writable: true });
-  try {
-    return real();
-  } catch (error) {
-    (handle as StreamHandle).unref();
-    throw error;
-  }
+  return real();
 }
 
 /** A client can write from a callback of the real world, or after its run, when the patches are gone. */

@@ -1,0 +1,2 @@
+globalThis.hasAwaited = true;
+export default await Promise.resolve('awaited');
