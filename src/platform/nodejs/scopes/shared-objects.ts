@@ -1,7 +1,8 @@
 /**
  * Keeps what a container changes in a class or a prototype from outliving it. Those objects cannot be copied, because
  * Node.js creates their instances. So they are compared before and after the code that is likely to change them: the
- * loading of a file, and code that has just taken a class from a built-in module. Later changes are undone after the run.
+ * loading of a file, and code that has just taken a class from a built-in module. Later changes are undone after
+ * the run.
  */
 import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
@@ -73,7 +74,7 @@ const restores: Restore[] = [];
 /** By the getter that serves them. */
 const overridesOf = new WeakMap<object, Overrides>();
 const taken = new WeakMap<SimulatedProcess, Set<object>>();
-/** The members of each object when this run first saw it. Some classes belong to one container, and must end with it. */
+/** The members of each object when this run first saw it. A class of one container must end with it. */
 const atFirst = new WeakMap<object, Members>();
 const seen: WeakRef<object>[] = [];
 /** The code that the containers of this run have loaded. */

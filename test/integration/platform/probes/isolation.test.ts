@@ -180,7 +180,8 @@ test('the umask of a pod applies to its own files only', async () => {
     const former = process.umask('077');
     fs.mkdirSync('/tmp/folder');
     fs.writeFileSync('/tmp/file', '');
-    console.log([former, fs.statSync('/tmp/folder').mode, fs.statSync('/tmp/file').mode].map((mode) => (mode & 0o777).toString(8)).join());`;
+    const modes = [former, fs.statSync('/tmp/folder').mode, fs.statSync('/tmp/file').mode];
+    console.log(modes.map((mode) => (mode & 0o777).toString(8)).join());`;
   expect(await logsOf(program, program)).toEqual(['22,700,600', '22,700,600']);
 });
 
