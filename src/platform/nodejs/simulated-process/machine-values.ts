@@ -46,8 +46,7 @@ export const processValues = {
 
 /** Returns `process.report`. Packages read it to tell glibc from musl. */
 export function diagnosticReport(): object {
-  const { version: nodejsVersion, arch, platform } = process;
-  const header = { nodejsVersion, arch, platform, ...(platform === 'linux' && { glibcVersionRuntime: '2.36' }) };
+  const header = { nodejsVersion: process.version, glibcVersionRuntime: '2.36' };
   return {
     getReport: () => ({ header: { ...header }, libuv: [], workers: [], sharedObjects: [] }),
     ...refusals(['writeReport'], 'diagnostic reports'),
