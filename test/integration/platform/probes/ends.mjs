@@ -1,6 +1,5 @@
 /** Each is a whole process, of which the exit code and the output count. */
 import { createSocket } from 'node:dgram';
-import http2 from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { host, listening } from './tools.mjs';
 
@@ -36,11 +35,6 @@ export default {
     const server = createServer((peer) => server.close() && peer.end('unread'));
     connect({ host, port: await listening(server) }).end('unread');
     createSocket('udp4');
-    sayExit();
-  },
-  async 'session of HTTP/2 without a reference'() {
-    const server = http2.createServer().on('session', (session) => session.unref());
-    const session = http2.connect(`http://${host}:${await listening(server.unref())}`, () => session.unref());
     sayExit();
   },
   'timer without a reference in beforeExit': () =>

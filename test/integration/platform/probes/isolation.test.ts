@@ -189,3 +189,11 @@ test('a pod that deletes a timer function leaves that of others alone', async ()
   const logs = await logsOf('delete globalThis.setImmediate;', "setImmediate(console.log, 'called');");
   expect(logs).toEqual(['', 'called']);
 });
+
+test('sessions of HTTP/2 without a reference let a pod end', async () => {
+  const program = `const http2 = require('node:http2');
+    const server = http2.createServer().on('session', (session) => session.unref());
+    server.unref().listen(80, () => http2.connect('http://127.0.0.1', (session) => session.unref()));
+    process.on('exit', (code) => console.log('exit', code));`;
+  expect(await logsOf(program)).toEqual(['exit 0']);
+});
