@@ -154,7 +154,7 @@ test('late changes of shared objects end with the run, and those of the test sta
     true,
   ]);
   expect([http.STATUS_CODES[200], inspect.defaultOptions.depth]).toEqual(['OK', 2]);
-  expect(ReadStream.prototype).toHaveProperty('open', open);
+  expect(Reflect.get(ReadStream.prototype, 'open')).toBe(open);
 });
 
 test('a pod has its own broadcast channels and error capture, and cannot set flags or name servers', async () => {
