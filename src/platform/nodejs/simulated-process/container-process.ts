@@ -152,7 +152,7 @@ export class ContainerProcess {
   #loadOwn(load: () => Promise<OwnProgram>): void {
     const loaded = unscoped(load);
     const modules = { fs: this.#process.builtIn('node:fs'), process: this.#process.builtIn('node:process') };
-    this.loop.hold();
+    this.loop.hold('Promise');
     deliverAfter(this.loop.simulated, loaded, () => {
       loaded
         .then(async (program) => process.exit(await program(modules as Parameters<OwnProgram>[0])))
