@@ -9,12 +9,13 @@ const roles = {
   api() {
     const idle = new Set();
     let freeSlots = 4;
+    const isExhausted = () => freeSlots === 0;
     function connection() {
       for (const socket of idle) if (idle.delete(socket) && !socket.destroyed) return socket;
       return net.connect(5432, 'db').on('error', () => {});
     }
     async function query(text) {
-      for (let waitedMs = 0; freeSlots === 0; waitedMs += 100) {
+      for (let waitedMs = 0; isExhausted(); waitedMs += 100) {
         if (waitedMs >= 5000) throw new Error('the pool is exhausted');
         await sleep(100);
       }

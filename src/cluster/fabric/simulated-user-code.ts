@@ -8,9 +8,9 @@ import type { SimulatedPods } from '../../kubernetes/ports/simulated-pods.ts';
 import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
+import { TimeoutLog } from '../../runtime/host/timeout-log.ts';
 import type { ActorScopes, Leak, ScopeSimulation, TimerWatch } from '../../runtime/ports/actor-scopes.ts';
 import type { ModulesArgs, ModulesEvent } from '../../runtime/ports/modules-port.ts';
-import { TimeoutLog } from '../../runtime/sim/timeout-log.ts';
 import type { OpenServices } from '../../runtime/spawned/services.ts';
 import { spawnedRole } from '../../runtime/spawned/spawned-role.ts';
 

@@ -1,7 +1,7 @@
 /**
  * A rule repeats one fault at many requests of one kind: a fault of the sender, a fault of the message, or both. The
- * search first holds each kind, and tries each short fault at all kinds in one run. It then sweeps each combination, and
- * mixes them. What senders and receivers are is up to the `RequestKind`.
+ * search first holds each kind, and tries each short fault at all kinds in one run. It then sweeps each combination,
+ * and mixes them. What senders and receivers are is up to the `RequestKind`.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -71,7 +71,10 @@ const ruleFaults = {
 
 type RuleFault = keyof typeof ruleFaults;
 
-/** The faults that one run can try at all kinds. The others hold up a sender for so long that it never gets to the next. */
+/**
+ * The faults that one run can try at all kinds. The others hold up a sender for so long that it never gets to the
+ * next.
+ */
 const surveyed: readonly RuleFault[] = ['restartReceiver', 'kill', 'reset'];
 
 interface Rule {
@@ -136,7 +139,10 @@ export class Rules {
     }
   }
 
-  /** Returns the next single fault at a few requests of each kind, one kind after another. Null once all have had a run. */
+  /**
+   * Returns the next single fault at a few requests of each kind, one kind after another. Null once all have had a
+   * run.
+   */
   survey(length: RunLength): Draft | null {
     const random = this.#random;
     // The tactics already aim these faults at the requests of actors and clients of the cluster.

@@ -126,8 +126,8 @@ function drawFaults(
 
 /** Only an outage gains from a long duration. A test that cannot lose pods must not lose them to an eviction either. */
 function mayLast(faults: ReturnType<Incident>, forMs: number, { services, excluded }: IncidentSources): boolean {
-  const targets = faults.flatMap((fault) => Object.values(fault).flat());
-  const evicts = forMs > unevictedMs && services.pods.some(({ node }) => targets.includes(node));
+  const targets = new Set(faults.flatMap((fault) => Object.values(fault).flat()));
+  const evicts = forMs > unevictedMs && services.pods.some(({ node }) => targets.has(node));
   return (
     faults.some((fault) => outageMsOf(fault as FaultStep, forMs) === forMs) &&
     !(evicts && excluded.includes('deletePods'))

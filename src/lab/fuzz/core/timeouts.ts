@@ -2,7 +2,7 @@
 import { parseDurationMs } from '../../../base/duration.ts';
 import type { Random } from '../../../base/random.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
-import type { SeenTimeouts } from '../../../runtime/sim/timeout-log.ts';
+import type { SeenTimeouts } from '../../../runtime/host/timeout-log.ts';
 
 /** A longer fault would cost more than several usual runs. */
 export const outlastedMaxMs = 60_000;
@@ -33,7 +33,10 @@ export class Timeouts {
     return distinct;
   }
 
-  /** Returns the duration of a fault that outlasts all timeouts of the program, or any one, up to `maxMs`. Null if none is known. */
+  /**
+   * Returns the duration of a fault that outlasts all timeouts of the program, or any one, up to `maxMs`. Null if none
+   * is known.
+   */
   outlasting(which: 'program' | 'any', maxMs: number, random: Random): number | null {
     const all = which === 'any' ? this.between(0, maxMs) : [...this.#ofProgramMs].filter((each) => each <= maxMs);
     if (all.length === 0) return null;

@@ -20,7 +20,10 @@ import { TacticAims } from './tactic-aims.ts';
 import { outageMsOf, outlastedMaxMs, Timeouts } from './timeouts.ts';
 import type { Setup } from './workload-generator.ts';
 
-/** The turn `inner` goes to the next one of the other rows, if a test of pods also has actors or clients of the cluster. */
+/**
+ * The turn `inner` goes to the next one of the other rows, if a test of pods also has actors or clients of the
+ * cluster.
+ */
 const turns = {
   talking: [
     'tactic', 'rounds', 'sweep', 'rounds', 'tactic', 'sweep', 'rounds', 'random',

@@ -8,7 +8,8 @@ const seedsMax = 20;
 
 test.for(userBugNames())('%s', async (name) => {
   const { buggy, fixed, faults, symptom, seconds, seed: first } = await loadUserBug(name);
-  const run = (module: string, seed: number) => stress({ module, faults, ...(seconds && { seconds }), simulated: { seed } });
+  const run = (module: string, seed: number) =>
+    stress({ module, faults, ...(seconds && { seconds }), simulated: { seed } });
   const showsBug = ({ outcome, text }): boolean => outcome === 'violated' && symptom.test(text);
   let seed = first;
   while (!showsBug(await run(buggy, seed))) {

@@ -137,7 +137,10 @@ function beforeFirstFault({ events }: RunRecord, traffic: readonly RunMessage[])
   return exit === undefined ? (event?.after ?? 0) : Math.min(exit.number - 1, event?.after ?? Infinity);
 }
 
-/** Returns the last request or file operation before each fault, if it is so close that the fault may have waited for it. */
+/**
+ * Returns the last request or file operation before each fault, if it is so close that the fault may have waited for
+ * it.
+ */
 function triggersIn({ events }: RunRecord, all: readonly Exchange[]): readonly Exchange[] {
   const calls = all.filter(
     ([{ traffic, type }]) => traffic === 'request' || traffic === 'bytes' || fileChanges.has(type),

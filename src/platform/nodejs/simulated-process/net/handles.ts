@@ -313,7 +313,7 @@ export function systemError(syscall: string, code: string): Error {
   return Object.assign(new Error(`${syscall} ${code}`), { errno: errorNumber(code), code, syscall });
 }
 
-export function succeed(): number {
+function succeed(): number {
   return 0;
 }
 
