@@ -20,6 +20,7 @@ type Exchange = readonly [RunMessage, RunMessage?];
 const shownMax = { named: 8, triggers: 4, disturbed: 5, processes: 8, losses: 6, logs: 6, changes: 8 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
+const stackFrame = /:\d+:\d+$/;
 /** A fault at a request begins this soon after it, also if it waits for the reply or looks up its pods. */
 const triggerWithinMs = 15;
 const processEvents: ReadonlySet<string> = new Set(['starts', 'gets', 'exits']);
@@ -74,7 +75,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     ...nearest(
       all.filter(([{ type }]) => losses.has(type)),
       shownMax.losses,
-    ),
+    ).flatMap((loss) => [loss, ...lostChanges(loss[0], all)]),
     ...nearest(
       bounds(([{ type }]) => type === 'logs'),
       shownMax.logs,
@@ -156,6 +157,15 @@ function triggersIn({ events }: RunRecord, all: readonly Exchange[]): readonly E
     });
 }
 
+/** Returns the last calls that have changed the file of a loss, because they show which sync is missing. */
+function lostChanges({ number, from, parts }: RunMessage, all: readonly Exchange[]): readonly Exchange[] {
+  const path = /\/[^\s,]+/.exec(parts[0]?.text ?? '')?.[0] ?? '';
+  const isOfFile = (call: RunMessage): boolean => call.parts[0]?.text.split(' ').includes(path) === true;
+  return all
+    .filter(([call]) => call.number < number && call.from === from && fileChanges.has(call.type) && isOfFile(call))
+    .slice(-2);
+}
+
 /** Returns the exchanges with the rarest words of the violation. Of those that repeat, two are enough. */
 function namedIn(
   all: readonly Exchange[],
@@ -170,7 +180,7 @@ function namedIn(
   };
   const groups = termsOf(violation, (term) => about(term).length > 0)
     .map((term) => ({ term, found: about(term) }))
-    .filter(({ term, found }) => vaguenessOf(term) === 0 && found.length < commonFrom)
+    .filter(({ term, found }) => vaguenessOf(term) === 0 && !stackFrame.test(term) && found.length < commonFrom)
     .sort((one, other) => one.found.length - other.found.length);
   const named = [...new Set(groups.slice(0, 2).flatMap(({ found }) => found))].slice(0, shownMax.named);
   return { named, term: groups[0]?.term };
