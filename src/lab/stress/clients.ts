@@ -33,9 +33,12 @@ export async function runClient(
   cluster: Cluster,
   operate: () => Promise<{ readonly type: OutcomeKind }>,
   { endMs, rate }: Pace,
-  { client, clients, arrivals }: ClientPlace,
+  place: ClientPlace,
 ): Promise<void> {
+  const { client, clients } = place;
   const everyMs = rate === null ? 0 : (clients * 1_000) / rate;
+  // The only operation of a client must not fall behind the end of the run.
+  const arrivals = everyMs < endMs() - cluster.nowMs() ? place.arrivals : undefined;
   let phase = arrivals?.fraction() ?? 0;
   let nextMs = cluster.nowMs() + (arrivals === undefined ? (everyMs * client) / clients : everyMs * phase);
   for (;;) {

@@ -198,5 +198,6 @@ test('the trace names a lost file, and says if ext4 would have kept it', async (
   const steps = [{ when: 'any pod sends rename /data/next to /data/state', at: '20ms', kill: 'node-0', for: '1s' }];
   let trace: string | null = null;
   for (let seed = 1; trace === null && seed <= 40; seed += 1) trace = await traceOf(module, steps, seed);
+  expect(trace).toMatch(/writes \/data\/next.*renames \/data\/next.*loses/s);
   expect(trace).toMatch(/loses \(not on ext4\) the write to \/data\/next.*needs a weaker file system than ext4/s);
 });
