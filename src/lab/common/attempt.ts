@@ -58,9 +58,18 @@ function statusOfClientNode(error: unknown): Pick<Status, 'code' | 'message'> | 
 export async function attempt<T>(run: () => Promise<T>): Promise<Attempt<T>> {
   try {
     return { type: 'done', value: await run() };
-  } catch (error) {
+  } catch (thrown) {
+    const error = decisiveError(thrown);
     return { type: kindOf(error), error: asError(error) };
   }
+}
+
+/** If a block with `using` fails and so does its disposal, the block's error counts, unless only the other is a bug. */
+function decisiveError(thrown: unknown): unknown {
+  if (!(thrown instanceof Error && thrown.name === 'SuppressedError' && 'suppressed' in thrown && 'error' in thrown))
+    return thrown;
+  const ofBlock = decisiveError(thrown.suppressed);
+  return kindOf(ofBlock) !== 'failed' && kindOf(thrown.error) === 'failed' ? thrown.error : ofBlock;
 }
 
 /** User code can throw any value, even one that `String` refuses. */

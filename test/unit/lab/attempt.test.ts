@@ -1,0 +1,18 @@
+/** How the lab judges the error of an operation. */
+import { expect, test } from 'vitest';
+import { attempt } from '../../../src/lab/common/attempt.ts';
+
+const reset = Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET', syscall: 'read' });
+const bug = new Error('a bug');
+
+test.each([
+  [reset, reset, { type: 'unclear', error: reset }],
+  [bug, reset, { type: 'failed', error: bug }],
+  [reset, bug, { type: 'failed', error: bug }],
+])('a block that throws %s, and whose disposal throws %s', async (ofBlock, ofDisposal, outcome) => {
+  const run = async () => {
+    await using _lock = { [Symbol.asyncDispose]: () => Promise.reject(ofDisposal) };
+    throw ofBlock;
+  };
+  expect(await attempt(run)).toEqual(outcome);
+});
