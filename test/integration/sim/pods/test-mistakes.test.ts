@@ -83,8 +83,8 @@ test('a request without a timeout waits for a node that has lost power, and the 
   const ask = (options: object) => async () =>
     (await once(get('http://web', { agent: false, ...options }), 'response'))[0].resume();
   const workloads = [
-    { name: 'patient', rate: 2, run: ask({}) },
-    { name: 'advised', rate: 2, run: () => ask({ signal: AbortSignal.timeout(1_000) })() },
+    { name: 'patient', run: ask({}) },
+    { name: 'advised', run: () => ask({ signal: AbortSignal.timeout(1_000) })() },
   ];
   const verdict = await run({ faults, workloads }, server('return setTimeout(() => response.end(), 200)'));
   expect(verdict.text).toMatch(/UNKNOWN +patient: its clients end\n.*give each request a timeout/);
