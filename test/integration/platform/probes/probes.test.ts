@@ -35,7 +35,13 @@ async function inPod(cluster: Cluster, name: string, [file, ...args]: readonly s
     env: [{ name: 'FOLDER', value: '/data' }],
     volumeMounts: [{ name: 'data', mountPath: '/data' }],
   };
-  const spec = { restartPolicy: 'Never', containers: [container], volumes: [{ name: 'data', emptyDir: {} }] };
+  // The judge is not PID 1, which would ignore a signal without a handler.
+  const spec = {
+    restartPolicy: 'Never',
+    shareProcessNamespace: true,
+    containers: [container],
+    volumes: [{ name: 'data', emptyDir: {} }],
+  };
   await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
   const pod = await cluster
     .waitFor(`pod/${name}`, ({ status }) => /Succeeded|Failed/.test(status.phase))
@@ -65,6 +71,7 @@ test.each(programs.map((program) => [program]))('%j does the same in a simulated
   onTestFinished(() => warn.mockRestore());
   const expected = await onNode(program);
   expect(JSON.stringify(expected)).not.toContain('FAILED');
+  if (groups.includes(program)) expect(expected).toMatchObject({ exitCode: 0 });
   const { hash, ...simulated } = await inSimulation(program);
   expect(simulated).toEqual(expected);
   expect((await inSimulation(program)).hash).toBe(hash);
