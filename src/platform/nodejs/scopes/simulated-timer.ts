@@ -31,7 +31,7 @@ export function simulatedTimers(owner: TimerOwner): StartTimer {
 export class SimulatedTimer implements Timer {
   readonly #owner: TimerOwner;
   readonly #run: () => unknown;
-  readonly #delayMs: number;
+  #delayMs: number;
   readonly #repeats: boolean;
   /** Cancels the current delay. Null if there is none. */
   #cancel: (() => void) | null = null;
@@ -60,13 +60,22 @@ export class SimulatedTimer implements Timer {
     this.refresh();
   }
 
-  /** Packages read these two, because Node.js has no public names for them. */
+  /** Packages use these two, because Node.js has no public names for them. */
   get _destroyed(): boolean {
     return this.#cancel === null;
   }
 
+  set _destroyed(isDestroyed: boolean) {
+    if (isDestroyed) this.close();
+  }
+
   get _idleTimeout(): number {
     return this.#isCleared ? -1 : this.#delayMs;
+  }
+
+  set _idleTimeout(delayMs: number) {
+    if (delayMs < 0) this.close();
+    else this.#delayMs = delayMs;
   }
 
   /** Begins the delay again, also after the timer has fired. */

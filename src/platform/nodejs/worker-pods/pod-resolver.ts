@@ -56,8 +56,9 @@ function leadLookups(names: PodNames): void {
 
 /** Does what `dns.lookup` does. The `real` function reports invalid arguments and handles addresses. */
 export function lookUp(names: PodNames, [hostname, ...rest]: unknown[], real: () => unknown): unknown {
-  const callback = rest.at(-1) as Callback;
-  const asked = askedFor(hostname, rest.length > 1 ? rest[0] : undefined);
+  const hasOptions = typeof rest[0] !== 'function';
+  const callback = rest[Number(hasOptions)] as Callback;
+  const asked = askedFor(hostname, hasOptions ? rest[0] : undefined);
   if (asked === null || typeof callback !== 'function') return real();
   names.find(asked.name, asked.family).then(
     (found) => {

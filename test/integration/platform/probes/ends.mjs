@@ -1,5 +1,7 @@
 /** Each is a whole process, of which the exit code and the output count. */
+
 import { createSocket } from 'node:dgram';
+import { rm } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { host, listening } from './tools.mjs';
 
@@ -30,6 +32,10 @@ export default {
     void process.on('exit', fail).on('uncaughtException', ({ message }) => console.log(message)),
   'error in an exit listener after an exception': () => void setTimeout(fail, 1, sayExit().on('exit', fail)),
   'endless await': () => new Promise(() => {}),
+  'rm without a callback': () =>
+    void sayExit()
+      .on('uncaughtException', ({ name }) => console.log(name))
+      .nextTick(rm, `${process.env.FOLDER}/absent`, { recursive: true, force: true }),
   'fatal signal': () => void setTimeout(fail, 60_000, sayExit().kill(process.pid, 'SIGTERM')),
   async 'sockets that do not read'() {
     const server = createServer((peer) => server.close() && peer.end('unread'));

@@ -38,6 +38,8 @@ export default {
     const [error] = await once(connect({ host: 'both.invalid', port: 1, lookup }), 'error');
     return [client.remoteFamily, error.name, error.errors.length];
   },
+  'lookup with an unused argument': () =>
+    new Promise((resolve) => dns.lookup('localhost', (error) => resolve(error), undefined)),
   async encodings() {
     const { client, peer } = await pair();
     client.cork();

@@ -34,6 +34,8 @@ export function checkArguments(name: string, args: readonly unknown[]): void {
 
 /** Throws what a call would throw whose last argument should be a callback, but is not. */
 export function refuseCallback(name: string, args: readonly unknown[]): void {
+  // The real `rm` does not check its callback, and would call it outside of the pod.
+  if (name === 'rm') return refuseCallback('unlink', args.slice(0, 1));
   const harmless = withoutOperands(name, args);
   dryRun(
     name,

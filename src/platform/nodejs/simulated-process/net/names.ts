@@ -81,7 +81,8 @@ export function dnsModule(network: ProcessNetwork): { readonly promises: object 
     return { ...real, ...resolverOf(network, shared, style), Resolver };
   };
   const lookup = new Proxy(realLookup, {
-    apply(real, _, args) {
+    apply(real, _, given) {
+      const args = given.slice(0, typeof given[1] === 'function' ? 2 : 3);
       // Node.js checks the options, and needs no query for an address.
       if (args.length > 2) unscoped(() => real('127.0.0.1', args[1], () => {}));
       return lookUp(network.names, args, () => Reflect.apply(real, dns, args));
