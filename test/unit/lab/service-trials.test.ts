@@ -42,6 +42,13 @@ test('a request is first held beyond the timeouts of the program, in a run that 
   expect(options.seconds * 1_000).toBeGreaterThan(msOf(steps[0].by));
 });
 
+test('each pod is paused beyond a long timeout, without another fault', () => {
+  const alone = trialsOf({}, withRequest)
+    .slice(0, 10)
+    .flatMap(({ steps }) => (steps.length === 1 ? steps : []));
+  expect(msOf(alone.find(({ pause }) => pause === 'pod/app').for)).toBeGreaterThan(15_000);
+});
+
 test('a test that has chosen its length keeps it', () => {
   expect(new Set(trialsOf({ seconds: 5 }, withRequest).map(({ options }) => options.seconds))).toEqual(new Set([5]));
 });

@@ -55,6 +55,9 @@ const secondsOfPods = 8;
 const secondsMax = 60;
 /** A service can also compare clocks, and `fetch` does. The search assumes such a timeout. */
 const unseenTimeoutMs = 30_000;
+/** The long pauses begin after this many cheaper runs, and reach this many pods. */
+const pausesAfter = 4;
+const longPausesMax = 8;
 const seedMax = 2 ** 31;
 
 export class TrialScheduler implements FuzzGenerator {
@@ -75,6 +78,7 @@ export class TrialScheduler implements FuzzGenerator {
   /** True until such a run has shown whether a test with sockets has any. */
   #awaitsQuiet: boolean;
   #peers: readonly (readonly string[])[] = [];
+  #longPauses = 0;
   #doActorsTalk = false;
   #hasSenders = false;
   #needsAllLayers = false;
@@ -107,7 +111,7 @@ export class TrialScheduler implements FuzzGenerator {
   }
 
   next(): Trial {
-    const own = this.#trialOf(this.#nextTurn());
+    const own = this.#longPause() ?? this.#trialOf(this.#nextTurn());
     const drawn = own === null ? this.#others.next() : withNeededLayers(own, { needsAllLayers: this.#needsAllLayers });
     const steps = this.#peers.length > 0 ? drawn.steps.map(sparingActors) : drawn.steps;
     const nodes = this.#quiet?.services.pods.map(({ node }) => node);
@@ -153,6 +157,20 @@ export class TrialScheduler implements FuzzGenerator {
     const count = this.#counts.get(name) ?? 0;
     this.#counts.set(name, count + 1);
     return count;
+  }
+
+  /** If the program has a timeout that no usual run reaches, each pod in turn is paused beyond it. */
+  #longPause(): Trial | null {
+    const { usualMs, outlastedMs } = this.#length();
+    const pod = this.#quiet?.services.pods.slice(0, longPausesMax)[this.#longPauses];
+    const isDue = (this.#counts.get('pods') ?? 0) >= pausesAfter + 2 * this.#longPauses;
+    if (pod === undefined || !isDue || !this.#timeouts.isOfProgramBetween(usualMs, outlastedMs)) return null;
+    const forMs = this.#timeouts.outlasting('program', outlastedMs, this.#random.copy());
+    this.#longPauses += 1;
+    return this.#complete({
+      seed: this.#quiet?.seed,
+      steps: [{ at: `${usualMs / 4}ms`, pause: pod.name, for: `${forMs}ms` }],
+    });
   }
 
   #nextTurn(): Turn {
