@@ -26,7 +26,9 @@ export const leaseFence = (hasBug) => ({
 export default leaseFence(true);
 
 export const seed = 1;
-export const seconds = 12;
-export const faults = { steps: [{ when: 'pod/worker-0 sends POST /write', delay: 'that request', by: '7s' }] };
+export const seconds = 36;
+export const faults = {
+  steps: [{ when: 'any pod sends POST /read', skip: 2, at: '20ms', pause: 'that member', for: '17s' }],
+};
 export const symptom = /was acknowledged and is lost/;
 export const cause = [/POST \/write[^]*POST \/write/];

@@ -108,8 +108,8 @@ export default paxos(true);
 export const seed = 1;
 export const faults = {
   steps: [
-    { when: 'actor proposer-0 sends ask prepare', pause: 'actor proposer-0', for: '400ms' },
-    { when: 'actor proposer-1 sends ask prepare', skip: 3, pause: 'actor proposer-1', for: '500ms' },
+    { when: 'actor proposer-0 sends ask prepare', pause: 'actor proposer-0', for: '500ms' },
+    { when: 'actor proposer-1 sends ask prepare', pause: 'actor proposer-1', for: '500ms' },
     { at: '400ms', kill: acceptors.map((name) => `actor ${name}`), for: '20ms' },
   ],
 };
