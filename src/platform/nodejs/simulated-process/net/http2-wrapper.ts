@@ -14,11 +14,12 @@ const preface = { firstByte: 'P'.charCodeAt(0), bytes: 24 };
 const header = { lengthBytes: 3, bytes: 9 };
 
 /** Does nothing for any other socket. */
-export function adaptWrapper(wrapper: InternalSocket): void {
+export function adaptWrapper(wrapper: InternalSocket, isOfPod: boolean): void {
   const { stream: socket, _handle: outer } = wrapper;
   if (socket === undefined || !(socket._handle instanceof StreamHandle) || outer === null || 'getpeername' in outer)
     return;
-  for (const name of ['getpeername', 'getsockname', 'ref', 'unref', 'setKeepAlive'] as const)
+  // grpc-js lets an interval stand for a session without a reference. In a test, an interval lets no time pass.
+  for (const name of ['getpeername', 'getsockname', 'setKeepAlive', ...(isOfPod ? ['ref', 'unref'] : [])])
     Reflect.set(
       outer,
       name,

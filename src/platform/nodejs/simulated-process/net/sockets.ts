@@ -45,8 +45,8 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
       return socket.connecting ? socket.once('connect', () => socket._reset()) : socket._reset();
     }),
     // A session of HTTP/2 calls this before it looks at its socket.
-    onNetwork<InternalSocket>(sockets, 'setNoDelay', (_, _args, real, socket) => {
-      adaptWrapper(socket);
+    onNetwork<InternalSocket>(sockets, 'setNoDelay', ({ access }, _args, real, socket) => {
+      adaptWrapper(socket, access.ports !== undefined);
       return real();
     }),
     onNetwork(sockets, 'setTimeout', ({ timers }, _, real) => {
