@@ -11,8 +11,8 @@ test.each([
   [reset, bug, { type: 'failed', error: bug }],
 ])('a block that throws %s, and whose disposal throws %s', async (ofBlock, ofDisposal, outcome) => {
   const run = async () => {
-    await using _lock = { [Symbol.asyncDispose]: () => Promise.reject(ofDisposal) };
-    throw ofBlock;
+    await using lock = { put: () => Promise.reject(ofBlock), [Symbol.asyncDispose]: () => Promise.reject(ofDisposal) };
+    await lock.put();
   };
   expect(await attempt(run)).toEqual(outcome);
 });
