@@ -156,6 +156,10 @@ test('fuzz finds the write without a fencing token', async () => {
 test('with the token, fuzz stays quiet', async () => {
   vi.stubEnv('FENCED', 'yes');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const report = await fuzz(module, { seed: 1, runs: 25, threads: 1, folder: temporaryProject({}) });
+  // Runs that outlast the timeouts of etcd3 would take minutes.
+  const folder = temporaryProject({
+    'short.mjs': `import test from '${pathToFileURL(module)}'; export default { ...test, seconds: 9 };`,
+  });
+  const report = await fuzz(join(folder, 'short.mjs'), { seed: 1, runs: 25, threads: 1, folder });
   expect(report, report.text).toMatchObject({ failures: [], undecided: [], runs: 25 });
 });
