@@ -6,7 +6,7 @@ import { timerDelayMs } from '../../base/timer-limit.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';
 import { Directory } from '../../runtime/host/delivery/directory.ts';
 import { bodyTypeOf, type Envelope } from '../../runtime/host/delivery/envelope.ts';
-import { type ProcessorFault, restMs } from '../../runtime/host/faults/slow-processor.ts';
+import { type ProcessorFault, restMs, slowestOf } from '../../runtime/host/faults/slow-processor.ts';
 import { Host, type HostOptions } from '../../runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
@@ -68,6 +68,8 @@ export class ThreadWorld implements HostWorld {
   #mesh: MeshMember | undefined;
   #placements: PlacementChannel | undefined;
   #slowProcessors: readonly ProcessorFault[] = [];
+  /** The true time until which a slow processor runs after its last rest. */
+  #runsUntilMs = 0;
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -328,14 +330,21 @@ export class ThreadWorld implements HostWorld {
     this.host.continues();
   }
 
-  /** Blocks while the slow processor of the thread rests. A change of the state ends the rest early. */
+  /**
+   * Blocks while the slow processor of the thread rests. The time to run counts from the wake-up, because a busy machine
+   * can wake the thread so late that it would miss the whole period.
+   */
   #rest(): void {
     const state = this.#state;
-    if (state === undefined || this.#slowProcessors.length === 0) return;
+    if (state === undefined || this.#slowProcessors.length === 0 || trueMs() < this.#runsUntilMs) return;
     for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
       this.#clock.rests();
-      Atomics.wait(state, 0, threadStates.running, ms);
+      // A change of the state ends the wait early.
+      const hasRested = Atomics.wait(state, 0, threadStates.running, ms) === 'timed-out';
       this.#standStill();
+      if (!hasRested) continue;
+      this.#runsUntilMs = trueMs() + slowestOf(this.#slowProcessors).runMs;
+      return;
     }
   }
 

@@ -1,8 +1,8 @@
-/** Orders of port events that real threads produce only rarely. */
+/** Orders of events and delays that real threads produce only rarely. */
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
-import { expect, onTestFinished, test } from 'vitest';
-import { ThreadWorld } from '../../../src/platform/threads/thread-world.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ThreadWorld, trueMs } from '../../../src/platform/threads/thread-world.ts';
 
 test('the process survives if a peer is unlinked while its port closes', async () => {
   const world = new ThreadWorld({ thread: 'own', clusterSeed: 1, roles: [], report: () => {} });
@@ -20,4 +20,26 @@ test('the process survives if a peer is unlinked while its port closes', async (
   link.port2.close();
   await once(link.port1, 'close');
   expect(world.host.transport.peers()).toEqual([]);
+});
+
+test('a slow thread that is woken too late still runs in that period', async () => {
+  const state = new Int32Array(new SharedArrayBuffer(4));
+  const world = new ThreadWorld({ thread: 'own', clusterSeed: 1, roles: [], report: () => {}, state });
+  const { wait } = Atomics;
+  // Only the first wake-ups are late, so that a thread that misses its periods gets a turn in the end.
+  const waits = vi
+    .spyOn(Atomics, 'wait')
+    .mockImplementation((cells, index, value, ms) =>
+      wait(cells, index, value, ms + (waits.mock.calls.length < 3 ? 20 : 0)),
+    );
+  onTestFinished(() => {
+    waits.mockRestore();
+    world.close();
+  });
+  const turn = new Promise((resolve) => vi.spyOn(world.host, 'turn').mockImplementation(resolve));
+  const processors = [{ thread: 'own', runMs: 1, ofMs: 200, shiftMs: trueMs() - 2 }];
+  world.control().setHostFaults({ clocks: [], disks: [], processors });
+  world.wake();
+  await turn;
+  expect(waits.mock.calls.length).toBeLessThanOrEqual(1);
 });

@@ -21,13 +21,16 @@ const roundingMs = 1e-6;
 
 /** Returns how long a thread has to rest at the given true time, or 0 if it can run. The slowest processor counts. */
 export function restMs(faults: readonly DutyCycle[], nowMs: number): number {
-  const [first, ...others] = faults;
-  if (first === undefined) return 0;
-  const slowest = others.reduce((one, other) => (shareOf(other) < shareOf(one) ? other : one), first);
-  const { runMs, ofMs, shiftMs } = slowest;
+  if (faults.length === 0) return 0;
+  const { runMs, ofMs, shiftMs } = slowestOf(faults);
   assert(runMs > 0 && runMs < ofMs, 'a slow processor runs for a part of each period', { runMs, ofMs });
   const sinceMs = (((nowMs - shiftMs) % ofMs) + ofMs) % ofMs;
   return sinceMs < runMs ? 0 : ofMs - sinceMs + roundingMs;
+}
+
+/** Returns the cycle that runs for the smallest share of the time. There must be at least one. */
+export function slowestOf(faults: readonly DutyCycle[]): DutyCycle {
+  return faults.reduce((one, other) => (shareOf(other) < shareOf(one) ? other : one));
 }
 
 function shareOf({ runMs, ofMs }: DutyCycle): number {
