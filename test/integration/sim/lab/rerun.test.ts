@@ -8,8 +8,11 @@ import { linkPackages, temporaryProject } from '../../platform/loading/projects.
 
 const bare = { kubernetes: false, masters: 1, seconds: 0.2 } as const;
 
-async function reportOf(makeRun: (run: number) => OwnWorkload, runs = 1): Promise<string> {
-  const folder = temporaryProject({});
+async function reportOf(
+  makeRun: (run: number) => OwnWorkload,
+  runs = 1,
+  folder = temporaryProject({}),
+): Promise<string> {
   let made = 0;
   const makeTest = () => ({ ...bare, workloads: [{ run: makeRun((made += 1)), rate: 10 }] });
   const { signal } = new AbortController();
@@ -67,6 +70,15 @@ test('a failure that no rerun repeats has no trace, and real I/O is named as its
   });
   expect(report).toMatch(/Likely cause: \S+rerun\.test\.ts:\d+ calls readFile.*\nNone of 5 reruns failed/);
   expect(report).not.toMatch(/put job\/1 = done|\.html/);
+});
+
+test('a saved run that is now undecided does not pass, even if no runs are left for its variations', async () => {
+  const folder = temporaryProject({});
+  await reportOf(() => failingWith(() => '1'), 1, folder);
+  const put: OwnWorkload = ({ cluster }) => cluster.store.put('job/1', 'done');
+  const hang: OwnWorkload = () => new Promise(() => {});
+  expect(await reportOf(() => put, 5, folder)).not.toContain('UNKNOWN');
+  expect(await reportOf((run) => (run === 1 ? hang : put), 5, folder)).toMatch(/1\.json: UNKNOWN/);
 });
 
 test('a replay says that its test is not deterministic', async () => {
