@@ -20,7 +20,7 @@ const onThreads = {
 /** Some files of a few lines run for long. By size they would come last, and the other CPUs would wait for them. */
 const longFiles = [
   'test/smoke/',
-  'test/sim/corpus',
+  'sim/corpus',
   'faults/real-failovers',
   'faults/every-fault',
   'sim/lab/lies',

@@ -5,7 +5,7 @@
  *   npm run sim -- --scenario store --seed 42 --trace        repeats one seed and prints its events
  *   npm run sim -- search [--from 1] [--times 1]             runs all scenarios, and demands their marks
  *   npm run sim -- checks [--from 1] [--runs 100]            fuzzes the cluster, and demands that each check is applied
- *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of `npm test` again
+ *   npm run sim -- corpus [--candidates 20]                  chooses the seeds of the corpus again
  *
  * If an invariant is violated, exits with 1 and prints the command that reproduces the run.
  */

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { chooseSeeds, corpusFile } from './corpus.ts';
-import { scenarios, storeScenario } from './scenarios/scenarios.ts';
-import { runSeeds, spareSeedRange } from './seeds.ts';
+import { chooseSeeds, corpusFile } from '../../sim/corpus.ts';
+import { scenarios, storeScenario } from '../../sim/scenarios/scenarios.ts';
+import { runSeeds, spareSeedRange } from '../../sim/seeds.ts';
 
 const corpus: Readonly<Record<string, readonly number[]>> = JSON.parse(readFileSync(corpusFile, 'utf8'));
 
