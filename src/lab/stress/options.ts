@@ -86,7 +86,8 @@ export interface StressOptions {
   readonly outageMaxMs?: number;
   /**
    * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, or get an HTTP status of
-   * 500 or more that no retry makes up for. Once another kind of fault has begun, failures are counted as usual.
+   * 500 or more that no retry makes up for. Statuses of `node:http2` are not seen. Once another kind of fault has
+   * begun, failures are counted as usual.
    */
   readonly zeroDowntime?: boolean;
   /**
