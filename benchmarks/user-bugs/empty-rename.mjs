@@ -24,4 +24,4 @@ export const seed = 1;
 export const seconds = 15;
 export const faults = { steps: [{ at: '4s', kill: 'every node', for: '3s' }] };
 export const symptom = /cannot load the spooled file|the spool has not come back/;
-export const cause = [/rename \/data\//];
+export const cause = [/renames \/data\//, /loses the write to \/data\/report-\d+\.tmp/];
