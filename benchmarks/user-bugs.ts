@@ -180,6 +180,6 @@ function runsText(runs: number | undefined): string {
 }
 
 function printRow(...cells: readonly string[]): void {
-  const row = cells.map((cell) => cell.padEnd(16)).join('');
+  const row = cells.map((cell, index) => cell.padEnd(index === 0 ? 24 : 16)).join('');
   process.stdout.write(`${row.trimEnd()}\n`);
 }
