@@ -331,8 +331,8 @@ export class ThreadWorld implements HostWorld {
   }
 
   /**
-   * Blocks while the slow processor of the thread rests. The time to run counts from the wake-up, because a busy machine
-   * can wake the thread so late that it would miss the whole period.
+   * Blocks while the slow processor of the thread rests. The time to run counts from the wake-up, because a busy
+   * machine can wake the thread so late that it would miss the whole period.
    */
   #rest(): void {
     const state = this.#state;
