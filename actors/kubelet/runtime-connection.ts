@@ -67,7 +67,9 @@ export class RuntimeConnection {
   get changes$(): Observable<unknown> {
     return this.#context.watch$(this.path).pipe(
       tap(({ status }) => {
-        if (status === 'terminated') this.#health$.next({ ...this.health, isReachable: false });
+        if (status !== 'terminated') return;
+        this.#kubelet.runtimeEnded();
+        this.#health$.next({ ...this.health, isReachable: false });
       }),
       switchMap(({ status }) => (status === 'running' ? this.#connected$() : EMPTY)),
     );

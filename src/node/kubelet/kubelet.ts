@@ -313,6 +313,10 @@ export class Kubelet {
     this.#runtimeName = name;
   }
 
+  runtimeEnded(): void {
+    for (const { worker } of this.#pods.values()) worker.runtimeEnded();
+  }
+
   /** Takes everything that the runtime has, and removes the sandboxes and containers of pods that the API lacks. */
   listed(sandboxes: readonly SandboxStatus[], containers: readonly RuntimeContainer[], moment: ClockReading): void {
     // A list from before `begin` is too old: pods may have come since.

@@ -195,6 +195,11 @@ export class PodWorker {
     if (hasBegun) this.#isInitialized = true;
   }
 
+  /** A list shows only that a sandbox is lost, so a pod that has none yet would keep relying on its lost volumes. */
+  runtimeEnded(): void {
+    if (!this.#sandbox.wasMade) this.#volumes.forget();
+  }
+
   /** The containers have to start again in another sandbox, unless the pod is being stopped. */
   #sandboxLost(isEnding: boolean): void {
     // A runtime that has lost the sandbox may have lost the volumes too.

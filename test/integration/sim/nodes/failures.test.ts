@@ -77,6 +77,23 @@ test('when the runtime loses its containers they are started again in a new sand
   world.until(() => world.pod('once')?.status?.phase === 'Failed', 5_000);
 });
 
+test.each([0, 1_000])('a pod without a sandbox gets its volumes again from a runtime that was down for %i ms', (ms) => {
+  const world = new NodeWorld();
+  const volumes = [
+    { name: 'early', emptyDir: {} },
+    { name: 'late', configMap: { name: 'late' } },
+  ];
+  const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+  world.create(pods, podNamed('web', { volumes, containers: [{ name: 'main', image: 'nginx', volumeMounts }] }));
+  world.until(() => world.events('web').some((event) => event.startsWith('FailedMount')), 5_000);
+  world.kill('node-0', 'node-0/runtime');
+  world.create('core/v1/default/configmaps', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'late' } });
+  world.runFor(ms);
+  world.startRuntime('node-0');
+  world.until(() => isReady(world.pod('web')), 5_000);
+  expect(world.events('web').join()).not.toContain('no volume');
+});
+
 test('statuses and leases survive the death of any master', () => {
   const world = new NodeWorld({ masters: 3, nodes: 4 });
   for (let n = 0; n < 8; n += 1) world.create(pods, podNamed(`web-${n}`));
