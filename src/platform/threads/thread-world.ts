@@ -194,6 +194,7 @@ export class ThreadWorld implements HostWorld {
       setFaults: (rules) => host.setFaults(rules),
       setHostFaults: (faults) => {
         this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
+        this.#runsUntilMs = 0;
         host.setHostFaults(faults);
       },
       setPodFaults,

@@ -17,6 +17,8 @@ export class ActorFaultInjector {
   readonly #options: ActorFaultInjectorOptions;
   /** The starting and slowed actors that wait for their turn, with the function that cancels their wait. */
   readonly #resting = new Map<Cell, () => void>();
+  /** Until when each slowed actor runs after its last rest. It counts from the wake-up, which can be late. */
+  #runsUntilMs = new WeakMap<Cell, number>();
 
   constructor(options: ActorFaultInjectorOptions) {
     this.#options = options;
@@ -39,6 +41,7 @@ export class ActorFaultInjector {
   set(all: readonly ActorFaultRule[]): void {
     const { actorFaults, lifecycle, children } = this.#options;
     if (!actorFaults.set(all)) return;
+    this.#runsUntilMs = new WeakMap();
     for (const cell of this.#resting.keys()) this.#endRest(cell);
     // Parents come before their children.
     for (const cell of lifecycle.cells()) this.#setStatus(cell);
@@ -49,13 +52,20 @@ export class ActorFaultInjector {
   mustRest(cell: Cell): boolean {
     const { kernel, actorFaults } = this.#options;
     const nowMs = kernel.stamp.monotonicMs;
-    const restMs = nowMs < cell.readyAtMs ? cell.readyAtMs - nowMs : actorFaults.restMs(cell.self.path, nowMs);
-    if (restMs > 0 && !this.#resting.has(cell))
-      this.#resting.set(
-        cell,
-        kernel.after(restMs, () => this.#endRest(cell)),
-      );
-    return restMs > 0;
+    const isStarting = nowMs < cell.readyAtMs;
+    const restMs = isStarting ? cell.readyAtMs - nowMs : actorFaults.restMs(cell.self.path, nowMs);
+    if (restMs === 0 || nowMs < (this.#runsUntilMs.get(cell) ?? Number.NEGATIVE_INFINITY)) return false;
+    if (!this.#resting.has(cell)) this.#beginRest(cell, restMs, isStarting ? 0 : actorFaults.runMs(cell.self.path));
+    return true;
+  }
+
+  #beginRest(cell: Cell, restMs: number, runMs: number): void {
+    const { kernel } = this.#options;
+    const cancel = kernel.after(restMs, () => {
+      this.#runsUntilMs.set(cell, kernel.stamp.monotonicMs + runMs);
+      this.#endRest(cell);
+    });
+    this.#resting.set(cell, cancel);
   }
 
   #endRest(cell: Cell): void {

@@ -3,7 +3,7 @@
  * also applies to the descendants of its actor, on any thread.
  */
 import { isWithin } from '../../actor/address.ts';
-import { type DutyCycle, restMs } from './slow-processor.ts';
+import { type DutyCycle, restMs, slowestOf } from './slow-processor.ts';
 
 /** Only children can be held by `kill`: the cluster itself keeps the actors down that it has started. */
 export type ActorFaultRule =
@@ -34,8 +34,15 @@ export class ActorFaultRules {
 
   /** Returns how long an actor has to rest from now on, or 0 if it can run. */
   restMs(path: string, nowMs: number): number {
-    if (this.#slow.length === 0) return 0;
-    const own = this.#slow.filter((rule) => isWithin(path, rule.path));
-    return restMs(own, nowMs);
+    return this.#slow.length === 0 ? 0 : restMs(this.#cyclesOf(path), nowMs);
+  }
+
+  /** Returns how long a slowed actor runs in each period. */
+  runMs(path: string): number {
+    return slowestOf(this.#cyclesOf(path)).runMs;
+  }
+
+  #cyclesOf(path: string): readonly DutyCycle[] {
+    return this.#slow.filter((rule) => isWithin(path, rule.path));
   }
 }
