@@ -1,4 +1,4 @@
-/** The corpus has the seeds of `npm test`: for each scenario, a few that together reach all its marks. */
+/** The corpus has a few seeds of each scenario that together reach all its marks. */
 import type { ScenarioResult } from './scenario.ts';
 
 export const corpusFile = 'test/sim/corpus.json';

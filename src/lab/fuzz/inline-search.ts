@@ -6,7 +6,7 @@ import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import { holdGlobals } from '../../platform/nodejs/scopes/simulated-globals.ts';
 import type { Trial } from '../engine/core/trial.ts';
-import { undecidedOf, violationsOf } from '../engine/core/violation.ts';
+import { violationsOf } from '../engine/core/violation.ts';
 import { readFailure } from '../engine/failure-file.ts';
 import { type RecordedTrial, recordTrial, type TrialRunner } from '../engine/recorded-trial.ts';
 import { rerunFailure } from '../engine/rerun.ts';
@@ -97,9 +97,7 @@ async function runSearch({
 async function trySaved(file: string, runs: number, runner: TrialRunner, page: string): Promise<string | null> {
   const failure = await readFailure(file);
   const saved = await runner.run({ trial: failure });
-  if (saved.verdict.outcome === 'unknown' && undecidedOf(saved.verdict).length > 0)
-    return `${file}: ${saved.verdict.text}`;
-  const again = saved.verdict.outcome === 'violated' ? null : await searchAgain(failure, null, runner, { runs });
+  const again = saved.verdict.outcome === 'violated' ? null : await searchAgain(failure, null, runner, { runs }, saved);
   if (again?.failing === null) return again.undecided.length === 0 ? null : `${file}: ${again.result.text}`;
   const trial = again?.failing ?? failure;
   const { verdict, trace } = again?.run ?? saved;

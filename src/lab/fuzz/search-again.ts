@@ -37,12 +37,13 @@ interface SearchedAgain {
 /** Fewer runs say too little about a failure that needs a certain moment. */
 const runsMin = 10;
 
-/** With `test`, half of the runs have any faults. */
+/** With `test`, half of the runs have any faults. `rerun` is the run of `saved`, which can be undecided, too. */
 export async function searchAgain(
   saved: Trial,
   test: LabTest | null,
   runner: TrialRunner,
   { runs = 200, onProgress }: ReplayOptions,
+  rerun?: RecordedTrial,
 ): Promise<SearchedAgain> {
   const random = new Random(saved.seed ?? 1, 'again');
   // A test that has failed under its own faults need not survive others.
@@ -50,16 +51,19 @@ export async function searchAgain(
   const fuzzer = new Fuzzer(new NearbyGenerator(saved, wider, random));
   const failed: (readonly [Trial, RecordedTrial])[] = [];
   const undecided = new Set<string>();
+  const noteUndecided = ({ verdict }: RecordedTrial): void => {
+    for (const { claim } of undecidedOf(verdict)) undecided.add(`"${claim}" was not decided`);
+  };
+  if (rerun !== undefined) noteUndecided(rerun);
   let done = 0;
   await search<Trial, RecordedTrial>(fuzzer, (trial) => runner.run({ trial, record: 'coverage' }), {
     threads: runner.threads,
     runsMax: runs,
     isOver: () => failed.length > 0,
     onResult: (trial, run) => {
-      const { verdict } = run;
       done += 1;
-      if (verdict.outcome === 'violated') failed.push([trial, run]);
-      for (const { claim } of undecidedOf(verdict)) undecided.add(`"${claim}" was not decided`);
+      if (run.verdict.outcome === 'violated') failed.push([trial, run]);
+      noteUndecided(run);
       onProgress?.({ done, runs });
     },
   });

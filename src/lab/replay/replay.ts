@@ -87,7 +87,7 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   const isUndecidedAgain = saved.verdict.outcome === 'unknown' && [failure.trace, null].includes(saved.trace);
   if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return runOf(task, saved);
   const test = failure.module === null ? null : await importTest(failure.module);
-  const { result, failing } = await searchAgain(failure, test, pool, given);
+  const { result, failing } = await searchAgain(failure, test, pool, given, saved);
   if (failing === null) return runOf(task, saved, result);
   const found = { ...task, trial: failing };
   return runOf(found, await pool.run(found), result);

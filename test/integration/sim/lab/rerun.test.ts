@@ -1,4 +1,5 @@
 /** A report shows only the trace of a run that has failed, and says when a test is not deterministic. */
+import { writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -97,4 +98,22 @@ test('a replay says that its test is not deterministic', async () => {
   await stress({ module: join(folder, 'test.mjs'), simulated: { seed: 1 }, failureFile });
   using run = await replay(failureFile);
   expect(run.text).toMatch(/^This test is not deterministic.*\n.*first differ.*\n.*test\.mjs:5/);
+});
+
+test('a replay is undecided if the saved run now hangs, although its variations pass', async () => {
+  const source = (body: string) =>
+    `export default { ...${JSON.stringify(bare)}, workloads: [{ rate: 10, async run({ cluster }) { ${body} } }] };`;
+  const folder = temporaryProject({ 'test.mjs': source(`throw new Error('drew ' + Math.random());`) });
+  linkPackages(folder, 'threemaster');
+  const failureFile = join(folder, 'failure.json');
+  const { text } = await stress({ module: join(folder, 'test.mjs'), simulated: { seed: 1 }, failureFile });
+  // The variations have other seeds, so they don't draw this number.
+  const [, drawn] = /drew ([\d.]+)/.exec(text);
+  const hanging = `await (Math.random() === ${drawn} ? new Promise(() => {}) : cluster.store.put('job/1', 'done'));`;
+  writeFileSync(join(folder, 'test.mjs'), source(hanging));
+  using run = await replay(failureFile, { runs: 10 });
+  expect([run.outcome, run.search?.text]).toEqual([
+    'unknown',
+    expect.stringMatching(/its clients end" was not decided\.$/),
+  ]);
 });
