@@ -9,6 +9,13 @@ function testsIn(...folders: readonly string[]): string[] {
 
 const simulated = testsIn('integration/sim', 'integration/property');
 
+const inSimulation = {
+  testTimeout: 1_200_000,
+  // Vite turns each use of an import into the call of a getter, which slows simulations down. From version 24, Node.js
+  // can run the sources itself. Without Vitest's loader, `vi.mock` does not work.
+  experimental: { viteModuleRunner: Number.parseInt(process.versions.node, 10) < 24, nodeLoader: false },
+};
+
 const onThreads = {
   globalSetup: ['test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   setupFiles: ['test/on-etcd.ts'],
@@ -84,7 +91,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: testsIn('integration', 'external') },
       },
-      { extends: true, test: { name: 'sim', include: simulated, testTimeout: 1_200_000 } },
+      { extends: true, test: { ...inSimulation, name: 'sim', include: simulated } },
       {
         extends: true,
         test: { ...onThreads, name: 'threads', include: testsIn('integration', 'external'), exclude: simulated },
