@@ -6,6 +6,7 @@ import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
 import { countText } from '../reports/core/format.ts';
 import { outcomeOf } from '../reports/core/outcome.ts';
+import { escapesOf } from '../stress/core/leaks.ts';
 import { Fuzzer } from './core/fuzzer.ts';
 import { NearbyGenerator } from './core/nearby-generator.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -53,6 +54,7 @@ export async function searchAgain(
   const undecided = new Set<string>();
   const noteUndecided = ({ verdict }: RecordedTrial): void => {
     for (const { claim } of undecidedOf(verdict)) undecided.add(`"${claim}" was not decided`);
+    for (const reason of escapesOf(verdict)) undecided.add(reason);
   };
   if (rerun !== undefined) noteUndecided(rerun);
   let done = 0;
@@ -68,7 +70,7 @@ export async function searchAgain(
     },
   });
   const counted = countText(done, 'run');
-  const doubts = [...undecided, ...fuzzer.gaps(saved.steps.length > 0).doubts];
+  const doubts = [...new Set([...undecided, ...fuzzer.gaps(saved.steps.length > 0).doubts])];
   if (done < runsMin) doubts.push(`a search needs at least ${runsMin} runs`);
   const outcome = outcomeOf(failed, doubts);
   const text = {

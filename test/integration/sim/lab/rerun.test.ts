@@ -82,6 +82,21 @@ test('a saved run that is now undecided does not pass, even if no runs are left 
   expect(await reportOf((run) => (run === 1 ? hang : put), 5, folder)).toMatch(/1\.json: UNKNOWN/);
 });
 
+test('a saved run that now bypasses the faults does not pass, although the other runs keep to the simulation', async () => {
+  const folder = temporaryProject({});
+  await reportOf(() => failingWith(() => '1'), 1, folder);
+  const report = await reportOf(
+    (run) =>
+      async ({ cluster }) => {
+        if (run === 1) new BroadcastChannel('jobs').close();
+        await cluster.store.put('job/1', 'done');
+      },
+    5,
+    folder,
+  );
+  expect(report).toMatch(/1\.json: UNKNOWN.*rerun\.test\.ts:\d+ calls/);
+});
+
 test('a replay says that its test is not deterministic', async () => {
   const folder = temporaryProject({
     'test.mjs': `import { appendFileSync, statSync } from 'node:fs';
