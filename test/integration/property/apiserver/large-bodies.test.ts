@@ -4,12 +4,12 @@
  * one second.
  */
 import { expect, test } from 'vitest';
-import { utf8 } from '../../../src/base/bytes.ts';
-import { duplicatesIn } from '../../../src/base/repeats.ts';
-import { rulesNotHeld } from '../../../src/control-plane/apiserver/access/rbac/escalation.ts';
-import { parseBody } from '../../../src/kubernetes/api/body.ts';
-import { applyJsonPatch } from '../../../src/kubernetes/api/patch/json-patch.ts';
-import { Harness, pod } from './harness.ts';
+import { utf8 } from '../../../../src/base/bytes.ts';
+import { duplicatesIn } from '../../../../src/base/repeats.ts';
+import { rulesNotHeld } from '../../../../src/control-plane/apiserver/access/rbac/escalation.ts';
+import { parseBody } from '../../../../src/kubernetes/api/body.ts';
+import { applyJsonPatch } from '../../../../src/kubernetes/api/patch/json-patch.ts';
+import { Harness, pod } from '../../../unit/apiserver/harness.ts';
 
 const timeout = 60_000;
 const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);

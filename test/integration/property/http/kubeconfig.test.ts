@@ -4,9 +4,9 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
-import { readDocument } from '../../../src/kubernetes/api/yaml/read-document.ts';
-import { kubeconfig, mergeKubeconfig, removeFromKubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
+import type { JsonObject } from '../../../../src/kubernetes/api/json/json.ts';
+import { readDocument } from '../../../../src/kubernetes/api/yaml/read-document.ts';
+import { kubeconfig, mergeKubeconfig, removeFromKubeconfig } from '../../../../src/kubernetes/http/kubeconfig.ts';
 
 const config = (server: string) => kubeconfig({ name: 'own', server, userName: 'admin', token: 't' });
 const own = { clusters: [{ name: 'own' }], users: [{ name: 'own-admin' }], contexts: [{ name: 'own' }] };

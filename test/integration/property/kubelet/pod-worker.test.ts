@@ -5,18 +5,18 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
-import type { ContainerStatus, Pod, PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';
+import type { MonotonicMs, WallMs } from '../../../../src/base/brand.ts';
+import type { ContainerStatus, Pod, PodStatus } from '../../../../src/kubernetes/kinds/pod/types.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,
   SandboxConfig,
   SandboxStatus,
-} from '../../../src/kubernetes/protocol/runtime.ts';
-import type { NodeFacts } from '../../../src/node/kubelet/context/pod-context.ts';
-import { type RuntimeCall, SyncPass } from '../../../src/node/kubelet/context/sync-pass.ts';
-import { kubeletLimits } from '../../../src/node/kubelet/limits.ts';
-import { PodWorker } from '../../../src/node/kubelet/pod/pod-worker.ts';
+} from '../../../../src/kubernetes/protocol/runtime.ts';
+import type { NodeFacts } from '../../../../src/node/kubelet/context/pod-context.ts';
+import { type RuntimeCall, SyncPass } from '../../../../src/node/kubelet/context/sync-pass.ts';
+import { kubeletLimits } from '../../../../src/node/kubelet/limits.ts';
+import { PodWorker } from '../../../../src/node/kubelet/pod/pod-worker.ts';
 
 type Step =
   /** Answers a call that waits, the one at this share of the list. */
