@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: ${{ fromJSON(github.event_name == 'schedule' && '["layouts", "manual", "variants", "durability", "seeds", "detection", "bugs1", "bugs2", "bugs3", "bugs4", "bugs5", "imitations"]' || '[""]') }}
+        stages: ${{ fromJSON(github.event_name == 'schedule' && '["layouts", "manual", "variants", "durability", "seeds", "detection", "bugs", "imitations"]' || '[""]') }}
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
