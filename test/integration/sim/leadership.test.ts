@@ -9,7 +9,7 @@ import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import { tells } from '../../../src/runtime/actor/inputs.ts';
 import { defineRole } from '../../../src/runtime/actor/role.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
-import { ScriptedStore } from '../../unit/election/scripted-store.ts';
+import { ScriptedStore } from './scripted-store.ts';
 
 interface CandidateProtocol {
   readonly tells: { readonly resign: null; readonly refused: null };
