@@ -14,9 +14,10 @@ import { definition, type Seed, seeds, spoilt } from '../../../property/apiserve
 import { type Ask, Harness, resourceRequest, type Tree } from '../../../unit/apiserver/harness.ts';
 import { httpRequest } from './http-requests.ts';
 
-/** `npm run fuzz` asks for more requests, and for others each time. */
+/** `npm run fuzz` asks for more requests, and for others each time unless PROPERTY_SEED is set. */
 const requestCount = Number(process.env['FUZZ_REQUESTS'] ?? 10_000);
-const seedOf = (usual: number): number => (process.env['FUZZ_REQUESTS'] === undefined ? usual : Date.now() % 2 ** 31);
+const fuzzSeed = Number(process.env['PROPERTY_SEED'] ?? Date.now() % 2 ** 31);
+const seedOf = (usual: number): number => (process.env['FUZZ_REQUESTS'] === undefined ? usual : fuzzSeed);
 
 const registry = builtInRegistry();
 const parameters = fc.dictionary(
@@ -173,12 +174,16 @@ function prepared(): Harness {
   return harness;
 }
 
+/** Kubernetes also answers a Binding without a target with 500. The errors of bugs have a reason. */
+function isInternalError(status: number, body: Tree): boolean {
+  if (body?.reason === 'InternalError') return true;
+  return status === 500 && !(body.reason === undefined && String(body['message']).startsWith('target.'));
+}
+
 function checkAnswer(status: number, body: Tree, shown: string): void {
   expect(body.kind, shown).toEqual(expect.any(String));
   if (status >= 400) expect(body, shown).toMatchObject({ kind: 'Status', status: 'Failure', code: status });
-  // Kubernetes also answers a Binding without a target in this way. The errors of bugs have a reason.
-  const isRefusedBinding = status === 500 && body.reason === undefined && String(body['message']).startsWith('target.');
-  expect(body.reason === 'InternalError' || (status === 500 && !isRefusedBinding), shown).toBe(false);
+  expect(isInternalError(status, body), shown).toBe(false);
 }
 
 test('any request is answered with JSON, never with an internal error, and many of them succeed', () => {
@@ -214,7 +219,7 @@ test('any HTTP request, whatever its URL, headers and body, is answered', () => 
         else {
           const { status, response, body } = harness.call(translation.request);
           statuses.add(status);
-          expect(status, `${shown} ${JSON.stringify(body).slice(0, 500)}`).not.toBe(500);
+          expect(isInternalError(status, body), `${shown} ${JSON.stringify(body).slice(0, 500)}`).toBe(false);
           const isJson = response.contentType.startsWith('application/json') && translation.request.type === 'resource';
           if (isJson) checkAnswer(status, body, shown);
         }
