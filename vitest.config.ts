@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
+// The global setups run in this process.
+import './test/load-typescript.mjs';
 
 /** The folder of a test decides its stage. See "Stages" in CONTRIBUTING.md. */
 function testsIn(...folders: readonly string[]): string[] {
@@ -8,16 +10,18 @@ function testsIn(...folders: readonly string[]): string[] {
 }
 
 const simulated = testsIn('integration/sim', 'integration/property');
+const platform = testsIn('integration/platform');
 
-const inSimulation = {
-  testTimeout: 1_200_000,
-  // Vite turns each use of an import into the call of a getter, which slows simulations down. From version 24, Node.js
-  // can run the sources itself. Without Vitest's loader, `vi.mock` does not work.
-  experimental: { viteModuleRunner: Number.parseInt(process.versions.node, 10) < 24, nodeLoader: false },
-};
+const built = { globalSetup: ['test/build-workers.ts'] };
+
+/** Vite turns each use of an import into the call of a getter, which slows tests down. Only coverage needs it. */
+const withoutVite = { experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false } };
+
+/** Node.js 20 has no quick optimizing compiler, and would spend a fifth of the time on code that soon ends. */
+const optimizingLate = { execArgv: process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [] };
 
 const onThreads = {
-  globalSetup: ['test/etcd-for-all.ts', 'test/fixture-networks.ts'],
+  globalSetup: [...built.globalSetup, 'test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   setupFiles: ['test/on-etcd.ts'],
   // These tests run in real time, so they wait until the others have left the CPUs.
   sequence: { groupOrder: 1 },
@@ -75,8 +79,7 @@ export default defineConfig({
     maxWorkers: '100%',
     reporters: ['default', unfinishedFiles],
     coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
-    globalSetup: ['test/build-workers.ts'],
-    setupFiles: ['test/equal-bytes.ts', 'test/seed-properties.ts'],
+    setupFiles: ['test/load-typescript.mjs', 'test/equal-bytes.ts', 'test/seed-properties.ts'],
     // Files share a process: nothing is imported twice, and compiled code stays hot.
     isolate: false,
     // Transforming the sources takes longer than most test files run.
@@ -85,17 +88,26 @@ export default defineConfig({
     hookTimeout: 120_000,
     // A busy machine needs more than the usual second.
     expect: { poll: { timeout: 20_000 } },
-    // Each project transforms and imports the sources again, so `npm test` is a single one.
+    // Each project imports the sources again, so `npm test` is a single one.
     projects: [
       {
-        extends: true,
-        test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: testsIn('integration', 'external') },
+        ...built,
+        ...withoutVite,
+        ...optimizingLate,
+        name: 'fast',
+        include: ['test/**/*.test.ts'],
+        exclude: testsIn('integration', 'external'),
       },
-      { extends: true, test: { ...inSimulation, name: 'sim', include: simulated } },
+      { ...built, ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 },
+      // Some of these load modules with Vite, as the tests of users do.
+      { ...onThreads, name: 'platform', include: platform },
       {
-        extends: true,
-        test: { ...onThreads, name: 'threads', include: testsIn('integration', 'external'), exclude: simulated },
+        ...onThreads,
+        ...withoutVite,
+        name: 'threads',
+        include: testsIn('integration', 'external'),
+        exclude: [...simulated, ...platform],
       },
-    ],
+    ].map((test) => ({ extends: true, test })),
   },
 });
