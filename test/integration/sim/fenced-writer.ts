@@ -1,6 +1,6 @@
 /** An actor that holds a lock or a leadership, and writes values one after another; see fenced-writes.test.ts. */
 import { firstValueFrom, tap } from 'rxjs';
-import { defineActor } from '../../../src/index.ts';
+import { defineActor } from 'threemaster';
 
 export default defineActor(import.meta.url, (context) => {
   let handle = null;

@@ -1,6 +1,6 @@
 /** The actors of lock-modes.test.ts. */
 import { EMPTY, filter, map, repeat, switchMap, take, timer } from 'rxjs';
-import { defineActor } from '../../../src/index.ts';
+import { defineActor } from 'threemaster';
 
 type Kind = 'lock$' | 'leadership$';
 

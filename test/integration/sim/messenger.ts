@@ -1,6 +1,6 @@
 /** An actor that sends what it is told to, and notes what it receives; see late-messages.test.ts. */
 import { NEVER, startWith } from 'rxjs';
-import { defineActor } from '../../../src/index.ts';
+import { defineActor } from 'threemaster';
 
 export default defineActor(import.meta.url, ({ actor, store, sleep }) => {
   const notes = [];

@@ -1,6 +1,6 @@
 /** The actors of actor-ends.test.ts. */
 import { filter, firstValueFrom } from 'rxjs';
-import { type ActorRef, defineActor } from '../../../src/index.ts';
+import { type ActorRef, defineActor } from 'threemaster';
 
 export const mortal = defineActor(import.meta.url, ({ actor, signal, sleep, store }) => {
   let saved = 0;
