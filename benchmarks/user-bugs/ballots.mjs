@@ -153,7 +153,7 @@ export function ballots(hasBug) {
 
 export default ballots(true);
 
-export const seed = 1;
+export const seed = 7;
 export const faults = {
   steps: [
     { partition: ['actor n0', 'actor n1'], for: '2s' },

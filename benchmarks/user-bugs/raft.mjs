@@ -124,7 +124,7 @@ export function raft(hasBug) {
 
 export default raft(true);
 
-export const seed = 1;
+export const seed = 2;
 export const faults = {
   steps: names.map((name, index) => ({ at: 500 + 900 * index, partition: [`actor ${name}`, 'every actor'], for: 900 })),
 };

@@ -20,7 +20,7 @@ export const tornTail = (hasBug) => ({
 
 export default tornTail(true);
 
-export const seed = 1;
+export const seed = 7;
 export const seconds = 20;
 export const faults = {
   steps: [
