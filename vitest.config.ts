@@ -12,17 +12,22 @@ function testsIn(...folders: readonly string[]): string[] {
 const simulated = testsIn('integration/sim', 'integration/property');
 const platform = testsIn('integration/platform');
 
-const built = { globalSetup: ['test/build-workers.ts'] };
+const build = 'test/build-workers.ts';
+const loader = 'test/load-typescript.mjs';
+const setups = ['test/equal-bytes.ts', 'test/seed-properties.ts'];
 
 /** Vite turns each use of an import into the call of a getter, which slows tests down. Only coverage needs it. */
-const withoutVite = { experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false } };
+const withoutVite = {
+  experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
+  globalSetup: [build],
+  setupFiles: [loader, ...setups],
+};
 
 /** Node.js 20 has no quick optimizing compiler, and would spend a fifth of the time on code that soon ends. */
 const optimizingLate = { execArgv: process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [] };
 
 const onThreads = {
-  globalSetup: [...built.globalSetup, 'test/etcd-for-all.ts', 'test/fixture-networks.ts'],
-  setupFiles: ['test/on-etcd.ts'],
+  globalSetup: [build, 'test/etcd-for-all.ts', 'test/fixture-networks.ts'],
   // These tests run in real time, so they wait until the others have left the CPUs.
   sequence: { groupOrder: 1 },
   maxWorkers: 2,
@@ -79,7 +84,6 @@ export default defineConfig({
     maxWorkers: '100%',
     reporters: ['default', unfinishedFiles],
     coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
-    setupFiles: ['test/load-typescript.mjs', 'test/equal-bytes.ts', 'test/seed-properties.ts'],
     // Files share a process: nothing is imported twice, and compiled code stays hot.
     isolate: false,
     // Transforming the sources takes longer than most test files run.
@@ -91,20 +95,20 @@ export default defineConfig({
     // Each project imports the sources again, so `npm test` is a single one.
     projects: [
       {
-        ...built,
         ...withoutVite,
         ...optimizingLate,
         name: 'fast',
         include: ['test/**/*.test.ts'],
         exclude: testsIn('integration', 'external'),
       },
-      { ...built, ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 },
+      { ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 },
       // Some of these load modules with Vite, as the tests of users do.
-      { ...onThreads, name: 'platform', include: platform },
+      { ...onThreads, name: 'platform', include: platform, setupFiles: [...setups, 'test/on-etcd.ts'] },
       {
-        ...onThreads,
         ...withoutVite,
+        ...onThreads,
         name: 'threads',
+        setupFiles: [loader, ...setups, 'test/on-etcd.ts'],
         include: testsIn('integration', 'external'),
         exclude: [...simulated, ...platform],
       },

@@ -1,4 +1,4 @@
-/** Lets this thread import the TypeScript of the repository. From version 24, Node.js does that by itself. */
+/** Lets this thread import TypeScript. From version 24, Node.js does that by itself. */
 import { register } from 'node:module';
 
 // Vitest runs this file again for each test file of a process.

@@ -1,12 +1,10 @@
-/** Compiles the TypeScript files of the repository. Unlike tsx, it leaves the resolution of imports to Node.js. */
+/** Compiles TypeScript files. Unlike tsx, it leaves the resolution of imports to Node.js. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { transform } from 'esbuild';
 
-const repository = new URL('..', import.meta.url).href;
-
 export async function load(url, context, nextLoad) {
-  if (!url.startsWith(repository) || !new URL(url).pathname.endsWith('.ts')) return nextLoad(url, context);
+  if (!url.startsWith('file:') || !new URL(url).pathname.endsWith('.ts')) return nextLoad(url, context);
   const { code } = await transform(readFileSync(fileURLToPath(url), 'utf8'), {
     loader: 'ts',
     target: `node${process.versions.node}`,
