@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
 // The global setups run in this process.
 import './test/load-typescript.mjs';
+import { simulationFlags } from './test/sim/v8-flags.ts';
 
 /** The folder of a test decides its stage. See "Stages" in CONTRIBUTING.md. */
 function testsIn(...folders: readonly string[]): string[] {
@@ -24,7 +25,7 @@ const withoutVite = {
 };
 
 /** Node.js 20 has no quick optimizing compiler, and would spend a fifth of the time on code that soon ends. */
-const optimizingLate = { execArgv: process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [] };
+const quickTestFlags = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [];
 
 const onThreads = {
   globalSetup: [build, 'test/etcd-for-all.ts', 'test/fixture-networks.ts'],
@@ -44,6 +45,7 @@ const longFiles = [
   'sim/lab/traces',
   'sim/lab/user-bugs',
   'sim/pods/etcd',
+  'sim/pods/collected',
   'examples/programs',
   'examples/lab-programs',
   '/pod-faults',
@@ -96,12 +98,12 @@ export default defineConfig({
     projects: [
       {
         ...withoutVite,
-        ...optimizingLate,
         name: 'fast',
+        execArgv: quickTestFlags,
         include: ['test/**/*.test.ts'],
         exclude: testsIn('integration', 'external'),
       },
-      { ...withoutVite, name: 'sim', include: simulated, testTimeout: 1_200_000 },
+      { ...withoutVite, name: 'sim', include: simulated, execArgv: simulationFlags, testTimeout: 1_200_000 },
       // Some of these load modules with Vite, as the tests of users do.
       { ...onThreads, name: 'platform', include: platform, setupFiles: [...setups, 'test/on-etcd.ts'] },
       {

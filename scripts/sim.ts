@@ -11,6 +11,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
 import { Command, InvalidArgumentError } from 'commander';
 import { fuzz } from '../src/lab/index.ts';
 import { catalog } from '../src/lab/stress/catalog.ts';
@@ -19,6 +20,7 @@ import { describeViolation, type Scenario, type ScenarioResult } from '../test/s
 import { scenarios } from '../test/sim/scenarios/scenarios.ts';
 import { runSeeds, type SeedSummary, seedRange, spareSeedRange } from '../test/sim/seeds.ts';
 import { tallyText } from '../test/sim/tally.ts';
+import { simulationFlags } from '../test/sim/v8-flags.ts';
 
 interface Options {
   readonly scenario: Scenario;
@@ -32,6 +34,8 @@ interface Options {
 /** Only a search on one thread is deterministic, so this many run side by side. */
 const searchesAtOnce = 2;
 const searchesMax = 8;
+
+for (const flag of simulationFlags) setFlagsFromString(flag);
 
 const program = new Command('npm run sim --')
   .enablePositionalOptions()
