@@ -17,9 +17,11 @@ const build = 'test/build-workers.ts';
 const loader = 'test/load-typescript.mjs';
 const setups = ['test/equal-bytes.ts', 'test/seed-properties.ts'];
 
-/** Vite turns each use of an import into the call of a getter, which slows tests down. Only coverage needs it. */
+const measuresCoverage = process.argv.some((argument) => argument.startsWith('--coverage'));
+
+/** Vite turns each use of an import into the call of a getter, which slows tests down. Coverage needs it, though. */
 const withoutVite = {
-  experimental: { viteModuleRunner: process.argv.includes('--coverage'), nodeLoader: false },
+  experimental: { viteModuleRunner: measuresCoverage, nodeLoader: false },
   globalSetup: [build],
   setupFiles: [loader, ...setups],
 };

@@ -3,7 +3,7 @@
  * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
  * has the same entries and is newer than its sources.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
+import { completeMark, isFresh } from './fresh-build.ts';
 import { writeBrowserBundles } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
@@ -65,8 +66,6 @@ const containerEntry = 'src/programs/container-thread.ts';
 const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** The module that the workload `actors` spawns. */
 const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
-/** Marks a complete dist/, and names its additional folders. */
-const completeMark = 'dist/complete';
 /** Threads of pools. They share their code with the entry points of the package. */
 const poolEntries = {
   'workers/certificates': 'src/platform/io/pools/certificates.ts',
@@ -83,7 +82,7 @@ const { values, positionals: folders } = parseArgs({
   allowPositionals: true,
 });
 // npm prepares a package from a git URL twice, and each run of Vitest asks for a build.
-if (values['unless-fresh'] && isFresh()) process.exit();
+if (values['unless-fresh'] && isFresh(folders)) process.exit();
 await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
 // A build with additional threads is for local use and needs no type declarations.
@@ -162,20 +161,6 @@ await writeBrowserBundles();
 
 await types;
 await writeFile(completeMark, folders.join());
-
-/** Returns whether dist/ is complete and newer than the last change or removal of its sources. */
-function isFresh(): boolean {
-  if (!existsSync(completeMark) || readFileSync(completeMark, 'utf8') !== folders.join()) return false;
-  const builtMs = statSync(completeMark).mtimeMs;
-  const roots = new Set(['src', 'actors', 'scripts', ...folders.map((folder) => folder.replace(/\/.*/, ''))]);
-  const sources = [...roots].flatMap((folder) => [
-    folder,
-    ...readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
-  ]);
-  return ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', ...sources].every(
-    (file) => file.endsWith('.test.ts') || statSync(file).mtimeMs < builtMs,
-  );
-}
 
 function filesIn(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder).map((file) => `${folder}/${file}`) : [];

@@ -1,17 +1,12 @@
-/** Builds dist/ once for each project of tests, unless it is fresh. */
+/** Bundles the worker threads, including those of the tests, before a project of tests runs. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
 import type { TestProject } from 'vitest/node';
+import { isFresh } from '../scripts/fresh-build.ts';
 
-const testThreads = ['test/integration/platform/workers', 'test/sim/workers'];
-/** Names the additional folders of the last build. */
-const completeMark = 'dist/complete';
+const folders = ['test/integration/platform/workers', 'test/sim/workers'];
 
 export default function setup({ name }: TestProject): void {
   // The quick tests start no thread of their own, so the build of `npm ci` is enough for them.
-  const isPlain = name === 'fast' && existsSync(completeMark) && readFileSync(completeMark, 'utf8') === '';
-  const folders = isPlain ? [] : testThreads;
-  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', '--unless-fresh', ...folders], {
-    stdio: 'inherit',
-  });
+  if (isFresh(folders) || (name === 'fast' && isFresh([]))) return;
+  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', ...folders], { stdio: 'inherit' });
 }
