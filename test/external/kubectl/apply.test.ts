@@ -155,8 +155,11 @@ spec:
 class Side {
   /** The values that the server has chosen for each object, in the order in which they appeared. */
   chosen = new Map();
+  readonly cluster: Cluster;
 
-  constructor(readonly cluster: Cluster) {}
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+  }
 
   get({ kind, metadata }) {
     return this.cluster.api.get(`${kind.toLowerCase()}/${metadata.name}`).catch(() => null);

@@ -6,7 +6,10 @@ const units = fc.constantFrom('a', 'é', '\ud83d', '\ude00', '\ufeff', '\0', 'x'
 const text = fc.oneof(fc.string({ unit: units, maxLength: 4 }), awkward);
 
 class Point {
-  constructor(readonly x: unknown) {}
+  readonly x: unknown;
+  constructor(x: unknown) {
+    this.x = x;
+  }
   toJSON() {
     return 'not used';
   }
