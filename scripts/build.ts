@@ -81,7 +81,7 @@ const { values, positionals: folders } = parseArgs({
   options: { 'unless-fresh': { type: 'boolean' } },
   allowPositionals: true,
 });
-// npm prepares a package from a git URL twice, and each run of Vitest asks for a build.
+// npm prepares a package from a git URL twice, and several scripts ask for a build.
 if (values['unless-fresh'] && isFresh(folders)) process.exit();
 await rm('dist', { recursive: true, force: true });
 await mkdir('dist');
