@@ -1,7 +1,7 @@
 /**
  * Builds dist/: a bundle for each type of worker thread, the entry points of the package, the command, and the type
- * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
- * has the same entries and is newer than its sources.
+ * declarations. Arguments: additional folders with thread entries, which are added to a fresh dist/, and
+ * `--unless-fresh`, which skips the build if dist/ has the same entries and is newer than its sources.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
-import { completeMark, isFresh } from './fresh-build.ts';
+import { completeMark, hasFreshPackage, isFresh } from './fresh-build.ts';
 import { writeBrowserBundles } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
@@ -77,18 +77,6 @@ const poolEntries = {
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */
 const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'rival-counter']);
 
-const { values, positionals: folders } = parseArgs({
-  options: { 'unless-fresh': { type: 'boolean' } },
-  allowPositionals: true,
-});
-// npm prepares a package from a git URL twice, and several scripts ask for a build.
-if (values['unless-fresh'] && isFresh(folders)) process.exit();
-await rm('dist', { recursive: true, force: true });
-await mkdir('dist');
-// A build with additional threads is for local use and needs no type declarations.
-const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
-const workers = ['actors/entries', ...folders].flatMap(filesIn).filter((file) => file.endsWith('.ts'));
-const isModule = (file: string): boolean => moduleWorkers.has(basename(file, '.ts'));
 // A thread compiles its bundle when it starts, and this takes a third less time without white space. Names are kept for
 // stack traces.
 const small = {
@@ -98,69 +86,93 @@ const small = {
   outdir: 'dist/workers',
   entryNames: '[name]',
 };
-await Promise.all([
-  build({
+
+const { values, positionals: folders } = parseArgs({
+  options: { 'unless-fresh': { type: 'boolean' } },
+  allowPositionals: true,
+});
+// npm prepares a package from a git URL twice, and several scripts ask for a build.
+if (values['unless-fresh'] && isFresh(folders)) process.exit();
+if (folders.length > 0 && hasFreshPackage()) await rm(completeMark);
+else await writePackage();
+await writeThreadsOf(folders);
+await writeFile(completeMark, folders.join());
+
+async function writePackage(): Promise<void> {
+  await rm('dist', { recursive: true, force: true });
+  await mkdir('dist');
+  // A build with additional threads is for local use and needs no type declarations.
+  const types = folders.length > 0 ? Promise.resolve() : writeTypes('dist/types');
+  await Promise.all([types, writeThreads(), writeEntryPoints(), writeBrowserBundles()]);
+}
+
+async function writeThreadsOf(entryFolders: readonly string[]): Promise<void> {
+  const entries = entryFolders.flatMap(filesIn).filter((file) => file.endsWith('.ts'));
+  const modules = entries.filter((file) => moduleWorkers.has(basename(file, '.ts')));
+  const bundles = entries.filter((file) => !modules.includes(file));
+  await Promise.all([
+    bundles.length > 0 && writeBundles(common, bundles, 'dist/workers', lineMax),
+    modules.length > 0 && build({ ...asModule, ...small, entryPoints: modules }),
+  ]);
+}
+
+async function writeThreads(): Promise<void> {
+  await Promise.all([
+    build({
+      ...asScript,
+      ...small,
+      entryPoints: { 'worker-entry': workerEntry, 'compiler-libraries': compilerLibraries },
+    }),
+    writeThreadsOf(['actors/entries']),
+    build({ ...asModule, ...small, entryPoints: [scriptedActor] }),
+    // Rarely used programs of containers are loaded when they are needed.
+    build({
+      ...asModule,
+      ...small,
+      splitting: true,
+      chunkNames: 'container-[name]-[hash]',
+      entryPoints: { container: containerEntry },
+    }),
+  ]);
+  // The actor of the lab's workloads is loaded like one of a user.
+  await build({ ...common, ...small, format: 'esm', alias: {}, external: ['rxjs'], entryPoints: [labActor] });
+}
+
+async function writeEntryPoints(): Promise<void> {
+  // The programs that tests start again and again, and all that a command loads if a waiting process runs it.
+  await build({
     ...asScript,
     ...small,
-    entryPoints: { 'worker-entry': workerEntry, 'compiler-libraries': compilerLibraries },
-  }),
-  writeBundles(
-    common,
-    workers.filter((file) => !isModule(file)),
-    'dist/workers',
-    lineMax,
-  ),
-  build({ ...asModule, ...small, entryPoints: workers.filter(isModule) }),
-  build({ ...asModule, ...small, entryPoints: [scriptedActor] }),
-  // Rarely used programs of containers are loaded when they are needed.
-  build({
+    outdir: 'dist',
+    entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
+  });
+  // The machine of the user compiles it.
+  await copyFile('src/platform/postgres/lockstep.c', 'dist/lockstep.c');
+  await writeFile('dist/descriptions.json.br', compressedDescriptions());
+  // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
+  // are instances of the class that the program imports.
+  await build({
     ...asModule,
-    ...small,
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: lineMax,
+    entryPoints: {
+      ...poolEntries,
+      index: 'src/index.ts',
+      lab: 'src/lab/index.ts',
+      scheduler: 'src/scheduler.ts',
+      vitest: 'src/lab/vitest.ts',
+      command: 'src/cli/command.ts',
+      standby: 'src/cli/standby/waiting-process.ts',
+      'envtest-cluster': 'src/cli/envtest/cluster-process.ts',
+    },
+    outdir: 'dist',
     splitting: true,
-    chunkNames: 'container-[name]-[hash]',
-    entryPoints: { container: containerEntry },
-  }),
-]);
-// The actor of the lab's workloads is loaded like one of a user.
-await build({ ...common, ...small, format: 'esm', alias: {}, external: ['rxjs'], entryPoints: [labActor] });
-// The programs that tests start again and again, and all that a command loads if a waiting process runs it.
-await build({
-  ...asScript,
-  ...small,
-  outdir: 'dist',
-  entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
-});
-// The machine of the user compiles it.
-await copyFile('src/platform/postgres/lockstep.c', 'dist/lockstep.c');
-await writeFile('dist/descriptions.json.br', compressedDescriptions());
-// Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
-// are instances of the class that the program imports.
-await build({
-  ...asModule,
-  minifyWhitespace: true,
-  minifySyntax: true,
-  lineLimit: lineMax,
-  entryPoints: {
-    ...poolEntries,
-    index: 'src/index.ts',
-    lab: 'src/lab/index.ts',
-    scheduler: 'src/scheduler.ts',
-    vitest: 'src/lab/vitest.ts',
-    command: 'src/cli/command.ts',
-    standby: 'src/cli/standby/waiting-process.ts',
-    'envtest-cluster': 'src/cli/envtest/cluster-process.ts',
-  },
-  outdir: 'dist',
-  splitting: true,
-  alias: { msgpackr: msgpackrFiles },
-  plugins: [requiredBuiltins, sharedRxjs(rxjsFolder)],
-  external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
-});
-
-await writeBrowserBundles();
-
-await types;
-await writeFile(completeMark, folders.join());
+    alias: { msgpackr: msgpackrFiles },
+    plugins: [requiredBuiltins, sharedRxjs(rxjsFolder)],
+    external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
+  });
+}
 
 function filesIn(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder).map((file) => `${folder}/${file}`) : [];
