@@ -67,7 +67,7 @@ test.skipIf(skipped !== null)(
       expect(await command.run(`kill ${member} --name demo`)).toMatchObject({ code: 0 });
     }
     await expect
-      .poll(async () => (await kubectl.run(`get node ${node}`)).stdout, { timeout: 60_000 })
+      .poll(async () => (await kubectl.run(`get node ${node}`)).stdout, { timeout: 60_000, interval: 500 })
       .toMatch('NotReady');
     // Until each proxy has heard of the dead node, some requests still go to its pods.
     const buyMany = async (): Promise<readonly number[]> => {
