@@ -11,7 +11,7 @@ function testsIn(...folders: readonly string[]): string[] {
 }
 
 const simulated = testsIn('integration/sim', 'integration/property');
-const loading = testsIn('integration/platform/loading');
+const platform = testsIn('integration/platform');
 
 const build = 'test/build-workers.ts';
 const loader = 'test/load-typescript.mjs';
@@ -107,14 +107,14 @@ export default defineConfig({
       },
       { ...withoutVite, name: 'sim', include: simulated, execArgv: simulationFlags, testTimeout: 1_200_000 },
       // Some of these load modules with Vite, as the tests of users do.
-      { ...onThreads, name: 'loading', include: loading, setupFiles: [...setups, 'test/on-etcd.ts'] },
+      { ...onThreads, name: 'platform', include: platform, setupFiles: [...setups, 'test/on-etcd.ts'] },
       {
         ...withoutVite,
         ...onThreads,
         name: 'threads',
         setupFiles: [loader, ...setups, 'test/on-etcd.ts'],
         include: testsIn('integration', 'external'),
-        exclude: [...simulated, ...loading],
+        exclude: [...simulated, ...platform],
       },
     ].map((test) => ({ extends: true, test })),
   },
