@@ -1,7 +1,7 @@
 /**
  * Builds dist/: a bundle for each type of worker thread, the entry points of the package, the command, and the type
- * declarations. Arguments: additional folders with thread entries, which are added to a fresh dist/, and
- * `--unless-fresh`, which skips the build if dist/ has the same entries and is newer than its sources.
+ * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
+ * has the same entries and is newer than its sources.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
-import { completeMark, hasFreshPackage, isFresh } from './fresh-build.ts';
+import { completeMark, isFresh } from './fresh-build.ts';
 import { writeBrowserBundles } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
@@ -93,7 +93,8 @@ const { values, positionals: folders } = parseArgs({
 });
 // npm prepares a package from a git URL twice, and several scripts ask for a build.
 if (values['unless-fresh'] && isFresh(folders)) process.exit();
-if (folders.length > 0 && hasFreshPackage()) await rm(completeMark);
+// Only a dist/ without additional threads is extended, so that none remains whose source is gone.
+if (folders.length > 0 && isFresh([])) await rm(completeMark);
 else await writePackage();
 await writeThreadsOf(folders);
 await writeFile(completeMark, folders.join());
@@ -108,6 +109,10 @@ async function writePackage(): Promise<void> {
 
 async function writeThreadsOf(entryFolders: readonly string[]): Promise<void> {
   const entries = entryFolders.flatMap(filesIn).filter((file) => file.endsWith('.ts'));
+  const taken = entries.find((file) =>
+    ['js', 'json'].some((ending) => existsSync(`dist/workers/${basename(file, '.ts')}.${ending}`)),
+  );
+  if (taken !== undefined) throw new Error(`${taken} has the name of another thread: rename it`);
   const modules = entries.filter((file) => moduleWorkers.has(basename(file, '.ts')));
   const bundles = entries.filter((file) => !modules.includes(file));
   await Promise.all([
