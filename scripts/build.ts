@@ -3,7 +3,6 @@
  * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
  * has the same entries and is newer than its sources.
  */
-import { existsSync, readdirSync } from 'node:fs';
 import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
@@ -15,6 +14,7 @@ import { completeMark, isFresh } from './fresh-build.ts';
 import { writeBrowserBundles } from './page-bundles.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
+import { threadEntries } from './thread-entries.ts';
 import { writeTypes } from './types.ts';
 
 /** Node.js prints the line of an uncaught error before its message. Without a limit, a file can be a single line. */
@@ -108,11 +108,7 @@ async function writePackage(): Promise<void> {
 }
 
 async function writeThreadsOf(entryFolders: readonly string[]): Promise<void> {
-  const entries = entryFolders.flatMap(filesIn).filter((file) => file.endsWith('.ts'));
-  const taken = entries.find((file) =>
-    ['js', 'json'].some((ending) => existsSync(`dist/workers/${basename(file, '.ts')}.${ending}`)),
-  );
-  if (taken !== undefined) throw new Error(`${taken} has the name of another thread: rename it`);
+  const entries = threadEntries(entryFolders, 'dist/workers');
   const modules = entries.filter((file) => moduleWorkers.has(basename(file, '.ts')));
   const bundles = entries.filter((file) => !modules.includes(file));
   await Promise.all([
@@ -177,8 +173,4 @@ async function writeEntryPoints(): Promise<void> {
     plugins: [requiredBuiltins, sharedRxjs(rxjsFolder)],
     external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
   });
-}
-
-function filesIn(folder: string): readonly string[] {
-  return existsSync(folder) ? readdirSync(folder).map((file) => `${folder}/${file}`) : [];
 }
