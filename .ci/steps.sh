@@ -96,7 +96,7 @@ stop_background() {
 
 install_packages() {
   apt-get update > /dev/null || echo 'The lists of packages could not all be updated.'
-  DEBIAN_FRONTEND=noninteractive apt-get install --yes "$@" > /dev/null
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@" > /dev/null
 }
 
 # need PROGRAM:PACKAGE...: installs the packages of the missing programs.
