@@ -15,37 +15,40 @@ const steps = fc.array(
   { maxLength: 8 },
 );
 
-test('a death watch survives any loss of messages', () => {
+test.each(['b', 'a'])('a watch from thread a of an actor on %s survives any loss of messages', (thread) => {
+  const path = `${thread}/two`;
   fc.assert(
     fc.property(fc.nat(), steps, (seed, planned) => {
-      const watch = { type: 'watch', path: 'b/two' } as const;
+      const watch = { type: 'watch', path } as const;
       const watcher = (input) => {
         if (input.type === 'started') return [watch];
         return input.type === 'reconfigured' ? [{ ...watch, type: 'unwatch' }, watch] : [];
       };
       const { universe, scripted } = startPair(watcher, nothing, seed);
-      const [a, b] = [universe.thread('a').host, universe.thread('b').host];
+      const [a, b] = [universe.thread('a').host, universe.thread(thread).host];
+      scripted.scripts.set(path, { step: nothing });
       let incarnation = 1;
-      const start = () => b.start({ path: 'b/two', role: 'scripted', args: null, incarnation: ++incarnation });
+      const start = () => b.start({ path, role: 'scripted', args: null, incarnation: ++incarnation });
+      if (thread === 'a') start();
       for (const { dropThere, dropBack, act, durationMs } of planned) {
         universe.setFaults([
           { from: 'a', to: 'b', drop: dropThere },
           { from: 'b', to: 'a', drop: dropBack },
         ]);
-        const isRunning = b.cellAt('b/two') !== undefined;
+        const isRunning = b.cellAt(path) !== undefined;
         if (act === 'watch again') a.reconfigure('a/one', null);
-        else if (act !== 'nothing') b.kill('b/two');
+        else if (act !== 'nothing') b.kill(path);
         if (act === 'restart' || (act === 'kill or start' && !isRunning)) start();
         universe.runFor(durationMs);
       }
       universe.setFaults([]);
       universe.runFor(4 * livenessPingMs);
       const last = () => scripted.of('a/one', 'watched').at(-1);
-      const truth = b.cellAt('b/two') === undefined ? { status: 'terminated' } : { status: 'running', incarnation };
+      const truth = b.cellAt(path) === undefined ? { status: 'terminated' } : { status: 'running', incarnation };
       expect(last()).toMatchObject(truth);
 
       // The watch still works.
-      b.kill('b/two');
+      b.kill(path);
       start();
       universe.runFor(20);
       expect(last()).toMatchObject({ status: 'running', incarnation });

@@ -143,6 +143,14 @@ export class DeathWatches {
     if (interest !== undefined) this.#routeChanged(interest);
   }
 
+  /** Tells the watchers of a path that an actor has started on this host. */
+  actorStarted(path: string, incarnation: number): void {
+    this.watchers.statusChanged(path, incarnation, 'running');
+    // A watch that began while the path had no route has asked no host, not even this one.
+    const interest = this.#interests.get(path);
+    if (interest?.peer === null) this.#routeChanged(interest);
+  }
+
   peerConnected(peer: string, paths: readonly string[]): void {
     this.#heardAtMs.set(peer, this.#kernel.stamp.monotonicMs);
     for (const path of paths) {

@@ -318,7 +318,7 @@ export class Lifecycle {
     }
     this.tellPorts(cell);
     kernel.deliver(cell, { type: 'started' });
-    watches.watchers.statusChanged(path, incarnation, 'running');
+    watches.actorStarted(path, incarnation);
     this.events.started.emit(spec);
     this.#world.report({ type: 'started', path, incarnation, ...(spec.parent !== undefined && { isChild: true }) });
   }

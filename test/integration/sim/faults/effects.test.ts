@@ -196,6 +196,26 @@ test('a target of two overlapping kills or pauses recovers when the last one end
   expect(new Set([...(await states('master-0')), ...(await states('master-1'))])).toEqual(new Set(['running']));
 });
 
+test.each([
+  ['node-0/kubelet', 'node-0/runtime'],
+  ['node-0', 'node-0/runtime'],
+  ['node-0/runtime', 'node-0/kubelet'],
+  ['node-0', 'node-0/proxy'],
+  ...['store', 'apiserver', 'controllers', 'scheduler'].map((part) => ['master-0', `master-0/${part}`]),
+])('a cluster runs pods again after %s has restarted while %s was down', async (first, second) => {
+  await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 1, nodes: 1, threadsPerMaster: 1 });
+  await cluster.faults.run({
+    steps: [
+      { kill: first, for: '1s' },
+      { at: '500ms', kill: second, for: '1s' },
+    ],
+  });
+  await cluster.ready();
+  const spec = { containers: [{ name: 'web', image: 'nginx' }] };
+  await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec });
+  expect((await cluster.waitFor('pod/web', 'Ready')).spec.nodeName).toBe('node-0');
+});
+
 test('an aborted plan heals at once, and a running plan does not block cluster shutdown', async () => {
   const cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 0, controllers: [] });
   const abort = new AbortController();
