@@ -92,6 +92,37 @@ test('detects a surplus pod of a ReplicaSet', () => {
   expect(checkReplicaSets(historyOf(...good, replaced, pod('c', '')))).toEqual([]);
 });
 
+/** A late write concerns no node. */
+const withoutFaults = new Set(['']);
+
+test('only a fault exempts a pod that a ReplicaSet wanted long ago', () => {
+  const shrunk = [set('set', 2, 0), pod('a', ''), set('set', 1, 0), ...Array(400).fill(pod('a', '')), pod('b', '')];
+  expect(checkReplicaSets(shrunk)).toEqual([]);
+  expect(checkReplicaSets(shrunk, withoutFaults)).toEqual(['work got 2 pods instead of 1']);
+  expect(checkReplicaSets([...shrunk, pod('c', '')])).toEqual(['work got 3 pods instead of 1']);
+});
+
+test.each([
+  ['no ReplicaSet has more pods than replicas', 'ReplicaSet'],
+  ['a DaemonSet has one pod on a node', 'DaemonSet'],
+  ['no Job runs more pods at a time than its parallelism', 'Job'],
+  ['no Job starts more pods than it needs', 'Job'],
+  ['controllers create only pods that are asked for', 'Job'],
+] as const)('%s: only a fault exempts a deleted pod that is created again', (claim, kind) => {
+  const owned = (name: string): Change => {
+    const ownerReferences = [{ kind, name: 'work', uid: 'set', controller: true }];
+    const annotations = { 'batch.kubernetes.io/job-completion-index': '0' };
+    const metadata = { name, uid: name, ownerReferences, annotations };
+    return [`/registry/pods/default/${name}`, { metadata, spec: { nodeName: 'node-1', containers: [] } }];
+  };
+  const job = { metadata: { name: 'work', uid: 'set' }, spec: { parallelism: 1, completions: 1 } };
+  const owners = historyOf(set('set', 1, 0), ['/registry/batch/jobs/default/work', job]);
+  const replaced = historyOf(...owners, owned('a'), ['/registry/pods/default/a', null], owned('b'));
+  expect(checkOf(claim)([...replaced, owned('a')])).toEqual([]);
+  expect(checkOf(claim)([...replaced, owned('a')], withoutFaults)).toHaveLength(1);
+  expect(checkOf(claim)([...replaced, owned('c')])).toHaveLength(1);
+});
+
 test('a rollout beyond its surge, or below what must stay available, is detected', () => {
   const begun = [deployment(3), set('old', 3, 3), set('new', 1, 0)];
   expect(checkRollouts(historyOf(...begun))).toEqual([]);

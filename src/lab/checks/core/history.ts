@@ -134,6 +134,29 @@ export class Recent<Value> {
   }
 }
 
+/** Returns a violation that is none if a fault has delayed a write that was on its way at `sinceMs`. */
+export function unlessLateWrite(text: string, sinceMs: number): ExcusableViolation {
+  return { text, node: '', effects: ['lateWrites'], sinceMs };
+}
+
+/**
+ * Lets a fault exempt a surplus pod with the generated name of a deleted one. A controller repeats a creation under the
+ * same name, and a paused API server can store the first attempt after the pod of the second has gone.
+ */
+export function allowingLateCreations(check: HistoryCheck): HistoryCheck {
+  const deletedMs = new Map<string, number>();
+  return (entry) => {
+    const violation = check(entry);
+    if (entry.resource !== 'pods') return violation;
+    const pod = (entry.object ?? entry.previous) as Pod;
+    const { kind, uid } = controllerOf(pod) ?? {};
+    const key = `${uid} ${nameOf(pod)}`;
+    if (entry.object === null && kind !== 'StatefulSet') deletedMs.set(key, entry.atMs);
+    const sinceMs = deletedMs.get(key);
+    return typeof violation === 'string' && sinceMs !== undefined ? unlessLateWrite(violation, sinceMs) : violation;
+  };
+}
+
 /** Counts pods by groups. */
 export class PodCensus {
   readonly #groups = new Map<string, string>();

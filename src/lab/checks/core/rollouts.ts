@@ -11,7 +11,7 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import { isActive } from './cluster-state.ts';
-import { type HistoryCheck, PodCensus, Recent } from './history.ts';
+import { type HistoryCheck, PodCensus, Recent, unlessLateWrite } from './history.ts';
 
 const desiredReplicas = 'deployment.kubernetes.io/desired-replicas';
 
@@ -103,15 +103,22 @@ function availableOf({ sizes, available }: Rollout, atMs: number, belief: (typeo
   return sum;
 }
 
-/** A controller sees its own creations late, but makes no more pods than were wanted of late. */
+/**
+ * A controller sees its own creations late, but makes no more pods than were wanted of late. A creation for an earlier
+ * size can only succeed if a fault has delayed it.
+ */
 export function checkReplicaSets(): HistoryCheck {
   const wanted = new Map<string, Recent<number>>();
+  const formerSizes: { readonly uid: string; readonly size: number; readonly untilMs: number }[] = [];
   const census = new PodCensus();
   return (entry) => {
     const { object, previous, atMs, resource } = entry;
     if (resource === 'replicasets' && object !== null) {
       const sizes = wanted.get(uidOf(object)) ?? new Recent();
-      wanted.set(uidOf(object), sizes.add(atMs, (object as ReplicaSet).spec.replicas ?? 1));
+      const size = (object as ReplicaSet).spec.replicas ?? 1;
+      const before = (previous as ReplicaSet | null)?.spec.replicas ?? size;
+      wanted.set(uidOf(object), sizes.add(atMs, size));
+      if (before > size) formerSizes.push({ uid: uidOf(object), size: before, untilMs: atMs });
     }
     if (resource !== 'pods') return null;
     const pod = (object ?? previous) as Pod;
@@ -121,6 +128,9 @@ export function checkReplicaSets(): HistoryCheck {
     const isSelected = selector === undefined || matchesLabels(compileLabelSelector(selector), labelsOf(pod));
     const count = census.take(uid, pod, entry, isActive(pod) && isSelected);
     const limit = Math.max(...(wanted.get(uid)?.at(atMs) ?? [Infinity]));
-    return count > limit ? `${name} got ${count} pods instead of ${limit}` : null;
+    if (count <= limit) return null;
+    const text = `${name} got ${count} pods instead of ${limit}`;
+    const former = formerSizes.findLast((each) => each.uid === uid && each.size >= count);
+    return former === undefined ? text : unlessLateWrite(text, former.untilMs);
   };
 }
