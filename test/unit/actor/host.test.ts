@@ -233,6 +233,36 @@ test('a watcher sees terminated when the thread dies and running when the path i
   expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running', 'terminated', 'running']);
 });
 
+test('a watcher sees the child of an actor again whose thread has restarted', () => {
+  const spawn = onStart({ type: 'spawn', path: 'b/two/child', role: 'scripted', args: null });
+  const watchLater = (input) => {
+    if (input.type === 'started') return [{ type: 'timer', key: 'watch', afterMs: 10 }];
+    return input.type === 'timer' ? [{ type: 'watch', path: 'b/two/child' }] : [];
+  };
+  const { universe, scripted } = startPair(watchLater, spawn);
+  scripted.scripts.set('b/two/child', { step: nothing });
+  universe.runFor(20);
+  universe.killThread('b');
+  universe.runFor(20);
+  universe
+    .startThread('b', [scripted.role()])
+    .host.start({ path: 'b/two', role: 'scripted', args: null, incarnation: 2 });
+  universe.runFor(20);
+  universe.connect('a', ['a/one'], 'b', ['b/two']);
+  universe.runFor(20);
+  expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running', 'terminated', 'running']);
+});
+
+test('a watcher sees the whole life of an actor that starts later on its thread, however short it is', () => {
+  const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'a/late' }), nothing);
+  scripted.scripts.set('a/late', { step: nothing });
+  universe.runFor(20);
+  universe.thread('a')?.host.start({ path: 'a/late', role: 'scripted', args: null, incarnation: 1 });
+  universe.thread('a')?.host.kill('a/late');
+  universe.runFor(20);
+  expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['terminated', 'running', 'terminated']);
+});
+
 test('a thread that answers no ping is unresponsive until it is heard of again', () => {
   const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
   universe.runFor(livenessPingMs * 3);

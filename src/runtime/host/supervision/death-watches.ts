@@ -10,7 +10,7 @@
 import { assert } from '../../../base/assert.ts';
 import { untilBeat } from '../../../base/beats.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
-import { parentOf } from '../../actor/address.ts';
+import { isWithin, parentOf } from '../../actor/address.ts';
 import type { ActorStatus } from '../../actor/failure.ts';
 import { livenessPingMs, livenessTimeoutMs } from '../../actor/limits.ts';
 import type { Cell } from '../cell.ts';
@@ -145,10 +145,13 @@ export class DeathWatches {
 
   /** Tells the watchers of a path that an actor has started on this host. */
   actorStarted(path: string, incarnation: number): void {
-    this.watchers.statusChanged(path, incarnation, 'running');
-    // A watch that began while the path had no route has asked no host, not even this one.
     const interest = this.#interests.get(path);
-    if (interest?.peer === null) this.#routeChanged(interest);
+    // A watch of a path without a route is registered with no host. Asking would report the start too late.
+    if (interest?.peer === null) {
+      this.#setPeer(interest, this.#kernel.thread);
+      this.watchers.receiveWatch(this.#kernel.thread, path, interest.id, true);
+    }
+    this.watchers.statusChanged(path, incarnation, 'running');
   }
 
   peerConnected(peer: string, paths: readonly string[]): void {
@@ -156,6 +159,11 @@ export class DeathWatches {
     for (const path of paths) {
       const interest = this.#interests.get(path);
       if (interest !== undefined) this.#askAfter(path, interest, peer);
+    }
+    // Children have the route of their parent.
+    for (const interest of this.#interests.values()) {
+      const isBack = interest.peer === null && paths.some((path) => isWithin(interest.path, path));
+      if (isBack) this.#routeChanged(interest);
     }
   }
 
