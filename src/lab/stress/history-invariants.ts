@@ -4,8 +4,8 @@
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
-import { overlapping, unknownFaults } from '../checks/core/exemptions.ts';
-import { type ExcusableViolation, History } from '../checks/core/history.ts';
+import { unknownFaults } from '../checks/core/exemptions.ts';
+import { canCause, type ExcusableViolation, History } from '../checks/core/history.ts';
 import { type HistoryClaim, historyChecks } from '../checks/core/history-checks.ts';
 import type { WorkloadInvariant } from './core/workload-invariant.ts';
 import type { Workload } from './workload.ts';
@@ -36,10 +36,15 @@ export class HistoryInvariants {
         if (this.#idle.has(invariant) && concerns(entry)) this.#idle.delete(invariant);
         const violation = check(entry);
         if (typeof violation === 'string') invariant.note(`${violation}, at revision ${revision}`);
-        else if (violation !== null && !this.#suspected.has(violation.text))
-          this.#suspected.set(violation.text, [invariant, violation, entry.atMs]);
+        else if (violation !== null) this.#suspect(invariant, violation, entry.atMs, revision);
       }
     });
+  }
+
+  /** Later changes of an object can repeat its violation. A delayed write is a single change, so each one is judged. */
+  #suspect(invariant: WorkloadInvariant, violation: ExcusableViolation, atMs: number, revision: number): void {
+    const text = violation.isThroughout ? `${violation.text}, at revision ${revision}` : violation.text;
+    if (!this.#suspected.has(text)) this.#suspected.set(text, [invariant, { ...violation, text }, atMs]);
   }
 
   /** Waits for all changes so far. */
@@ -51,8 +56,8 @@ export class HistoryInvariants {
 
   #judgeSuspected(invariant: WorkloadInvariant, violation: ExcusableViolation, atMs: number): void {
     const { exemptions, isSimulated } = this.#workload;
-    const { text, node, effects, sinceMs } = violation;
-    const exemption = exemptions.of(effects, { nodes: [node] }).find(overlapping({ fromMs: sinceMs, untilMs: atMs }));
+    const { text, node, effects } = violation;
+    const exemption = exemptions.of(effects, { nodes: [node] }).find(canCause(violation, atMs));
     if (exemption !== undefined) invariant.skip(exemption.reason);
     else if (!exemptions.areKnown) invariant.doubt ??= `${text}; ${unknownFaults}`;
     else if (!isSimulated && effects.includes('wrongClockRate'))

@@ -1,6 +1,6 @@
 /** Tests the checks of histories: they find each falsified history, and accept the correct one. */
 import { expect, test } from 'vitest';
-import { History as Objects } from '../../../src/lab/checks/core/history.ts';
+import { canCause, History as Objects, unlessLateWrite } from '../../../src/lab/checks/core/history.ts';
 import { historyChecks } from '../../../src/lab/checks/core/history-checks.ts';
 
 type Change = readonly [key: string, object: object | null];
@@ -92,7 +92,7 @@ test('detects a surplus pod of a ReplicaSet', () => {
   expect(checkReplicaSets(historyOf(...good, replaced, pod('c', '')))).toEqual([]);
 });
 
-/** A late write concerns no node. */
+/** The violation of a late write has the empty name as its node. */
 const withoutFaults = new Set(['']);
 
 test('only a fault exempts a pod that a ReplicaSet wanted long ago', () => {
@@ -121,6 +121,15 @@ test.each([
   expect(checkOf(claim)([...replaced, owned('a')])).toEqual([]);
   expect(checkOf(claim)([...replaced, owned('a')], withoutFaults)).toHaveLength(1);
   expect(checkOf(claim)([...replaced, owned('c')])).toHaveLength(1);
+});
+
+test.each([
+  [9_000, 31_000, true],
+  [12_000, 30_000, true],
+  [9_000, 29_000, false],
+  [14_000, 31_000, false],
+])('a fault from %i to %i ms can delay a write from 10 to 30 s: %s', (fromMs, untilMs, expected) => {
+  expect(canCause(unlessLateWrite('a surplus pod', 10_000), 30_000)({ fromMs, untilMs })).toBe(expected);
 });
 
 test('a rollout beyond its surge, or below what must stay available, is detected', () => {

@@ -56,8 +56,8 @@ function rule(
   return { concerns, begin };
 }
 
-/** Returns the rule of a check that counts the pods of controllers. */
-const countRule: typeof rule = (concerns, begin) => rule(concerns, (facts) => allowingLateCreations(begin(facts)));
+/** Returns a rule about the pods that controllers create, from which a fault can exempt a late creation. */
+const creationRule: typeof rule = (concerns, begin) => rule(concerns, (facts) => allowingLateCreations(begin(facts)));
 
 const boundPods = podsWith(({ spec }) => spec.nodeName);
 const startedPods = podsWith(({ status }) => status?.containerStatuses?.some(({ containerID }) => containerID));
@@ -77,21 +77,21 @@ export const historyChecks = {
   ),
   'pods on nodes without faults are not evicted': rule(boundPods, checkEvictions),
   'containers are restarted only if they have ended': rule(startedPods, () => ofPods(checkRestart)),
-  'no ReplicaSet has more pods than replicas': countRule(podsOf('ReplicaSet'), checkReplicaSets),
+  'no ReplicaSet has more pods than replicas': creationRule(podsOf('ReplicaSet'), checkReplicaSets),
   'rollouts keep to maxSurge and maxUnavailable': rule(changesOf('replicasets'), checkRollouts),
   'the pods of a StatefulSet start in order': rule(podsOf('StatefulSet'), checkOrdinals),
-  'a DaemonSet has one pod on a node': countRule(podsOf('DaemonSet'), checkDaemons),
-  'no Job runs more pods at a time than its parallelism': countRule(podsOf('Job'), () =>
+  'a DaemonSet has one pod on a node': creationRule(podsOf('DaemonSet'), checkDaemons),
+  'no Job runs more pods at a time than its parallelism': creationRule(podsOf('Job'), () =>
     checkJobPods('parallelism', isActive),
   ),
-  'no Job starts more pods than it needs': countRule(podsOf('Job'), checkJobStarts),
+  'no Job starts more pods than it needs': creationRule(podsOf('Job'), checkJobStarts),
   'a Job counts each succeeded pod once': rule(changesOf('jobs'), checkJobCounts),
   'evictions keep to the disruption budgets': rule(changesOf('poddisruptionbudgets'), checkBudgets),
   'a disk has one node and one claim': rule(changesOf('persistentvolumes'), checkDisks),
   'a pod keeps its controller': rule(podsWith(controllerOf), () => checkController),
   'a kubelet forgets nothing about running pods': rule(startedPods, () => checkPodMemory),
   'a Job fails only for a reason, and ends once': rule(changesOf('jobs'), checkJobEnds),
-  'controllers create only pods that are asked for': countRule(podsWith(controllerOf), checkCreations),
+  'controllers create only pods that are asked for': creationRule(podsWith(controllerOf), checkCreations),
   'claims are protected and retained': rule(changesOf('persistentvolumeclaims'), () => checkRetention),
   'a disruption budget keeps its minimum': rule(changesOf('poddisruptionbudgets'), () => checkBudgetStatus),
   'no address is given twice': rule(changesOf('services'), checkAddresses),

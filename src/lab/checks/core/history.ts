@@ -4,6 +4,7 @@ import type { FaultEffect } from '../../../cluster/faults/core/effects.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { controllerOf, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { type Interval, overlapping } from './exemptions.ts';
 
 export interface Entry {
   readonly atMs: number;
@@ -24,6 +25,17 @@ export interface ExcusableViolation {
   readonly effects: readonly FaultEffect[];
   readonly node: string;
   readonly sinceMs: number;
+  /** True if the effect must have lasted for all of that time. */
+  readonly isThroughout?: true;
+}
+
+/** The time by which a cache can lag: until the elected time of its owner runs out. */
+const cacheLagMs = 3_000;
+
+/** Returns whether a fault that had its effect in an interval can have caused a change at `atMs`. */
+export function canCause({ sinceMs, isThroughout }: ExcusableViolation, atMs: number): (effect: Interval) => boolean {
+  if (!isThroughout) return overlapping({ fromMs: sinceMs, untilMs: atMs });
+  return ({ fromMs, untilMs }) => fromMs <= sinceMs + cacheLagMs && atMs <= untilMs;
 }
 
 export type Violation = string | ExcusableViolation;
@@ -117,8 +129,7 @@ export class Recent<Value> {
   readonly #values: { readonly atMs: number; readonly value: Value }[] = [];
   readonly #staleMs: number;
 
-  /** By default, a cache lags until the elected time of its owner runs out. */
-  constructor(staleMs = 3_000) {
+  constructor(staleMs = cacheLagMs) {
     this.#staleMs = staleMs;
   }
 
@@ -134,14 +145,15 @@ export class Recent<Value> {
   }
 }
 
-/** Returns a violation that is none if a fault has delayed a write that was on its way at `sinceMs`. */
+/** Returns a violation that a fault exempts if it can have delayed a write from `sinceMs` until now. */
 export function unlessLateWrite(text: string, sinceMs: number): ExcusableViolation {
-  return { text, node: '', effects: ['lateWrites'], sinceMs };
+  return { text, node: '', effects: ['lateWrites'], sinceMs, isThroughout: true };
 }
 
 /**
- * Lets a fault exempt a surplus pod with the generated name of a deleted one. A controller repeats a creation under the
- * same name, and a paused API server can store the first attempt after the pod of the second has gone.
+ * Lets a fault exempt the creation of a pod with the generated name of a deleted one. A controller retries a create
+ * request with the same name, and a paused API server can store the first attempt after the pod of the second has gone.
+ * The names of a StatefulSet are not generated, and return without a retry.
  */
 export function allowingLateCreations(check: HistoryCheck): HistoryCheck {
   const deletedMs = new Map<string, number>();
