@@ -220,14 +220,18 @@ test('a watcher sees running, terminated when the actor fails, and running again
   ]);
 });
 
-test('a watcher sees terminated when the thread dies and running when the path is taken again', () => {
-  const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
+function replaceSecondThread(universe, scripted) {
   universe.runFor(20);
   universe.killThread('b');
   universe.runFor(20);
   universe
     .startThread('b', [scripted.role()])
     .host.start({ path: 'b/two', role: 'scripted', args: null, incarnation: 2 });
+}
+
+test('a watcher sees terminated when the thread dies and running when the path is taken again', () => {
+  const { universe, scripted } = startPair(onStart({ type: 'watch', path: 'b/two' }), nothing);
+  replaceSecondThread(universe, scripted);
   universe.connect('a', ['a/one'], 'b', ['b/two']);
   universe.runFor(20);
   expect(scripted.of('a/one', 'watched').map(({ status }) => status)).toEqual(['running', 'terminated', 'running']);
@@ -241,12 +245,7 @@ test('a watcher sees the child of an actor again whose thread has restarted', ()
   };
   const { universe, scripted } = startPair(watchLater, spawn);
   scripted.scripts.set('b/two/child', { step: nothing });
-  universe.runFor(20);
-  universe.killThread('b');
-  universe.runFor(20);
-  universe
-    .startThread('b', [scripted.role()])
-    .host.start({ path: 'b/two', role: 'scripted', args: null, incarnation: 2 });
+  replaceSecondThread(universe, scripted);
   universe.runFor(20);
   universe.connect('a', ['a/one'], 'b', ['b/two']);
   universe.runFor(20);
