@@ -1,21 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
+import type { Reporter } from 'vitest/node';
 // The global setups run in this process.
-import './test/load-typescript.mjs';
-import { simulationFlags } from './test/sim/v8-flags.ts';
+import './test/support/setup/load-typescript.mjs';
+import { simulationFlags } from './test/clusters/scenarios/v8-flags.ts';
 
-/** The folder of a test decides its stage. See "Stages" in CONTRIBUTING.md. */
-function testsIn(...folders: readonly string[]): string[] {
-  return folders.map((folder) => `test/${folder}/**/*.test.ts`);
-}
+// The folder and the name of a file decide how it runs. See "Tests" in CONTRIBUTING.md.
+const simulated = 'test/clusters/simulated/**/*.test.ts';
+const threads = 'test/{clusters/threads,external}/**/*.test.ts';
+const platform = 'test/**/*.integration{,.slow}.test.ts';
+const slow = 'test/**/*.slow.test.ts';
 
-const simulated = testsIn('integration/sim', 'integration/property');
-const platform = testsIn('integration/platform');
-
-const build = 'test/build-workers.ts';
-const loader = 'test/load-typescript.mjs';
-const setups = ['test/equal-bytes.ts', 'test/seed-properties.ts'];
+const build = 'test/support/setup/build-workers.ts';
+const loader = 'test/support/setup/load-typescript.mjs';
+const setups = ['test/support/setup/equal-bytes.ts', 'test/support/setup/seed-properties.ts'];
 
 const measuresCoverage = process.argv.some((argument) => argument.startsWith('--coverage'));
 
@@ -30,40 +28,11 @@ const withoutVite = {
 const quickTestFlags = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [];
 
 const onThreads = {
-  globalSetup: [build, 'test/etcd-for-all.ts', 'test/fixture-networks.ts'],
+  globalSetup: [build, 'test/support/setup/etcd-for-all.ts', 'test/support/setup/fixture-networks.ts'],
   // These tests run in real time, so they wait until the others have left the CPUs.
   sequence: { groupOrder: 1 },
   maxWorkers: 2,
 };
-
-/** Some files of a few lines run for long. By size they would come last, and the other CPUs would wait for them. */
-const longFiles = [
-  'test/smoke/',
-  'sim/corpus',
-  'faults/real-failovers',
-  'faults/every-fault',
-  'sim/lab/lies',
-  'sim/lab/own-code',
-  'sim/lab/traces',
-  'sim/lab/user-bugs',
-  'sim/pods/etcd',
-  'sim/pods/collected',
-  'examples/programs',
-  'examples/lab-programs',
-  '/pod-faults',
-  'operators/lab-operator-ci',
-  'operators/kubernetes',
-  'etcd/runbooks',
-  'browser/playground',
-];
-
-class LongFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification): boolean => longFiles.some((part) => moduleId.includes(part));
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
-  }
-}
 
 /** Vitest does not say which file a process was running when it died. */
 const unfinishedFiles: Reporter = {
@@ -83,7 +52,6 @@ const pureFolders = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { 
 export default defineConfig({
   test: {
     pool: 'forks',
-    sequence: { sequencer: LongFirst },
     // Vitest leaves a core to itself, which would be half of a machine that has two.
     maxWorkers: '100%',
     reporters: ['default', unfinishedFiles],
@@ -103,18 +71,24 @@ export default defineConfig({
         name: 'fast',
         execArgv: quickTestFlags,
         include: ['test/**/*.test.ts'],
-        exclude: testsIn('integration', 'external'),
+        exclude: [simulated, threads, platform, slow],
       },
-      { ...withoutVite, name: 'sim', include: simulated, execArgv: simulationFlags, testTimeout: 1_200_000 },
+      {
+        ...withoutVite,
+        name: 'sim',
+        include: [simulated, slow],
+        exclude: [threads, platform],
+        execArgv: simulationFlags,
+        testTimeout: 1_200_000,
+      },
       // Some of these load modules with Vite, as the tests of users do.
-      { ...onThreads, name: 'platform', include: platform, setupFiles: [...setups, 'test/on-etcd.ts'] },
+      { ...onThreads, name: 'platform', include: [platform], setupFiles: [...setups, 'test/support/setup/on-etcd.ts'] },
       {
         ...withoutVite,
         ...onThreads,
         name: 'threads',
-        setupFiles: [loader, ...setups, 'test/on-etcd.ts'],
-        include: testsIn('integration', 'external'),
-        exclude: [...simulated, ...platform],
+        setupFiles: [loader, ...setups, 'test/support/setup/on-etcd.ts'],
+        include: [threads],
       },
     ].map((test) => ({ extends: true, test })),
   },

@@ -6,7 +6,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findPackaged } from '../test/installed.ts';
+import { findPackaged } from '../test/support/installed.ts';
 import {
   connectionCounts,
   measureFirstCreates,

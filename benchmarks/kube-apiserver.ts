@@ -7,7 +7,7 @@ import { writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { freePort } from '../test/free-port.ts';
+import { freePort } from '../test/support/free-port.ts';
 import type { ApiAddress } from './api-client.ts';
 import type { Server } from './h2load.ts';
 

@@ -59,7 +59,7 @@ async function tryOut(name: string, source: string, typescripts: readonly string
   writeFileSync(join(project, 'readme.ts'), fileOfReadme('ts'));
   writeFileSync(join(project, 'readme.mjs'), fileOfReadme('ts'));
   writeFileSync(join(project, 'web.yaml'), fileOfReadme('yaml'));
-  cpSync('test/programs/typed.ts', join(project, 'typed.ts'));
+  cpSync('test/support/programs/typed.ts', join(project, 'typed.ts'));
   for (const compiler of typescripts) {
     await run(project, 'npm', 'install', '--no-audit', '--no-fund', '--save-dev', compiler);
     const tsc = ['node_modules/typescript/bin/tsc', ...compilerOptions, 'readme.ts', 'typed.ts'];

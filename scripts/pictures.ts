@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { must } from '../src/base/assert.ts';
 import { pictureSvg } from '../src/lab/reports/core/picture/picture.ts';
-import { blocksOf, pageOf } from '../test/report-pages.ts';
+import { blocksOf, pageOf } from '../test/support/report-pages.ts';
 
 /** For each example, the file that it writes, and which of the runs of a page the manual shows. */
 const pictures: Readonly<Record<string, readonly [file: string, run?: number]>> = {

@@ -3,19 +3,19 @@
  */
 import { writeFileSync } from 'node:fs';
 import { shortcutTable } from '../src/base/shortcuts.ts';
-import { rateOf, recordedAgreement } from '../test/differential/failovers/agreement.ts';
-import { drawnScenario } from '../test/differential/failovers/drawn-scenario.ts';
-import { differences } from '../test/differential/failovers/listed.ts';
-import { differingRows } from '../test/differential/failovers/measure.ts';
-import type { Findings } from '../test/differential/failovers/probe.ts';
-import { recorded, recordedSeeds, recordedVersions, sides } from '../test/differential/failovers/records.ts';
-import { rowsOf, samplesOf, summaryOf } from '../test/differential/failovers/rows.ts';
-import { type Scenario, scenarios } from '../test/differential/failovers/scenarios.ts';
+import { rateOf, recordedAgreement } from '../test/external/differential/failovers/agreement.ts';
+import { drawnScenario } from '../test/external/differential/failovers/drawn-scenario.ts';
+import { differences } from '../test/external/differential/failovers/listed.ts';
+import { differingRows } from '../test/external/differential/failovers/measure.ts';
+import type { Findings } from '../test/external/differential/failovers/probe.ts';
+import { recorded, recordedSeeds, recordedVersions, sides } from '../test/external/differential/failovers/records.ts';
+import { rowsOf, samplesOf, summaryOf } from '../test/external/differential/failovers/rows.ts';
+import { type Scenario, scenarios } from '../test/external/differential/failovers/scenarios.ts';
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 
 const path = 'docs/reference/profiles.md';
-const causesPath = 'test/differential/README.md';
+const causesPath = 'test/external/differential/README.md';
 
 /** The page shows these rows of each scenario, and every row that differs from the real programs. */
 const headlineRows: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
 /**
- * Records what users can rely on in test/public-surface.txt: the exports with their members, the commands with their
+ * Records what users can rely on in test/repository/public-surface.txt: the exports with their members, the commands with their
  * flags, and the environment variables. `npm run docs` adds new lines and never removes one. A test fails if the
  * sources lose a recorded line.
  */
@@ -19,7 +19,7 @@ import { addCommands } from '../src/cli/core/command-line.ts';
 import { addCompletionCommands } from '../src/cli/core/completion-commands.ts';
 import { entryPoints } from './entry-points.ts';
 
-const surfaceFile = 'test/public-surface.txt';
+const surfaceFile = 'test/repository/public-surface.txt';
 /** How far the members of members are followed, if their types have no export of their own. */
 const depthMax = 2;
 

@@ -15,12 +15,12 @@ import { setFlagsFromString } from 'node:v8';
 import { Command, InvalidArgumentError } from 'commander';
 import { fuzz } from '../src/lab/index.ts';
 import { catalog } from '../src/lab/stress/catalog.ts';
-import { chooseSeeds, corpusFile } from '../test/sim/corpus.ts';
-import { describeViolation, type Scenario, type ScenarioResult } from '../test/sim/scenario.ts';
-import { scenarios } from '../test/sim/scenarios/scenarios.ts';
-import { runSeeds, type SeedSummary, seedRange, spareSeedRange } from '../test/sim/seeds.ts';
-import { tallyText } from '../test/sim/tally.ts';
-import { simulationFlags } from '../test/sim/v8-flags.ts';
+import { chooseSeeds, corpusFile } from '../test/clusters/scenarios/corpus.ts';
+import { describeViolation, type Scenario, type ScenarioResult } from '../test/clusters/scenarios/scenario.ts';
+import { scenarios } from '../test/clusters/scenarios/scenarios.ts';
+import { runSeeds, type SeedSummary, seedRange, spareSeedRange } from '../test/clusters/scenarios/seeds.ts';
+import { tallyText } from '../test/clusters/scenarios/tally.ts';
+import { simulationFlags } from '../test/clusters/scenarios/v8-flags.ts';
 
 interface Options {
   readonly scenario: Scenario;

@@ -56,5 +56,5 @@ jobs:
       - run: node dist/command.js demo --once
       - run: npm test
       # These depend most on the system, and .ci/run only imitates the other ones.
-      - run: npx vitest run test/integration/platform
+      - run: npx vitest run --project platform
         if: runner.os != 'Linux'

@@ -11,19 +11,19 @@ const apiServer = 'src/control-plane/apiserver';
 const apiServerTests = ['basics', 'deletion', 'lists', 'replica-choice', 'store-feed', 'watch', 'write', 'allocation'];
 
 export const areas: readonly Area[] = [
-  { name: 'Raft', folders: ['src/store/raft'], tests: ['unit/raft/', 'script/raft/', 'paper/raft'] },
+  { name: 'Raft', folders: ['src/store/raft'], tests: ['test/store/raft/'] },
   {
     name: 'store',
     folders: ['src/store/mvcc', 'src/store/replica'],
-    tests: ['unit/store/', 'script/mvcc/', 'paper/mvcc', 'paper/store'],
+    tests: ['test/store/replica/', 'test/store/mvcc/', 'test/store/coordination/', 'test/actors/store/'],
   },
   {
     name: 'API server',
     folders: [`${apiServer}/objects/cache`, `${apiServer}/objects/storage`, `${apiServer}/requests/watches`],
-    tests: apiServerTests.map((name) => `unit/apiserver/${name}`),
+    tests: apiServerTests.map((name) => `test/control-plane/apiserver/${name}`),
   },
-  { name: 'informers', folders: ['src/kubernetes/informers'], tests: ['unit/informers/', 'property/informers/'] },
-  { name: 'controllers', folders: ['src/control-plane/controllers'], tests: ['unit/controllers/'] },
-  { name: 'scheduler', folders: ['src/control-plane/scheduler'], tests: ['unit/scheduler/'] },
-  { name: 'kubelet', folders: ['src/node/kubelet'], tests: ['unit/kubelet/'] },
+  { name: 'informers', folders: ['src/kubernetes/informers'], tests: ['test/kubernetes/informers/'] },
+  { name: 'controllers', folders: ['src/control-plane/controllers'], tests: ['test/control-plane/controllers/'] },
+  { name: 'scheduler', folders: ['src/control-plane/scheduler'], tests: ['test/control-plane/scheduler/'] },
+  { name: 'kubelet', folders: ['src/node/kubelet'], tests: ['test/node/kubelet/'] },
 ];

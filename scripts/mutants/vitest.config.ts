@@ -3,8 +3,13 @@ import { defineConfig } from 'vitest/config';
 
 export default defineConfig({
   test: {
-    include: ['test/{unit,script,paper,property}/**/*.test.ts'],
-    setupFiles: ['test/equal-bytes.ts', 'test/seed-properties.ts', 'scripts/mutants/probe.ts'],
+    include: ['test/**/*.test.ts'],
+    exclude: ['test/{clusters,external,repository}/**', '**/*.{integration,slow}.test.ts'],
+    setupFiles: [
+      'test/support/setup/equal-bytes.ts',
+      'test/support/setup/seed-properties.ts',
+      'scripts/mutants/probe.ts',
+    ],
     pool: 'threads',
     maxWorkers: 1,
     isolate: false,

@@ -6,8 +6,8 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/index.ts';
-import { temporaryProject } from '../integration/platform/loading/projects.ts';
-import { podLog } from '../pod-log.ts';
+import { temporaryProject } from '../platform/io/user-modules/projects.ts';
+import { podLog } from '../support/pod-log.ts';
 
 interface Server {
   readonly container: object;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 
 const program = findPackaged('chromium');
 export const screens = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };

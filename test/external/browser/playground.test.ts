@@ -7,8 +7,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runExported } from '../../integration/sim/playground/run-exported.ts';
-import { withSecondRuns } from '../../second-runs.ts';
+import { runExported } from '../../clusters/simulated/playground/run-exported.ts';
+import { withSecondRuns } from '../../support/second-runs.ts';
 import { browserTest, look, openUrl, screens } from './browser.ts';
 
 let folder: string;

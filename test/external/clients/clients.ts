@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { findProgram } from '../../installed.ts';
+import { findProgram } from '../../support/installed.ts';
 
 /** Returns the folder of a client, like `findProgram`. */
 export function findClient(name: 'python' | 'java' | 'helm'): string | null {

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { sendLoad } from '../../../benchmarks/h2load.ts';
 import { Cluster } from '../../../src/index.ts';
-import { findPackaged } from '../../installed.ts';
-import { has } from '../../needs.ts';
+import { findPackaged } from '../../support/installed.ts';
+import { has } from '../../support/needs.ts';
 
 const canRun = has('linux') && findPackaged('h2load', 'nghttp2-client') !== null;
 const path = '/api/v1/namespaces/default/configmaps';

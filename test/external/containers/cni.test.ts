@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
 import { containerBlocker } from './container-blocker.ts';

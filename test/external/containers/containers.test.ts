@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { registryOwner } from '../../../src/cluster/access.ts';
 import { Cluster } from '../../../src/index.ts';
 import { buildFolder } from '../../../src/platform/cluster/image-archives.ts';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
 import { containerBlocker } from './container-blocker.ts';

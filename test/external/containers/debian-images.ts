@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Cluster } from '../../../src/index.ts';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 
 /** Debian's package `redis-tools` has the server under this name. */
 export const redis = '/usr/bin/redis-check-rdb';

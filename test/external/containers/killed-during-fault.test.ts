@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CommandLine, type Started } from '../../command.ts';
+import { CommandLine, type Started } from '../../support/command.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
 import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';

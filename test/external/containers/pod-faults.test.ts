@@ -1,9 +1,9 @@
 /** Faults reach the programs in Linux containers, or say that they do not. */
 import { readFileSync } from 'node:fs';
 import { describe } from 'vitest';
-import { tcpPeer, testPodConnections } from '../../pod-connections.ts';
-import { prober, testPodFaults } from '../../pod-fault-table.ts';
-import { tcpModel, testTcpModel } from '../../tcp-model.ts';
+import { tcpPeer, testPodConnections } from '../../support/cases/pod-connections.ts';
+import { prober, testPodFaults } from '../../support/cases/pod-fault-table.ts';
+import { tcpModel, testTcpModel } from '../../support/cases/tcp-model.ts';
 import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 

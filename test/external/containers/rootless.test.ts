@@ -8,7 +8,7 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { has } from '../../needs.ts';
+import { has } from '../../support/needs.ts';
 import { kubectlBinaries } from '../kubectl/binaries.ts';
 import { asUser } from '../kubectl/ordinary-user.ts';
 import { hasContainerPrograms } from './container-blocker.ts';

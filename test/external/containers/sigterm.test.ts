@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { sigtermCases, sigtermOutcome, sigtermProject } from '../../rollout-cases.ts';
+import { sigtermCases, sigtermOutcome, sigtermProject } from '../../support/cases/rollout-cases.ts';
 import { containerBlocker } from './container-blocker.ts';
 import { busybox, ImageRoot } from './debian-images.ts';
 

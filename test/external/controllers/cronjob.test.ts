@@ -1,6 +1,6 @@
 /**
  * Cron schedules and time zones mean the same as in the real kube-apiserver and kube-controller-manager.
- * `RECORD=yes` writes their responses to the file that test/unit/controllers/cron-answers.test.ts reads.
+ * `RECORD=yes` writes their responses to the file that test/control-plane/controllers/cron-answers.test.ts reads.
  */
 import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -13,11 +13,11 @@ import {
   noJob,
   ourAnswer,
   recordedAnswersFile,
-} from '../../cron-cases.ts';
-import { writeKubeconfig } from '../../differential/access.ts';
-import { namespace, patchTypes, type Tree } from '../../differential/request.ts';
-import { Server } from '../../differential/server.ts';
-import { findProgram } from '../../installed.ts';
+} from '../../support/cases/cron-cases.ts';
+import { findProgram } from '../../support/installed.ts';
+import { writeKubeconfig } from '../differential/access.ts';
+import { namespace, patchTypes, type Tree } from '../differential/request.ts';
+import { Server } from '../differential/server.ts';
 
 const manager = findProgram(
   resolve(process.env['PEERS'] ?? '/PEERS', 'kubernetes/bin/kube-controller-manager'),

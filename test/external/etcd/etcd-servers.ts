@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { makeCertificates, makeClientCertificate } from '../../../src/platform/data-directory/certificates.ts';
-import { freePort } from '../../free-port.ts';
-import { findPackaged } from '../../installed.ts';
+import { freePort } from '../../support/free-port.ts';
+import { findPackaged } from '../../support/installed.ts';
 
 const environment = { ...process.env, ETCDCTL_API: '3' };
 const healthChecksMax = 10;

@@ -37,7 +37,7 @@ import {
   rangeResponse,
 } from '../../../src/store/etcd/messages.ts';
 import { type WatchResponse, watchRequest, watchResponse } from '../../../src/store/etcd/watch-messages.ts';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 import { EtcdClient } from './etcd-client.ts';
 
 const hasEtcdctl = findPackaged('etcdctl', 'etcd-client') !== null;

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { Cluster, type ClusterStatus } from '../../../src/index.ts';
 import type { Kubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
-import { CommandLine, type Started } from '../../command.ts';
+import { CommandLine, type Started } from '../../support/command.ts';
 import { EtcdServers, hasEtcd } from './etcd-servers.ts';
 import { hasMachines, MachineNetwork } from './machine-network.ts';
 

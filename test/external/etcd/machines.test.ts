@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { Kubeconfig } from '../../../src/kubernetes/http/kubeconfig.ts';
-import { CommandLine, type Started } from '../../command.ts';
+import { CommandLine, type Started } from '../../support/command.ts';
 import { hasMachines, MachineNetwork } from './machine-network.ts';
 
 interface Listed {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { repositoryText } from '../../../scripts/repository-text.ts';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 import { hasEtcd } from './etcd-servers.ts';
 import { Administrator } from './runbooks/administrator.ts';
 import { type Deploy, deployEtcd, deployMasters } from './runbooks/deployments.ts';

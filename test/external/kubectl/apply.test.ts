@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { Random } from '../../../src/base/random.ts';
 import { Cluster } from '../../../src/index.ts';
-import { choose } from '../../differential/built-in/options.ts';
 import { findClient, runClient } from '../clients/clients.ts';
+import { choose } from '../differential/built-in/options.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findPackaged } from '../../installed.ts';
+import { findPackaged } from '../../support/installed.ts';
 
 export interface Binary {
   readonly path: string;

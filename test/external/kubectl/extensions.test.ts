@@ -2,8 +2,8 @@
 import type { Server } from 'node:https';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { closeServer, startFlunderServer } from '../../flunder-server.ts';
-import { FlunderStore, flunder } from '../../flunders.ts';
+import { closeServer, startFlunderServer } from '../../support/flunder-server.ts';
+import { FlunderStore, flunder } from '../../support/flunders.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 

@@ -2,7 +2,7 @@
  * Goal: manifests as other projects publish them run without changes. Method: each is applied twice, in its own
  * namespace. The second time nothing changes, all pods run, and all CRDs can be explained.
  *
- * test/fixtures/manifests has the forms that such manifests use. The variable MANIFESTS can name a folder with more.
+ * test/support/fixtures/manifests has the forms that such manifests use. The variable MANIFESTS can name a folder with more.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -12,7 +12,7 @@ import { Cluster } from '../../../src/index.ts';
 import { kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 
-const fixtures = 'test/fixtures/manifests';
+const fixtures = 'test/support/fixtures/manifests';
 const { MANIFESTS: published } = process.env;
 const binary = kubectlBinaries().at(-1);
 

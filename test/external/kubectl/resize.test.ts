@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import type { Pod } from '../../../src/kubernetes/kinds/pod/types.ts';
-import { has } from '../../needs.ts';
+import { has } from '../../support/needs.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';
 

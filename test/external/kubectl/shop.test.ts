@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { blockerOfContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
-import { CommandLine } from '../../command.ts';
+import { CommandLine } from '../../support/command.ts';
 import { missingPackages, pushShopImages } from '../containers/debian-images.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';
 import { Kubectl } from './kubectl.ts';

@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { test } from 'vitest';
 import { exploreCrashes } from '../../../src/lab/index.ts';
-import { findProgram } from '../../installed.ts';
+import { findProgram } from '../../support/installed.ts';
 
 const find = (name: string) =>
   findProgram(resolve(process.env['PEERS'] ?? '/PEERS', 'kubernetes/bin', name), 'export PEERS=$(.ci/peers)');

@@ -3,8 +3,8 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { installedPostgres } from '../../installed-postgres.ts';
-import { temporaryProject } from '../../integration/platform/loading/projects.ts';
+import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
+import { installedPostgres } from '../../support/installed-postgres.ts';
 import { deploy } from './database.mjs';
 
 const installed = process.env['PUBLISHED'];

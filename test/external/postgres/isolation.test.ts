@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { installedPostgres } from '../../installed-postgres.ts';
+import { installedPostgres } from '../../support/installed-postgres.ts';
 import { deploy } from './database.mjs';
 
 const folder = process.env['ISOLATION_SPECS'];

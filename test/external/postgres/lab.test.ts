@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { fuzz, replay, stress } from '../../../src/lab/index.ts';
-import { installedPostgres } from '../../installed-postgres.ts';
-import { temporaryProject } from '../../integration/platform/loading/projects.ts';
+import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
+import { installedPostgres } from '../../support/installed-postgres.ts';
 import { dataFolders, servers } from './leftovers.ts';
 
 const module = 'test/external/postgres/payments.mjs';

@@ -10,9 +10,9 @@ import { machineVariables } from '../../../src/platform/io/programs/environment.
 import { BuildCache } from '../../../src/platform/postgres/cache.ts';
 import { TemporaryFolder } from '../../../src/platform/postgres/folders.ts';
 import { checkDeterminism } from '../../../src/platform/postgres/self-test.ts';
-import { installedPostgres } from '../../installed-postgres.ts';
-import { linkPackages, temporaryProject } from '../../integration/platform/loading/projects.ts';
-import { has } from '../../needs.ts';
+import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
+import { installedPostgres } from '../../support/installed-postgres.ts';
+import { has } from '../../support/needs.ts';
 import { database, deploy } from './database.mjs';
 
 const source = 'src/platform/postgres/lockstep.c';

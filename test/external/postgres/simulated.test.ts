@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../src/index.ts';
 import { stress } from '../../../src/lab/index.ts';
-import { installedPostgres } from '../../installed-postgres.ts';
-import { deploy as deployModule, server, withImages } from '../../integration/sim/pods/services.ts';
+import { deploy as deployModule, server, withImages } from '../../clusters/simulated/pods/services.ts';
+import { installedPostgres } from '../../support/installed-postgres.ts';
 import { database, deploy, query, session } from './database.mjs';
 import { dataFolders, servers } from './leftovers.ts';
 

@@ -1,6 +1,6 @@
 /** What administrators of etcd do. Each runbook begins with three healthy members and a few keys. */
 import { join } from 'node:path';
-import { freePort } from '../../../free-port.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { type Administrator, settling } from './administrator.ts';
 
 export type Runbook = (admin: Administrator) => Promise<void>;

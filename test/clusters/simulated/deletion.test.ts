@@ -1,0 +1,73 @@
+/** Each finalizer that the cluster adds has a controller that removes it. */
+import { expect, test } from 'vitest';
+import { deletableResources } from '../../../src/control-plane/controllers/served-resources.ts';
+import { Cluster } from '../../../src/index.ts';
+import { apiVersionOf } from '../../../src/kubernetes/api/group-version.ts';
+import { definition } from '../../control-plane/apiserver/seeds.ts';
+import { examples } from '../../external/differential/built-in/examples.ts';
+
+const options = { masters: 1, nodes: 1, simulated: { seed: 1 } };
+const mutatingPolicy = {
+  matchConstraints: examples['ValidatingAdmissionPolicy']?.[0].spec.matchConstraints,
+  reinvocationPolicy: 'Never',
+  mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }],
+};
+
+test('an unused object of every kind disappears when it is deleted', async () => {
+  await using cluster = await Cluster.start(options);
+  const all: typeof examples = {
+    ...examples,
+    CustomResourceDefinition: [definition],
+    Namespace: [{}],
+    MutatingAdmissionPolicy: [{ spec: mutatingPolicy }],
+    MutatingAdmissionPolicyBinding: [{ spec: { policyName: 'a' } }],
+  };
+  for (const info of deletableResources()) {
+    const { kind, resource, group } = info;
+    const apiVersion = apiVersionOf(info);
+    const [example] = all[`${apiVersion} ${kind}`] ?? all[kind] ?? [];
+    expect(example, `an example of ${kind}`).toBeDefined();
+    const { metadata } = await cluster.api.create({
+      ...example,
+      apiVersion,
+      kind,
+      metadata: { name: 'a', ...example.metadata },
+    });
+    const reference = `${resource}.${group}/${metadata.name}`;
+    // Controllers get the time to add their finalizers.
+    await cluster.sleep(100);
+    // A controller deletes an attachment that no pod needs.
+    if (kind !== 'VolumeAttachment') await cluster.api.delete(reference);
+    await cluster.waitForDeleted(reference);
+  }
+});
+
+const storage = { storage: '1Gi' };
+
+test.each([
+  ['PersistentVolume', { capacity: storage, csi: { driver: 'example.com', volumeHandle: 'a' } }],
+  ['PersistentVolumeClaim', { resources: { requests: storage }, storageClassName: '' }],
+])('a VolumeAttributesClass stays while a %s uses it', async (kind, fields) => {
+  await using cluster = await Cluster.start(options);
+  const metadata = { name: 'gold' };
+  await cluster.apply([
+    {
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'VolumeAttributesClass',
+      metadata,
+      driverName: 'example.com',
+      parameters: { a: 'b' },
+    },
+    {
+      apiVersion: 'v1',
+      kind,
+      metadata,
+      spec: { accessModes: ['ReadWriteOnce'], volumeAttributesClassName: 'gold', ...fields },
+    },
+  ]);
+  await cluster.api.delete('vac/gold');
+  await cluster.sleep(5_000);
+  expect(await cluster.api.list('vac')).toHaveLength(1);
+  await cluster.api.delete(`${kind}/gold`);
+  await cluster.waitForDeleted('vac/gold');
+});

@@ -1,0 +1,158 @@
+/** Places and reports of designs, with measurements whose results are obvious. */
+import { expect, test } from 'vitest';
+import { labSetups } from '../../../src/cli/core/lab-setup.ts';
+import { planTexts, traitsOf } from '../../../src/lab/designs/core/experiment.ts';
+import { figureOf } from '../../../src/lab/designs/core/figures.ts';
+import { delayBetween, placeDesign, type Regions, regionLinks } from '../../../src/lab/designs/core/regions.ts';
+import { type DesignRun, masterSites, needlessElections } from '../../../src/lab/designs/core/run.ts';
+import { DesignReport } from '../../../src/lab/designs/design-report.ts';
+import { blocksOf, pageOf } from '../../support/report-pages.ts';
+
+const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };
+
+test('members are distributed over the regions in turn, except for those with a place', () => {
+  const masters = ['master-0', 'master-1', 'master-2', 'master-3'];
+  const placed = placeDesign({ roundTripMs, members: { eu: ['master-0', 'master-1', 'master-9'] } }, [
+    masters,
+    ['node-0'],
+  ]);
+  expect(placed).not.toBeTypeOf('string');
+  const links = regionLinks(placed as Regions);
+  const fromUs = [...masters, 'node-0'].map((member) => delayBetween(placed as Regions, 'us', member));
+  expect(fromUs).toEqual([40, 40, 40, 0, 40]);
+  expect(links).toContainEqual({ from: 'master-3', to: 'master-1', delayMinMs: 40 });
+  expect(links.some(({ from, to }) => from === 'master-0' && to === 'master-1')).toBe(false);
+  expect(placeDesign({ roundTripMs, members: { mars: [] } }, [masters, []])).toContain('regions.members names mars');
+  expect(placeDesign({ roundTripMs: {} }, [masters, []])).toContain('at least two regions');
+  expect(placeDesign({ roundTripMs: { eu: { us: 80 }, asia: {} } }, [masters, []])).toContain('between eu and asia');
+});
+
+function run(design: string, seed: number, ms: number): DesignRun {
+  const operations = { eu: Array.from({ length: 10 }, (_, index) => ({ atMs: index * 100, ms })), 'a & b': [] };
+  const fault = { fault: 'kill', targets: ['master-0'], fromMs: 100, untilMs: 300 };
+  const rest = { failed: 0, withoutServiceMs: 100 * seed, messagesPerWrite: 6, survives: seed, faults: [fault] };
+  return { design, seed, lastedMs: 1_000, operations, ...rest };
+}
+
+const report = new DesignReport(
+  ['one <b>', 'never measured'],
+  [run('one <b>', 1, 10), run('one <b>', 2, 12), run('one <b>', 3, 11)],
+);
+
+test('a row has the median of all seeds, an interval, the worst outage and what every seed survived', () => {
+  expect(report.rows()).toEqual([
+    {
+      design: 'one <b>',
+      profile: 'fast',
+      latency: {
+        eu: {
+          p50: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
+          p99: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
+        },
+        'a & b': null,
+      },
+      withoutService: { median: 200, interval: { low: 100, high: 300 }, margin: 300, worst: 300 },
+      messagesPerWrite: { median: 6, interval: { low: 6, high: 6 }, margin: 0 },
+      survives: 1,
+      failed: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      unclear: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      needlessElections: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      lostLeases: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      notReadyNodes: null,
+      unusableRuns: 0,
+      sites: [],
+    },
+  ]);
+  expect(report.text).toMatch(
+    /one <b> +11\.0 \[10\.0–12\.0\] \/ 11\.0 \[10\.0–12\.0\] +- +0\.20 \[0\.10–0\.30\] s +0\.30 s +6\.0 +1 master down/,
+  );
+  expect(report.text).toContain('In brackets: the range of the runs.');
+  expect(figureOf([5])).toEqual({ median: 5, interval: null, margin: null });
+  expect(new DesignReport(['one'], [run('one', 1, 10)]).text).toContain('Use more seeds');
+});
+
+test('the page has a line for each seed and region with operations, and the table has a line for each run', () => {
+  const page = pageOf(report);
+  const [design] = blocksOf(page, 'latencies')[0]?.charts.designs ?? [];
+  expect([design?.lines.length, design?.faults.length]).toEqual([3, 3]);
+  expect(page.title).toBe('How does “one <b>” cope with “kill”?');
+  expect(page.warnings).toEqual([expect.stringContaining('“one <b>” is not ranked by latency in a & b')]);
+  expect(report.toHtml()).not.toContain('one <b>');
+  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0,,');
+});
+
+test('an outage is a gap in the line with a bar below it, and failures have marks', () => {
+  const plain = run('one', 1, 10);
+  const eu = Array.from({ length: 100 }, (_, index) => ({ atMs: index * 10, ms: 5 })).filter(
+    ({ atMs }) => atMs < 300 || atMs > 700,
+  );
+  const failures = [{ atMs: 300, ms: 200, isUnclear: true }];
+  const page = pageOf(new DesignReport(['one'], [{ ...plain, operations: { eu }, failed: 1, failures }]));
+  expect(blocksOf(page, 'latencies')[0]?.charts.designs).toMatchObject([
+    { lines: { length: 2 }, outages: [{ from: 0.295, until: 0.715 }], failures: [{ isIndeterminate: true, count: 1 }] },
+  ]);
+});
+
+test('a run without any success is one long outage', () => {
+  const page = pageOf(new DesignReport(['one'], [{ ...run('one', 1, 10), operations: { eu: [] } }]));
+  expect(blocksOf(page, 'latencies')[0]?.charts.designs).toMatchObject([{ outages: [{ from: 0, until: 1 }] }]);
+});
+
+test('the question of a sweep names the settings that vary', () => {
+  const names = ['masters=3,election=50', 'masters=3,election=300'];
+  const runs = names.map((name) => ({ ...run(name, 1, 10), faults: [] }));
+  const page = pageOf(new DesignReport(names, runs));
+  expect(page.title).toBe('Which setting of election performs best without faults?');
+  expect(page.result).toBe('There is no difference in median latency in eu (10 ms).');
+  // Programs for 0.3.0 can pass a map of pictures.
+  expect(pageOf(new DesignReport(names, runs, new Map([['one', '<svg/>']])))).toEqual(page);
+});
+
+test('a comparison that was interrupted before its first run has a page', () => {
+  expect(pageOf(new DesignReport(['one'], []))).toMatchObject({ result: 'There is no run to compare.', sections: [] });
+});
+
+test('the conditions name options, links and faults, but no secret', () => {
+  const cluster = { masters: 4, learners: 1, adminToken: 'secret', preVote: false, timing: { heartbeatMs: 10 } };
+  const links = [{ from: '*', to: '*', delayMinMs: 20, delayMaxMs: 70 }];
+  expect(traitsOf({ cluster, links, regions: { members: { eu: ['master-0'], us: [] }, roundTripMs } }).join(', ')).toBe(
+    '4 masters (1 non-voting) in eu, custom adminToken, no preVote, heartbeatMs 10, 20–70 ms delay on all links',
+  );
+  expect(planTexts({ steps: [{ at: '1s', every: '3s', times: 4, kill: 'leader', for: 500 }] })).toEqual([
+    { name: 'kill leader', details: 'at 1s, every 3s, 4 times, for 500ms' },
+  ]);
+});
+
+test('a design has its own sites, of which those may fail that the majority does not need', () => {
+  const masters = ['master-0', 'master-1', 'master-2'];
+  const sitesOf = (...sites: string[]) =>
+    masterSites(placeDesign({ roundTripMs }, [masters, []], sites) as Regions, masters, masters);
+  expect(sitesOf('us', 'eu')).toEqual([
+    { name: 'eu', masters: 1, mayFail: true },
+    { name: 'us', masters: 2, mayFail: false },
+  ]);
+  expect(placeDesign({ roundTripMs }, [masters, []], ['mars'])).toContain('sites must be some of the regions');
+});
+
+test('each fault explains one election', () => {
+  const kill = { fault: 'kill', targets: [], fromMs: 1_000, untilMs: 2_000 };
+  expect(needlessElections([500, 1_100, 1_400, 9_000], [kill])).toBe(3);
+  expect(needlessElections([1_100], [{ ...kill, targets: ['node-0', 'master-0/scheduler'] }])).toBe(1);
+});
+
+test('alternatives in a setup give one for each combination', () => {
+  const setups = labSetups('election=200/600,preVote=true/false,delay=1-70,regions=eu/eu/us');
+  expect(setups.map(({ timing, raft }) => [timing['electionTimeoutMs'], raft?.preVote].join())).toEqual([
+    '200,true',
+    '200,false',
+    '600,true',
+    '600,false',
+  ]);
+  expect(setups[0]).toMatchObject({ delayMs: 1, delayMaxMs: 70, regions: ['eu', 'eu', 'us'] });
+  expect(() => labSetups('readMode=fast')).toThrow('readMode must be readIndex or lease or local');
+});
+
+test('the deprecated toText returns the text, which is no part of the JSON', () => {
+  expect(report.toText()).toBe(report.text);
+  expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['rows', 'runs']);
+});

@@ -1,0 +1,22 @@
+/** Finds what the image `postgres` needs of the machine. See installed.ts. */
+import { join } from 'node:path';
+import { machineVariables } from '../../src/platform/io/programs/environment.ts';
+import { findInstallation, type Installation } from '../../src/platform/postgres/installation.ts';
+import { findPackaged } from './installed.ts';
+import { has } from './needs.ts';
+
+function find(): Installation | null {
+  try {
+    return findInstallation(machineVariables(), null);
+  } catch {
+    return null;
+  }
+}
+
+const found = find();
+const isComplete = (): boolean =>
+  findPackaged(join(found?.folder ?? '/usr/lib/postgresql', 'postgres'), 'postgresql') !== null &&
+  findPackaged('cc', 'build-essential') !== null;
+
+/** Null if its tests must be skipped. */
+export const installedPostgres = has('linux') && isComplete() ? found : null;
