@@ -36,8 +36,8 @@ export class PodPaths {
   readonly #realDirectory = process.cwd();
   readonly #mounts: readonly Mount[];
   /**
-   * The folders of the machine that a mount around them does not hide, such as one at /tmp: the code of the program,
-   * and the volumes themselves, whose paths Node.js passes from one of its functions to the next.
+   * The folders of the machine that a mount around them does not hide, such as one at /tmp: the code of the program
+   * and of this thread, and the volumes themselves, whose paths Node.js passes from one of its functions to the next.
    */
   readonly #kept: readonly ContainerPath[];
   /** The folders of the volumes on the machine, also without symbolic links. */
@@ -56,7 +56,9 @@ export class PodPaths {
     this.#sources = this.#mounts.flatMap((mount) =>
       [mount.source, real(mount.source)].map((at) => [at, mount] as const),
     );
-    const code = moduleUrl.startsWith('file:') ? [dirname(fileURLToPath(moduleUrl))] : [];
+    const code = [moduleUrl, import.meta.url].flatMap((url) =>
+      url.startsWith('file:') ? dirname(fileURLToPath(url)) : [],
+    );
     const isBelowMount = (folder: string): boolean =>
       this.#mounts.some(({ containerPath }) => absolute(folder)?.parent.equals(containerPath));
     const workspace = this.#project === null ? [] : foldersAround(this.#project.folder).filter(isBelowMount);

@@ -157,6 +157,12 @@ describe.each([
     expect(actual).toBe(expected);
   });
 
+  test.runIf(has('posixFileNames'))('a volume around the installation of Threemaster does not hide it', async () => {
+    const given = cases['options and NODE_OPTIONS'];
+    const volumeMounts = [{ name: 'data', mountPath: join(process.cwd(), 'dist') }];
+    expect(await run({ ...given, container: { ...given.container, volumeMounts } })).toBe(await onNode(given));
+  });
+
   test.runIf(isSimulated).each(['one', 'several'])('pino logs through %s of its transports', async (count) => {
     const given = { container: node('logs.cjs', count) };
     expect(await run(given)).toBe(await onNode(given));
