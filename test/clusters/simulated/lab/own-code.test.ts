@@ -1,6 +1,6 @@
 /** The search finds the bugs of the user's code, names their lines, and finds them again after a change. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
 import { exploreCrashes, fuzz, type LabTest, replay, stress } from '../../../../src/lab/index.ts';
@@ -47,10 +47,21 @@ test.each(
 
 const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0', '0.6.0'];
 
+/** A failure file cannot be edited, so this puts a copy where its relative path leads to its module. */
+function besideItsModule(name: string): string {
+  const root = newFolder();
+  const file = join(root, 'test/fixtures/failure-files', name);
+  cpSync(join('test/support/fixtures/failure-files', name), file);
+  mkdirSync(join(root, 'test/integration/sim'), { recursive: true });
+  symlinkSync(import.meta.dirname, join(root, 'test/integration/sim/lab'), 'junction');
+  symlinkSync(resolve('examples'), join(root, 'examples'), 'junction');
+  return file;
+}
+
 test.each([...versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]), '0.6.0/shop-test'])(
   'the failure file %s still fails',
   async (name) => {
-    using run = await replay(`test/support/fixtures/failure-files/${name}-1.json`);
+    using run = await replay(besideItsModule(`${name}-1.json`));
     expect(run.violation?.text).toMatch(/2 pages|has seat|charged twice/);
   },
 );
