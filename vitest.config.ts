@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
-import type { Reporter } from 'vitest/node';
 // The global setups run in this process.
 import './test/support/setup/load-typescript.mjs';
 import { simulationFlags } from './test/clusters/scenarios/v8-flags.ts';
+import { skippedFiles, unfinishedFiles } from './test/support/setup/reporters.ts';
 
 // The folder and the name of a file decide how it runs. See "Tests" in CONTRIBUTING.md.
 const simulated = 'test/clusters/simulated/**/*.test.ts';
@@ -34,19 +34,6 @@ const onThreads = {
   maxWorkers: 2,
 };
 
-/** Vitest does not say which file a process was running when it died. */
-const unfinishedFiles: Reporter = {
-  onTestRunEnd(modules, errors): void {
-    if (errors.length === 0) return;
-    for (const module of modules.filter((each) => ['queued', 'pending'].includes(each.state()))) {
-      const [test] = module.children.allTests('pending');
-      process.stderr.write(
-        ` FAIL  ${module.relativeModuleId}\nIts process ended at or after: ${test?.fullName ?? 'its imports'}\n`,
-      );
-    }
-  },
-};
-
 const pureFolders = (JSON.parse(readFileSync('src/tsconfig.json', 'utf8')) as { include: string[] }).include;
 
 export default defineConfig({
@@ -54,7 +41,7 @@ export default defineConfig({
     pool: 'forks',
     // Vitest leaves a core to itself, which would be half of a machine that has two.
     maxWorkers: '100%',
-    reporters: ['default', unfinishedFiles],
+    reporters: ['default', unfinishedFiles, skippedFiles],
     coverage: { include: pureFolders.map((folder) => `src/${folder}/**/*.ts`), reporter: ['text-summary', 'html'] },
     // Files share a process: nothing is imported twice, and compiled code stays hot.
     isolate: false,

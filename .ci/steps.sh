@@ -1,24 +1,46 @@
 # The functions of .ci/run. They install programs, run steps, and print a table of the steps at the end.
 
-scratch=$(mktemp -d)
-# Some tests run Node.js from here as another user.
-chmod 755 "$scratch"
-touch "$scratch/steps" "$scratch/failed"
-background=
+# expand_stages NAME...: prints the stages with these names. A name without a part stands for all of its parts.
+expand_stages() {
+  local name each found
+  for name in "$@"; do
+    found=
+    for each in "${stages[@]}"; do
+      if [ "$name" = "$each" ] || [ "$name" = "${each%:*}" ]; then found+="$each "; fi
+    done
+    if [ -z "$found" ]; then
+      echo "expected \"all\" or the stages $(printf '%s\n' "${stages[@]%:*}" | uniq | xargs), but got \"$name\"" >&2
+      return 2
+    fi
+    echo "$found"
+  done
+}
+
+begin() {
+  scratch=$(mktemp -d)
+  # Some tests run Node.js from here as another user.
+  chmod 755 "$scratch"
+  touch "$scratch/steps" "$scratch/failed"
+  trap finish EXIT
+  # A missing program fails its tests, which would otherwise be skipped.
+  export CI=true REQUIRE_PROGRAMS=yes
+  # Tests start the CLI hundreds of times. With Node.js 22 and newer, this saves a third of each start.
+  export NODE_COMPILE_CACHE=$scratch/compiled
+  # They start kubectl even more often, which then needs a quarter less CPU time.
+  export GOGC=400
+}
 
 finish() {
   local code=$?
-  stop_background
+  if grep --quiet 'NOT RUN' "$scratch/steps"; then code=3; fi
   if grep --quiet FAILED "$scratch/steps"; then code=1; fi
   repeat_failures
-  printf '\n%-12s %7s  %-6s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
-  sort --stable --key 1,1 "$scratch/steps"
-  record all 0 "$code" "SEED=$seed"
-  tail --lines 1 "$scratch/steps"
+  printf '\n%-16s %7s  %-7s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
+  cat "$scratch/steps"
+  echo "$SECONDS seconds with SEED=$seed"
   rm -rf "$scratch"
   exit "$code"
 }
-trap finish EXIT
 
 # Prints the end of each failed step again, and the names of its failed tests. Long logs are often cut from the top.
 repeat_failures() {
@@ -30,25 +52,24 @@ repeat_failures() {
   done < "$scratch/failed"
 }
 
-# record STAGE START EXIT_CODE TEXT
-record() {
-  local result=FAILED major
-  if [ "$3" = 0 ]; then result=passed; fi
+# note START RESULT TEXT: adds a row to the table.
+note() {
+  local major
   major=$(node --print 'parseInt(process.versions.node)')
-  printf '%-12s %7d  %-6s  %-7s  %.120s\n' "$1" $((SECONDS - $2)) "$result" "$major" "$4" >> "$scratch/steps"
+  printf '%-16s %7d  %-7s  %-7s  %.120s\n' "$stage" $((SECONDS - $1)) "$2" "$major" "$3" >> "$scratch/steps"
 }
 
-# step_with_network COMMAND...: runs a command and records its result. After a failure, the next step runs all the same.
+# step_with_network COMMAND...: runs a command and notes its result. After a failure, the next step runs all the same.
 step_with_network() {
-  local start=$SECONDS code=0 text="$*" log
+  local start=$SECONDS result=passed text="$*" log
   log=$(mktemp --tmpdir="$scratch")
   text=${text#.ci/alone }
   echo "+ $text"
   # The step ends with an interrupted run, and tee must outlive it, because timeout prints before it passes a signal on.
   # A pipeline would wait for each process that the step leaves behind.
-  setpriv --pdeathsig TERM ${priority:-} "$@" &> >(trap '' INT TERM; exec tee "$log") || code=$?
-  [ "$code" = 0 ] || echo "$log $text" >> "$scratch/failed"
-  record "$stage" "$start" "$code" "$text"
+  setpriv --pdeathsig TERM "$@" &> >(trap '' INT TERM; exec tee "$log") || result=FAILED
+  [ "$result" = passed ] || echo "$log $text" >> "$scratch/failed"
+  note "$start" "$result" "$text"
 }
 
 # step COMMAND...: does the same where only this machine can be reached.
@@ -56,42 +77,41 @@ step() {
   step_with_network .ci/alone "$@"
 }
 
-# run_stages STAGE...: each has a subshell, so that its variables and its version of Node.js end with it. If a stage
-# cannot install its programs, it ends as failed and the next one runs.
-run_stages() {
-  local start code
-  for stage in "$@"; do
-    start=$SECONDS
-    # A subshell that is part of a condition would ignore errors.
-    set +e
-    (set -e; "stage_$stage")
-    code=$?
-    set -e
-    [ "$code" = 0 ] || record "$stage" "$start" "$code" 'the installation of its programs'
-  done
+# this_part: of the lines of its input, prints those that belong to this part of the stage.
+this_part() {
+  LC_ALL=C sort | sed --quiet "${part%/*}~${part#*/}p"
 }
 
-# start_in_background STAGE...: runs stages in order, in a copy of the checkout, because the others rebuild dist/. With
-# priority=.ci/idle they only get the CPU time that the others leave, so they must not depend on real time.
-start_in_background() {
-  cp --archive . "$scratch/background"
-  rm -rf "$scratch/background/test-results"
-  # With job control, they get a process group, which an interrupted run can end.
-  set -m
-  (cd "$scratch/background"; run_stages "$@") < /dev/null &> "$scratch/background.log" &
-  set +m
-  background=$!
+# test_files FIND_ARGUMENT...: prints the test files that `find` selects.
+test_files() {
+  find "$@" -name '*.test.ts'
 }
 
-finish_background() {
-  wait "$background"
-  background=
-  cat "$scratch/background.log"
-  if [ -d "$scratch/background/test-results" ]; then cp --recursive "$scratch/background/test-results" .; fi
+# tests FIND_ARGUMENT...: runs this part of those files. IMITATED_CPUS chooses the threads of their clusters.
+tests() {
+  local files
+  files=$(test_files "$@" | this_part)
+  # Without a file, Vitest would run all of them.
+  step ${IMITATED_CPUS:+.ci/imitations/cpus "$IMITATED_CPUS"} npx vitest run ${files:?no test file matches $*}
 }
 
-stop_background() {
-  if [ -n "$background" ]; then kill -- "-$background" 2> /dev/null || true; fi
+# run_stage STAGE: it has a subshell, so that its variables and its version of Node.js end with it.
+run_stage() {
+  local stage=$1 part=1/1 start=$SECONDS code
+  if [[ $stage == *:* ]]; then part=${stage#*:}; fi
+  # A subshell that is part of a condition would ignore errors.
+  set +e
+  (set -e; "stage_${stage%:*}")
+  code=$?
+  set -e
+  [ "$code" = 0 ] || note "$start" FAILED 'the preparation of its steps'
+}
+
+# need_copy VARIABLE WHAT: ends the stage as not run, unless the variable names a folder.
+need_copy() {
+  if [ -d "${!1:-}" ]; then return; fi
+  note "$SECONDS" 'NOT RUN' "set $1 to a folder with $2"
+  exit 0
 }
 
 install_packages() {

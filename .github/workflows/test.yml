@@ -1,12 +1,11 @@
-# Runs .ci/run on Linux, and the two commands of the README on each system.
+# Runs .ci/run on Linux, and the two commands of the README on each system. Started by hand, it continues the release check.
 name: test
 
 on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -17,26 +16,28 @@ concurrency:
 
 jobs:
   ci:
-    strategy:
-      fail-fast: false
-      matrix:
-        stages: ${{ fromJSON(github.event_name == 'schedule' && '["layouts", "manual", "variants", "durability", "seeds", "detection", "bugs", "imitations"]' || '[""]') }}
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /tmp
-    timeout-minutes: 100
+    timeout-minutes: ${{ github.event_name == 'workflow_dispatch' && 350 || 40 }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run ${{ matrix.stages }}
+      - run: .ci/run ${{ github.event_name == 'workflow_dispatch' && 'all --minutes 330' || '' }}
+      - uses: actions/upload-artifact@v4
+        if: always() && github.event_name == 'workflow_dispatch'
+        with:
+          name: results
+          path: .ci/results.tsv
+          include-hidden-files: true
 
   readme:
-    if: github.event_name != 'schedule'
+    if: github.event_name != 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:

@@ -1,4 +1,4 @@
-/** Runs the example with Debian's Redis. The stage `variants` sets the variable. */
+/** Runs the example with Debian's Redis. The stage `external` sets the variable. */
 import { expect, test } from 'vitest';
 import { stress } from '../../../src/lab/index.ts';
 

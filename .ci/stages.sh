@@ -1,0 +1,274 @@
+# The stages of CI. Each installs what it needs, and runs its steps where only this machine can be reached. Unless it
+# says otherwise, it uses the machine's Node.js, which is version 20. A long stage has parts, such as `threads:2/4`.
+
+commit_stages=(check package platform clusters judges search)
+stages=(
+  "${commit_stages[@]}"
+  cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
+  postgres isolation nodejs published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
+  files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
+)
+# These read no Markdown, so a change of the manual does not outdate their results.
+code_stages=(search differential isolation nodejs soak scenarios workloads cluster fuzz score mutants counts bugs)
+
+cpus=.ci/imitations/cpus
+quick=(! -name '*.slow.test.ts')
+beside_sources=(test ! -path 'test/clusters/*' ! -path 'test/external/*')
+integration=(test -name '*.integration.*')
+
+need_programs() {
+  need kubectl:kubernetes-client etcd:etcd-server etcdctl:etcd-client curl:curl chromium:chromium runc:runc nft:nftables \
+    /usr/lib/cni/bridge:containernetworking-plugins redis-cli:redis-tools nginx:nginx h2load:nghttp2-client \
+    pg_createcluster:postgresql cc:build-essential
+  # Tests copy busybox into an image, so it must be static.
+  if ! command -v busybox > /dev/null || ldd "$(command -v busybox)" &> /dev/null; then install_packages busybox-static; fi
+  need_peers kubernetes helm
+}
+
+need_peers() {
+  PEERS=$(.ci/peers "$@")
+  export PEERS PEER_ASSETS=$PEERS/kubernetes/bin
+}
+
+need_published() {
+  export PUBLISHED=$scratch/published
+  step_with_network .ci/published "$PUBLISHED"
+}
+
+stage_prepare() {
+  need ip:iproute2
+  step_with_network npm ci
+}
+
+# The stages of each commit.
+
+stage_check() {
+  step npm run typecheck
+  step npm run lint
+  step npm test
+  step $cpus 4 npm start -- --once
+}
+
+stage_package() {
+  need_programs
+  use_node 24
+  step_with_network npm run manual -- README.md
+  use_node 22
+  step_with_network env RUN_WITHIN="$PWD/.ci/alone" npm run package
+}
+
+stage_platform() {
+  need_programs
+  tests "${integration[@]}" "${quick[@]}"
+}
+
+stage_clusters() {
+  need_programs
+  use_node 24
+  PROPERTY_SEED=$seed tests test/clusters/simulated "${quick[@]}"
+  IMITATED_CPUS=2 tests test/clusters/threads "${quick[@]}"
+}
+
+stage_judges() {
+  need_programs
+  use_node 24
+  tests test/external ! -path '*/browser/*' "${quick[@]}"
+  # Chromium takes both CPUs, which would starve the clusters of other tests.
+  tests test/external/browser "${quick[@]}"
+  step npm run differential -- --requests 500 --seconds 30 --tries 0
+}
+
+stage_search() {
+  use_node 24
+  step npm run sim -- --from "$seed" --scenario replicas --seeds 30
+  for scenario in store cluster workloads masters actors; do
+    step npm run sim -- --from "$seed" --scenario "$scenario" --seeds 4
+  done
+}
+
+# All test files, with all of their variants.
+
+stage_cores() {
+  need_programs
+  export PROPERTY_SEED=$seed SECOND_RUNS=yes
+  tests "${beside_sources[@]}" -name '*.slow.test.ts'
+}
+
+stage_simulated() {
+  need_programs
+  need_published
+  use_node 24
+  PROPERTY_SEED=$seed SECOND_RUNS=yes tests test/clusters/simulated
+}
+
+stage_threads() {
+  need_programs
+  use_node 24
+  IMITATED_CPUS=2 SECOND_RUNS=yes tests test/clusters/threads
+}
+
+stage_external() {
+  need_programs
+  need redis-server:redis-server
+  need_peers python java
+  use_node 24
+  export SECOND_RUNS=yes REDIS_SENTINEL=yes
+  tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -name 'published.*'
+}
+
+stage_browser() {
+  need_programs
+  use_node 24
+  SECOND_RUNS=yes tests test/external/browser
+}
+
+stage_postgres() {
+  need_programs
+  need_published
+  use_node 24
+  tests test/external/postgres ! -name 'isolation.*'
+  step_with_network micromamba create --yes --quiet --prefix "$scratch/postgres" --channel conda-forge postgresql
+  PG_CONFIG=$scratch/postgres/bin/pg_config SECOND_RUNS=yes tests test/external/postgres ! -name 'isolation.*'
+}
+
+stage_isolation() {
+  need_copy ISOLATION_SPECS "the isolation specs of this machine's PostgreSQL"
+  need_programs
+  use_node 24
+  tests test/external/postgres -name 'isolation.*'
+}
+
+stage_nodejs() {
+  need_copy NODE_TESTS 'the tests of Node.js'
+  use_node 24
+  tests test/external/nodejs
+}
+
+stage_published() {
+  need_published
+  use_node 24
+  tests test/external -name 'published.*'
+}
+
+stage_differential() {
+  need_programs
+  use_node 24
+  step npm run differential -- --requests 5800 --seconds 120 --tries 0
+  step npm run differential:controllers -- --only refusals --scenarios 8
+  step npm run differential:controllers -- --scenarios 44
+  step npm run differential:agreement -- --seed "$seed"
+}
+
+stage_manual() {
+  need_programs
+  use_node 24
+  if [ "$part" = 1/2 ]; then
+    step_with_network npm run manual -- --jobs 2
+    step_with_network env SECOND_RUNS=yes RUN_WITHIN="$PWD/.ci/alone" npm run package
+  else
+    step_with_network npm run manual -- --slow --jobs 2
+  fi
+}
+
+# The same tests under other conditions.
+
+stage_versions() {
+  need_programs
+  export PROPERTY_SEED=$seed SECOND_RUNS=yes
+  use_node 22
+  tests test/platform/nodejs/javascript '(' -name 'internals.*' -o -name 'real-work.*' ')'
+  use_node 24
+  tests "${beside_sources[@]}" '(' -name '*.integration.*' -o -name '*.slow.test.ts' ')'
+  use_node 26
+  tests test/platform/nodejs '(' -path '*/probes/*' -o -name 'internals.*' ')'
+}
+
+stage_variants() {
+  need_programs
+  use_node 24
+  step env VITEST_MAX_WORKERS="$(nproc)" $cpus 4 npm test
+  KUBECTL_VERSIONS=oldest tests test/external/kubectl '(' -name 'commands.*' -o -name 'kubectl.*' ')'
+  TEST_ETCD=yes tests test/external/kubectl test/clusters/threads \
+    '(' -name 'workloads.*' -o -name 'client-node.*' -o -name 'services.*' ')'
+  # With these, glibc overwrites all freed memory, so that its use crashes the process.
+  MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 tests test/clusters/simulated test/platform/nodejs \
+    '(' -path '*/pods/*' -o -path '*/probes/*' -o -name 'own-service.*' ')'
+}
+
+# Clusters have other threads on large machines than on small ones.
+stage_layouts() {
+  need_programs
+  IMITATED_CPUS=4 SECOND_RUNS=yes tests test/clusters/threads ! -path '*/examples/*' ! -path '*/files/*'
+}
+
+stage_imitations() {
+  step_with_network .ci/imitations/install "$scratch/windows"
+  step_with_network .ci/imitations/check "$scratch/windows"
+}
+
+# Searches with new seeds.
+
+stage_files() {
+  IMITATED_CPUS=4 FILE_FAULTS_SWEEP=$seed tests test/clusters/threads/files
+}
+
+stage_soak() {
+  use_node 24
+  step env THREAD_ENDS_MINUTES=4 npm run soak
+}
+
+stage_properties() {
+  need_programs
+  use_node 24
+  export PROPERTY_SEED=$seed SECOND_RUNS=yes
+  ETCD_REQUESTS=3000 tests test/external/etcd -name 'differential.*'
+  FUZZ_REQUESTS=20000 tests test -type f -exec grep --quiet 'fc\.assert' {} ';'
+}
+
+stage_scenarios() {
+  use_node 24
+  step npm run sim -- search --from "$seed"
+  step npm run sim -- checks --from "$seed"
+}
+
+# These two scenarios find the most bugs for their time.
+stage_workloads() {
+  use_node 24
+  step npm run sim -- --from "$seed" --scenario workloads --seeds 250
+}
+
+stage_cluster() {
+  use_node 24
+  step npm run sim -- --from "$seed" --scenario cluster --seeds 350
+}
+
+stage_fuzz() {
+  use_node 24
+  step node dist/command.js lab fuzz --seed "$seed" --minutes 4
+  OWN_CODE_RUNS=100 SECOND_RUNS=yes tests test/clusters/simulated/lab -name 'own-code.*'
+}
+
+# How well the lab finds bugs, and at what cost.
+
+stage_score() {
+  use_node 24
+  step node dist/command.js lab score
+}
+
+stage_mutants() {
+  use_node 24
+  step npm run mutants -- --seed "$seed" --count 14 --cpu-seconds 60 --percent-min 20
+}
+
+stage_counts() {
+  use_node 24
+  step npm run bench -- counts
+}
+
+stage_bugs() {
+  need_programs
+  need_published
+  use_node 24
+  step env USER_BUGS_BASELINE=no npm run bench -- user-bugs \
+    $(basename --suffix .fixed.mjs benchmarks/user-bugs/*.fixed.mjs | this_part)
+}

@@ -1,0 +1,64 @@
+/** The stages of .ci/stages.sh leave out no test file. They run here with steps that only print their commands. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { has } from '../../support/needs.ts';
+
+const vitest = 'node_modules/vitest/vitest.mjs';
+
+/** Returns the words of all commands of the stages in this array of stages.sh. */
+function commandsOf(stages: string): string {
+  const script = `set -euo pipefail
+    source .ci/stages.sh
+    source .ci/steps.sh
+    for each in need_programs need_peers need_copy need use_node; do eval "$each() { :; }"; done
+    step_with_network() { echo "$@"; }
+    note() { echo "$stage: $*" >&2; exit 1; }
+    seed=1 scratch=scratch
+    for name in "\${${stages}[@]}"; do run_stage "$name"; done`;
+  return execFileSync('bash', ['-c', script], { encoding: 'utf8' });
+}
+
+function filesIn(text: string): Set<string> {
+  return new Set(text.match(/test\/\S+\.test\.ts/g));
+}
+
+function listedByVitest(...args: string[]): Set<string> {
+  return filesIn(execFileSync(process.execPath, [vitest, 'list', '--filesOnly', ...args], { encoding: 'utf8' }));
+}
+
+describe.runIf(has('linux'))('the stages', () => {
+  const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(name))
+    .map((name) => `test/${name}`)
+    .sort();
+  let ofNpmTest: Set<string>;
+  beforeAll(() => {
+    ofNpmTest = listedByVitest('--project', 'fast');
+  });
+
+  function filesOf(stages: string): string[] {
+    const commands = commandsOf(stages);
+    expect(commands).toMatch(/ npm test$/m);
+    return [...new Set([...ofNpmTest, ...filesIn(commands)])].sort();
+  }
+
+  test('of a commit run exactly the files that are not slow', () => {
+    expect(filesOf('commit_stages')).toEqual(files.filter((file) => !file.endsWith('.slow.test.ts')));
+  });
+
+  test('of a release run every test file', () => {
+    expect(files.length).toBeGreaterThan(0);
+    expect(filesOf('stages')).toEqual(files);
+    // Vitest ignores a file that is in none of its projects, if it is given together with others.
+    expect([...listedByVitest()].sort()).toEqual(files);
+  });
+
+  test('fail for a file whose tests are all skipped', () => {
+    const [file] = files.filter((each) => each.startsWith('test/external/published.'));
+    const run = (REQUIRE_PROGRAMS: string) =>
+      spawnSync(process.execPath, [vitest, 'run', file], { env: { REQUIRE_PROGRAMS }, encoding: 'utf8' });
+    expect(run('no').status).toBe(0);
+    expect(run('yes')).toMatchObject({ status: 1, stderr: expect.stringContaining('All of its tests were skipped') });
+  });
+});
