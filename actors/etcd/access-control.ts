@@ -1,5 +1,6 @@
 /**
- * Authorizes requests to etcd's API, and serves its Auth service. Until it is enabled, every client may do everything.
+ * Authorizes requests to etcd's API by its users and roles, and serves its Auth service. Until authentication is
+ * enabled, a client may do everything within its view of the store.
  */
 import type { WallMs } from '../../src/base/brand.ts';
 import type { PasswordCommand, PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
@@ -19,10 +20,12 @@ import type { LeaseId } from '../../src/store/mvcc/key-value.ts';
 import { finish } from './grpc-effects.ts';
 import { SharedAuthStore } from './shared-auth-store.ts';
 import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 
 /** A client at the time of its call. */
 export interface Visitor extends GrpcCredentials {
   readonly atMs: WallMs;
+  readonly view: StoreView;
 }
 
 type CalledEvent = Extract<GrpcEvent, { readonly type: 'called' }>;
@@ -99,7 +102,7 @@ export class AccessControl {
     const name = this.#userOf(book, visitor);
     if (typeof name !== 'string') return then(name);
     const leases = isRoot(userOf(book, name)) ? [] : needs.flatMap((need) => (need.type === 'lease' ? need.lease : []));
-    return this.#withKeys([...new Set(leases)], new Map(), (keys) => {
+    return this.#withKeys(visitor.view, [...new Set(leases)], new Map(), (keys) => {
       const isAllowed = isPermitted(book, name, needs, (lease) => keys.get(lease) ?? []);
       return then(isAllowed ? null : failures.permissionDenied);
     });
@@ -107,17 +110,16 @@ export class AccessControl {
 
   /** Asks for the keys of the leases, one after the other. A lease that does not exist has none. */
   #withKeys(
+    view: StoreView,
     [lease, ...others]: readonly LeaseId[],
     found: Map<LeaseId, readonly string[]>,
     then: (keys: ReadonlyMap<LeaseId, readonly string[]>) => readonly Effect[],
   ): readonly Effect[] {
     if (lease === undefined) return then(found);
-    return [
-      this.#store.ask({ type: 'leaseTimeToLive', id: lease, withKeys: true }, (reply) => {
-        if (reply.type === 'leaseTimeToLive') found.set(lease, reply.keys);
-        return this.#withKeys(others, found, then);
-      }),
-    ];
+    return view.ask({ type: 'leaseTimeToLive', id: lease, withKeys: true }, (reply) => {
+      if (reply.type === 'leaseTimeToLive') found.set(lease, reply.keys);
+      return this.#withKeys(view, others, found, then);
+    });
   }
 
   /** Returns the name of the user, or why there is none. As in etcd, a token counts before a certificate. */

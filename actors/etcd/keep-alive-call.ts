@@ -5,16 +5,16 @@ import { failures } from '../../src/store/etcd/failure.ts';
 import { keepAliveCall } from '../../src/store/etcd/lease-calls.ts';
 import { leaseRequest } from '../../src/store/etcd/lease-messages.ts';
 import { finish, grpc } from './grpc-effects.ts';
-import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 import type { StreamCall } from './stream-call.ts';
 
 export class KeepAliveCall implements StreamCall {
   readonly #call: number;
-  readonly #store: StoreAccess;
+  readonly #store: StoreView;
   #unanswered = 0;
   #isFinished = false;
 
-  constructor(call: number, store: StoreAccess) {
+  constructor(call: number, store: StoreView) {
     this.#call = call;
     this.#store = store;
   }
@@ -23,13 +23,11 @@ export class KeepAliveCall implements StreamCall {
     const request = tryDecode(leaseRequest, bytes);
     if (request === null) return [finish(this.#call, failures.malformed)];
     this.#unanswered += 1;
-    return [
-      this.#store.carryOut(keepAliveCall(request.id), (reply) => {
-        this.#unanswered -= 1;
-        if (!(reply instanceof Uint8Array)) return [finish(this.#call, reply)];
-        return [grpc({ type: 'write', call: this.#call, bytes: reply }), ...this.#endIfDone()];
-      }),
-    ];
+    return this.#store.carryOut(keepAliveCall(request.id), (reply) => {
+      this.#unanswered -= 1;
+      if (!(reply instanceof Uint8Array)) return [finish(this.#call, reply)];
+      return [grpc({ type: 'write', call: this.#call, bytes: reply }), ...this.#endIfDone()];
+    });
   }
 
   finished(): readonly Effect[] {

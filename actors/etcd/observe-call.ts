@@ -5,22 +5,21 @@ import { tryDecode } from '../../src/store/etcd/codec.ts';
 import { contendersQuery, oldestOf } from '../../src/store/etcd/concurrency.ts';
 import { leaderRequest, leaderResponse } from '../../src/store/etcd/concurrency-messages.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
-import { headerOf } from '../../src/store/etcd/header.ts';
 import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import { finish, grpc } from './grpc-effects.ts';
-import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';
 
 export class ObserveCall implements StreamCall {
   readonly #call: number;
-  readonly #store: StoreAccess;
+  readonly #store: StoreView;
   readonly #check: StreamCheck;
   #subscription: number | null = null;
   /** The revision of the leader's key that was sent last. */
   #reportedRevision = 0;
   #hasRequest = false;
 
-  constructor(call: number, store: StoreAccess, check: StreamCheck) {
+  constructor(call: number, store: StoreView, check: StreamCheck) {
     this.#call = call;
     this.#store = store;
     this.#check = check;
@@ -40,8 +39,8 @@ export class ObserveCall implements StreamCall {
   #follow(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
     const options = { range: query.query.range, startRevision: 0 as Revision };
     // The queue is read once at a time. If it changes in the meantime, it is read again.
-    const subscribe = this.#store.subscribe('watch', { options, progressMs: 0 }, 1, (id) => ({
-      item: () => [this.#look(query, id)],
+    const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, (id) => ({
+      item: () => this.#look(query, id),
       ended: () => [finish(this.#call, failures.stopped)],
     }));
     this.#subscription = subscribe.id;
@@ -58,19 +57,17 @@ export class ObserveCall implements StreamCall {
   }
 
   closed(): readonly Effect[] {
-    const subscription = this.#subscription;
-    if (subscription === null || !this.#store.exchanges.close(subscription)) return [];
-    return [{ type: 'unsubscribe', id: subscription }];
+    return this.#store.unwatch(this.#subscription);
   }
 
-  #look(query: ReturnType<typeof contendersQuery>, subscription: number): Effect {
+  #look(query: ReturnType<typeof contendersQuery>, subscription: number): readonly Effect[] {
     return this.#store.ask(query, (reply) => {
       if (reply.type !== 'range') return [finish(this.#call, reply.type === 'failure' ? reply : failures.stopped)];
       const leader = oldestOf(reply.keyValues);
       const more: Effect = { type: 'credit', id: subscription, messages: 1 };
       if (leader === undefined || leader.modRevision === this.#reportedRevision) return [more];
       this.#reportedRevision = leader.modRevision;
-      const header = headerOf(this.#store.identity, reply.revision);
+      const header = this.#store.header(reply.revision);
       const bytes = leaderResponse.encode({ header, keyValue: leader });
       return [more, grpc({ type: 'write', call: this.#call, bytes })];
     });

@@ -4,7 +4,7 @@
  * refuses connections while the replica is down.
  */
 import type { WallMs } from '../../src/base/brand.ts';
-import { etcdPodUser } from '../../src/base/etcd-service.ts';
+import { adminGroup, etcdPodUser } from '../../src/base/etcd-service.ts';
 import { fnv1a } from '../../src/base/hash.ts';
 import type { PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
 import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
@@ -13,7 +13,7 @@ import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protoco
 import type { StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
+import type { GrpcCredentials, GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import { type Need, needsOf, needsOfMethod, reads } from '../../src/store/etcd/auth/permission.ts';
 import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
 import { isMessage } from '../../src/store/etcd/codec.ts';
@@ -32,6 +32,7 @@ import { LeaderMoves, moveLeaderMethod, transferTimer } from './move-leader.ts';
 import { bookTimer } from './shared-auth-store.ts';
 import { snapshotMethod } from './snapshot-call.ts';
 import { StoreAccess } from './store-access.ts';
+import { StoreView } from './store-view.ts';
 import { leaderlessTimer, Streams, streamMethods } from './streams.ts';
 import { Waiters } from './waiters.ts';
 
@@ -64,8 +65,8 @@ interface EtcdEvents {
 
 type EtcdInput = Input<EtcdProtocol, EtcdEvents, EtcdArgs>;
 
-/** The API gives access to all objects, so it does not admit every client certificate of the cluster. */
-const groups = ['system:masters', etcdPodUser.group];
+/** Other client certificates of the cluster are not admitted. */
+const groups = [adminGroup, etcdPodUser.group];
 /** Methods that need more than requests to this master's replica. */
 const ownMethods = [moveLeaderMethod, ...memberChangeMethods];
 /** Bytes of a request in addition to its keys and values, as in etcd. */
@@ -90,7 +91,7 @@ function init(args: EtcdArgs): EtcdState {
     streams: new Streams(store, access),
     moves: new LeaderMoves(store),
     members: new MemberCalls(store, args.masters),
-    contenders: new Waiters(store),
+    contenders: new Waiters(),
   };
 }
 
@@ -175,10 +176,10 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'failed':
       return listenElsewhere(state, event.message);
     case 'called':
-      return called(state, event, { ...event.credentials, atMs });
+      return called(state, event, visitorOf(state, event.credentials, atMs));
     case 'opened':
       if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
-      return state.streams.opened(event, { ...event.credentials, atMs });
+      return state.streams.opened(event, visitorOf(state, event.credentials, atMs));
     case 'requested':
       return servePage(state.store, event.request, readPage(event.method, event.target, state.store.isLearner));
     case 'received':
@@ -194,6 +195,10 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'drained':
       return [{ type: 'stop' }];
   }
+}
+
+function visitorOf({ store }: EtcdState, credentials: GrpcCredentials, atMs: WallMs): Visitor {
+  return { atMs, view: new StoreView(store, credentials), ...credentials };
 }
 
 function servePage(store: StoreAccess, request: number, page: PageStep): readonly Effect[] {
@@ -215,6 +220,8 @@ function listenElsewhere(state: EtcdState, error: string): readonly Effect[] {
 
 function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonly Effect[] {
   const { call, method, bytes } = event;
+  const forbidden = visitor.view.refusalOf(method);
+  if (forbidden !== null) return [finish(call, forbidden)];
   if (!isMessage(bytes)) return [finish(call, failures.malformed)];
   if (state.store.isLearner && !isForLearners(method, bytes)) return [finish(call, failures.notForLearner)];
   if (event.requiresLeader && state.store.leader === null) return [finish(call, failures.noLeader)];
@@ -231,8 +238,8 @@ function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonl
     if (refusal !== null) return end(refusal);
     if (method === moveLeaderMethod) return state.moves.called(call, bytes);
     if (read === null) return state.members.called(call, method, bytes);
-    if ('join' in read) return state.contenders.called(call, read);
-    return [state.store.carryOut(read, end)];
+    if ('join' in read) return state.contenders.called(call, read, visitor.view);
+    return visitor.view.carryOut(read, end);
   });
 }
 

@@ -10,8 +10,7 @@ import type { SendFailureCode } from '../../src/runtime/actor/failure.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 import type { ItemOf, RequestOf } from '../../src/runtime/actor/protocol.ts';
 import { type EtcdFailure, failureOf, failures } from '../../src/store/etcd/failure.ts';
-import { headerOf, type Identity } from '../../src/store/etcd/header.ts';
-import type { StoreCall } from '../../src/store/etcd/store-call.ts';
+import type { Identity } from '../../src/store/etcd/header.ts';
 import { firstRevision, type Revision } from '../../src/store/mvcc/key-value.ts';
 import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/store/protocol/store.ts';
 import { noReplica } from '../../src/store/raft/message.ts';
@@ -118,17 +117,6 @@ export class StoreAccess {
       const isLost = reply.error.code === 'proposalDropped' && reply.error.definite;
       if (isLost && repeatsLeft > 0) return [this.ask(request, onReply, repeatsLeft - 1)];
       return onReply(failureOf(reply.error.code));
-    });
-  }
-
-  /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
-  carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): Effect {
-    return this.ask(call.request, (reply) => {
-      if (reply.type !== 'failure') {
-        const response = call.toResponse(reply, this.identity);
-        return 'request' in response ? [this.carryOut(response, onReply)] : onReply(response);
-      }
-      return onReply(call.rescue?.(reply, headerOf(this.identity, this.#revision)) ?? reply);
     });
   }
 }

@@ -11,16 +11,19 @@ import { KeepAliveCall } from './keep-alive-call.ts';
 import { ObserveCall } from './observe-call.ts';
 import { SnapshotCall, snapshotMethod } from './snapshot-call.ts';
 import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';
 import { WatchCall } from './watch-call.ts';
 
 type OpenedEvent = Extract<GrpcEvent, { readonly type: 'opened' }>;
 
-const makers: Readonly<Record<string, (call: number, store: StoreAccess, check: StreamCheck) => StreamCall>> = {
-  '/etcdserverpb.Watch/Watch': (call, store, check) => new WatchCall(call, store, check),
-  '/etcdserverpb.Lease/LeaseKeepAlive': (call, store) => new KeepAliveCall(call, store),
-  '/v3electionpb.Election/Observe': (call, store, check) => new ObserveCall(call, store, check),
-  [snapshotMethod]: (call, store, check) => new SnapshotCall(call, store, check),
+type Maker = (call: number, view: StoreView, check: StreamCheck, store: StoreAccess) => StreamCall;
+
+const makers: Readonly<Record<string, Maker>> = {
+  '/etcdserverpb.Watch/Watch': (call, view, check) => new WatchCall(call, view, check),
+  '/etcdserverpb.Lease/LeaseKeepAlive': (call, view) => new KeepAliveCall(call, view),
+  '/v3electionpb.Election/Observe': (call, view, check) => new ObserveCall(call, view, check),
+  [snapshotMethod]: (call, _view, check, store) => new SnapshotCall(call, store, check),
 };
 
 /** The paths of the methods in gRPC. */
@@ -45,12 +48,14 @@ export class Streams {
   }
 
   opened({ call, method, requiresLeader }: OpenedEvent, visitor: Visitor): readonly Effect[] {
+    const refusal = visitor.view.refusalOf(method);
+    if (refusal !== null) return [finish(call, refusal)];
     if (requiresLeader && this.#leader === 'lost') return [finish(call, failures.noLeader)];
     const make = makers[method];
     if (make === undefined) return [];
     const check: StreamCheck = (needs, then) =>
       this.#access.check(visitor, needs, (refusal) => (this.#open.has(call) ? then(refusal) : []));
-    this.#open.set(call, make(call, this.#store, check));
+    this.#open.set(call, make(call, visitor.view, check, this.#store));
     if (requiresLeader) this.#dependent.add(call);
     return [];
   }

@@ -3,7 +3,6 @@ import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type Contest, relayed } from '../../src/store/etcd/concurrency.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
-import { headerOf } from '../../src/store/etcd/header.ts';
 import { isLeaseId } from '../../src/store/etcd/lease-id.ts';
 import { singleKey } from '../../src/store/mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, type Revision } from '../../src/store/mvcc/key-value.ts';
@@ -11,11 +10,12 @@ import type { Fence } from '../../src/store/replica/recipes/election.ts';
 import { lookAhead, readAhead, readQueueEntry, release } from '../../src/store/replica/recipes/lock.ts';
 import type { StoreReply } from '../../src/store/replica/store-request.ts';
 import { finish } from './grpc-effects.ts';
-import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 
 interface Contender {
   readonly call: number;
   readonly contest: Contest;
+  readonly store: StoreView;
   lease: LeaseId;
   /** The watch of the key before the contender's key. */
   subscription: number | null;
@@ -25,27 +25,20 @@ interface Contender {
 const leaseSeconds = 60;
 
 export class Waiters {
-  readonly #store: StoreAccess;
   readonly #waiting = new Map<number, Contender>();
 
-  constructor(store: StoreAccess) {
-    this.#store = store;
-  }
-
-  called(call: number, contest: Contest): readonly Effect[] {
+  called(call: number, contest: Contest, store: StoreView): readonly Effect[] {
     if (!isLeaseId(contest.lease)) return [finish(call, relayed(failures.leaseNotFound))];
-    const contender: Contender = { call, contest, lease: contest.lease as LeaseId, subscription: null };
+    const contender: Contender = { call, contest, store, lease: contest.lease as LeaseId, subscription: null };
     this.#waiting.set(call, contender);
-    if (contender.lease !== noLease) return [this.#enter(contender)];
+    if (contender.lease !== noLease) return this.#enter(contender);
     const grant = { type: 'leaseGrant', id: noLease, ttlSeconds: leaseSeconds } as const;
-    return [
-      this.#store.ask(grant, (reply) => {
-        if (reply.type !== 'leaseGranted') return this.#end(contender, failureIn(reply));
-        if (!this.#waiting.has(call)) return [];
-        contender.lease = reply.id;
-        return [this.#enter(contender)];
-      }),
-    ];
+    return store.ask(grant, (reply) => {
+      if (reply.type !== 'leaseGranted') return this.#end(contender, failureIn(reply));
+      if (!this.#waiting.has(call)) return [];
+      contender.lease = reply.id;
+      return this.#enter(contender);
+    });
   }
 
   /** Deletes the key of a client that has disconnected. */
@@ -53,28 +46,29 @@ export class Waiters {
     const contender = this.#waiting.get(call);
     if (contender === undefined) return [];
     this.#waiting.delete(call);
-    const { contest, lease } = contender;
+    const { contest, lease, store } = contender;
     if (lease === noLease) return [];
     const leave = { type: 'transaction', transaction: release(contest.name, lease) } as const;
-    return [...this.#unwatch(contender), this.#store.ask(leave, () => [])];
+    return [...this.#unwatch(contender), ...store.ask(leave, () => [])];
   }
 
   endAll(why: EtcdFailure): readonly Effect[] {
     return [...this.#waiting.values()].flatMap((contender) => this.#end(contender, why));
   }
 
-  #enter(contender: Contender): Effect {
-    return this.#store.ask({ type: 'transaction', transaction: contender.contest.join(contender.lease) }, (reply) => {
+  #enter(contender: Contender): readonly Effect[] {
+    const { store, contest, lease } = contender;
+    return store.ask({ type: 'transaction', transaction: contest.join(lease) }, (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'transaction') return this.#end(contender, failureIn(reply));
       const { fence, isAlone } = must(readQueueEntry(reply.results), 'a contender has joined the queue');
-      return isAlone ? this.#win(contender, fence, reply.revision) : [this.#look(contender, fence)];
+      return isAlone ? this.#win(contender, fence, reply.revision) : this.#look(contender, fence);
     });
   }
 
   /** Finds the key ahead. The replica has applied the contender's key, because it has replied to the request for it. */
-  #look(contender: Contender, own: Fence): Effect {
-    return this.#store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
+  #look(contender: Contender, own: Fence): readonly Effect[] {
+    return contender.store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'range') return this.#end(contender, failureIn(reply));
       const outcome = readAhead(own, reply.keyValues);
@@ -86,14 +80,14 @@ export class Waiters {
   }
 
   #win(contender: Contender, own: Fence, revision: Revision): readonly Effect[] {
-    return this.#end(contender, contender.contest.won(own, contender.lease, headerOf(this.#store.identity, revision)));
+    return this.#end(contender, contender.contest.won(own, contender.lease, contender.store.header(revision)));
   }
 
   /** Waits until the key before the contender's key is deleted, and then looks again. */
   #watch(contender: Contender, own: Fence, { key }: KeyValue, revision: Revision): Effect {
     const options = { range: singleKey(key), startRevision: (revision + 1) as Revision, noPut: true };
-    const subscribe = this.#store.subscribe('watch', { options, progressMs: 0 }, 2, () => ({
-      item: (item) => (item.type === 'watching' ? [] : [...this.#unwatch(contender), this.#look(contender, own)]),
+    const subscribe = contender.store.watch({ options, progressMs: 0 }, 2, () => ({
+      item: (item) => (item.type === 'watching' ? [] : [...this.#unwatch(contender), ...this.#look(contender, own)]),
       ended: () => (this.#waiting.has(contender.call) ? this.#end(contender, failures.stopped) : []),
     }));
     contender.subscription = subscribe.id;
@@ -103,8 +97,7 @@ export class Waiters {
   #unwatch(contender: Contender): readonly Effect[] {
     const { subscription } = contender;
     contender.subscription = null;
-    if (subscription === null || !this.#store.exchanges.close(subscription)) return [];
-    return [{ type: 'unsubscribe', id: subscription }];
+    return contender.store.unwatch(subscription);
   }
 
   #end(contender: Contender, response: Uint8Array | EtcdFailure): readonly Effect[] {

@@ -8,7 +8,6 @@ import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { reads } from '../../src/store/etcd/auth/permission.ts';
 import { type Draft, type MessageOf, tryDecode } from '../../src/store/etcd/codec.ts';
 import { failures, failureText } from '../../src/store/etcd/failure.ts';
-import { headerOf } from '../../src/store/etcd/header.ts';
 import { eventsReply, noWatch, watchOptionsOf } from '../../src/store/etcd/watch.ts';
 import {
   type WatchCreateRequest,
@@ -20,7 +19,7 @@ import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import type { WatchOptions } from '../../src/store/mvcc/watcher.ts';
 import type { WatchItem } from '../../src/store/protocol/store.ts';
 import { finish, grpc } from './grpc-effects.ts';
-import type { StoreAccess } from './store-access.ts';
+import type { StoreView } from './store-view.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';
 
 interface Watch {
@@ -37,7 +36,7 @@ const progressMs = 10 * 60 * 1_000;
 
 export class WatchCall implements StreamCall {
   readonly #call: number;
-  readonly #store: StoreAccess;
+  readonly #store: StoreView;
   readonly #check: StreamCheck;
   readonly #watches = new Map<number, Watch>();
   /** For each message that the client has not taken yet, the watch that gets credit for it. */
@@ -48,7 +47,7 @@ export class WatchCall implements StreamCall {
   #nextId = 0;
   #isProgressDue = false;
 
-  constructor(call: number, store: StoreAccess, check: StreamCheck) {
+  constructor(call: number, store: StoreView, check: StreamCheck) {
     this.#call = call;
     this.#store = store;
     this.#check = check;
@@ -70,7 +69,7 @@ export class WatchCall implements StreamCall {
       const { create, cancel, progress } = must(this.#requests.shift(), 'a request waits');
       if (create !== null) effects.push(...this.#create(create));
       else if (cancel !== null) effects.push(...this.#cancel(cancel.watchId));
-      else if (progress !== null) effects.push(this.#askProgress());
+      else if (progress !== null) effects.push(...this.#askProgress());
     }
     this.#isProceeding = false;
     return effects;
@@ -88,7 +87,7 @@ export class WatchCall implements StreamCall {
     const more: Effect = { type: 'credit', id: watch.subscription, messages: 1 };
     if (!this.#isProgressDue || this.#isBehind()) return [more];
     this.#isProgressDue = false;
-    return [more, this.#askProgress()];
+    return [more, ...this.#askProgress()];
   }
 
   /** Does nothing: a client that has no more requests still gets the events of its watches. */
@@ -99,7 +98,7 @@ export class WatchCall implements StreamCall {
   closed(): readonly Effect[] {
     const open = [...this.#watches.values()];
     this.#watches.clear();
-    return open.flatMap((watch) => this.#unsubscribe(watch));
+    return open.flatMap(({ subscription }) => this.#store.unwatch(subscription));
   }
 
   #create(request: WatchCreateRequest): readonly Effect[] {
@@ -116,7 +115,7 @@ export class WatchCall implements StreamCall {
     if (isTaken) return this.#refuse('mvcc: duplicate watch ID provided on the WatchStream');
     const watchId = request.watchId === 0 ? this.#chooseId() : request.watchId;
     const watch = { options, progressMs: request.progressNotify ? progressMs : 0 };
-    const subscribe = this.#store.subscribe('watch', watch, itemsMax, () => ({
+    const subscribe = this.#store.watch(watch, itemsMax, () => ({
       item: (item) => this.#item(watchId, item),
       // The replica has ended. The client continues at another master.
       ended: () => (this.#watches.delete(watchId) ? [finish(this.#call, failures.stopped)] : []),
@@ -126,9 +125,7 @@ export class WatchCall implements StreamCall {
   }
 
   #refuse(cancelReason: string): readonly Effect[] {
-    return this.#created(
-      this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }, this.#store.revision),
-    );
+    return this.#created(this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }));
   }
 
   #chooseId(): number {
@@ -141,11 +138,7 @@ export class WatchCall implements StreamCall {
     const watch = this.#watches.get(watchId);
     if (watch === undefined) return [];
     this.#watches.delete(watchId);
-    return [...this.#unsubscribe(watch), this.#write({ watchId, canceled: true }, this.#store.revision)];
-  }
-
-  #unsubscribe({ subscription }: Watch): readonly Effect[] {
-    return this.#store.exchanges.close(subscription) ? [{ type: 'unsubscribe', id: subscription }] : [];
+    return [...this.#store.unwatch(watch.subscription), this.#write({ watchId, canceled: true })];
   }
 
   #item(watchId: number, item: WatchItem): readonly Effect[] {
@@ -167,7 +160,7 @@ export class WatchCall implements StreamCall {
       case 'compacted': {
         this.#watches.delete(watchId);
         const { compactRevision } = item;
-        return [this.#write({ watchId, canceled: true, compactRevision }, this.#store.revision)];
+        return [this.#write({ watchId, canceled: true, compactRevision })];
       }
     }
   }
@@ -175,7 +168,7 @@ export class WatchCall implements StreamCall {
   /**
    * Asks the replica for its revision. The reply comes behind all events up to it, but for those that wait for credit.
    */
-  #askProgress(): Effect {
+  #askProgress(): readonly Effect[] {
     return this.#store.ask({ type: 'status' }, (reply) => {
       if (reply.type !== 'status') return [];
       this.#isProgressDue = this.#isBehind();
@@ -187,10 +180,9 @@ export class WatchCall implements StreamCall {
     return [...this.#watches.values()].some(({ credit, isCreated }) => credit === 0 || !isCreated);
   }
 
-  #write(response: Draft<WatchResponse>, revision: Revision, watch: Watch | null = null): Effect {
+  #write(response: Draft<WatchResponse>, revision?: Revision, watch: Watch | null = null): Effect {
     this.#unwritten.push(watch);
-    this.#store.hearOf(revision);
-    const header = headerOf(this.#store.identity, revision);
+    const header = this.#store.header(revision);
     return grpc({ type: 'write', call: this.#call, bytes: watchResponse.encode({ header, ...response }) });
   }
 }

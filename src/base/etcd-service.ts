@@ -6,5 +6,7 @@ export const etcdPort = 2_379;
 
 /** The subject of the client certificate that pods get. No role of the Kubernetes API is bound to it. */
 export const etcdPodUser = { name: 'etcd-pod', group: 'threemaster:etcd-pods' } as const;
+/** A client whose certificate names this group has the whole store. All others have the view of a pod. */
+export const adminGroup = 'system:masters';
 /** The common name of the client certificate in `cluster.access.etcd`. */
 export const etcdAdminName = 'etcd-client';

@@ -39,6 +39,7 @@ import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf, storePath } from '../topology/names.ts';
 import { MembershipError, type MembershipErrorCode } from './membership-error.ts';
+import { notePromotions } from './promotions.ts';
 import type { Refusals } from './refusals.ts';
 
 export interface MastersSources {
@@ -141,7 +142,9 @@ export class Masters {
       this.#assertReplica(roster.optionsOf(name));
       await this.#assertQuorum();
       const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
-      await this.#carryOut(plan, { what: `${name} to become a voter`, deadline: this.#deadline(joinTimeoutMs) });
+      const options = { what: `${name} to become a voter`, deadline: this.#deadline(joinTimeoutMs) };
+      await this.#carryOut(plan, options).finally(() => this.#finishLater());
+      await notePromotions(this.#sources);
     });
   }
 
@@ -366,6 +369,7 @@ export class Masters {
     };
     for (const name of roster.in('leaving')) await attempt(name, () => this.#leave(name, finishTimeoutMs));
     for (const name of roster.in('abandoned')) await attempt(name, () => this.#finishRemoval(name, finishTimeoutMs));
+    await notePromotions(this.#sources);
     const known = roster.replicas().map(replicaIdOf);
     const plan: Planner = (statuses) => strayStep(known, statuses);
     if (this.#isFinishDue) return;

@@ -40,13 +40,17 @@ export function etcdThread(blueprint: BlueprintOptions, master: string): ThreadD
 
 /** Returns the URL of each master that listens. */
 export function etcdUrls(cluster: Listening): readonly string[] {
-  return endpointsOf(cluster).map(urlOf);
+  return endpointsOf(cluster, cluster.roster.withPart('store')).map(urlOf);
 }
 
-/** Returns the route for proxies, or undefined if the cluster does not serve the API. */
+/**
+ * Returns the route for proxies, or undefined if the cluster does not serve the API. A learner refuses most calls, and a
+ * pod has no other address to try, so the route leads only to voters.
+ */
 export function etcdRoute(blueprint: BlueprintOptions): EtcdRoute | undefined {
   if (!blueprint.options.serveEtcd) return undefined;
-  return { address: etcdAddress(networksOfCluster(blueprint).services), endpoints: endpointsOf(blueprint) };
+  const endpoints = endpointsOf(blueprint, blueprint.roster.voters());
+  return { address: etcdAddress(networksOfCluster(blueprint).services), endpoints };
 }
 
 /** Returns the credentials of pods by their paths in the volume of the token. */
@@ -66,8 +70,8 @@ export function etcdServers({
   return Object.fromEntries(ports.filter(([port]) => port !== 0));
 }
 
-function endpointsOf(cluster: Listening): readonly SocketAddress[] {
-  const addresses = cluster.roster.withPart('store').map((name) => addressOf(cluster, name));
+function endpointsOf(cluster: Listening, masters: readonly string[]): readonly SocketAddress[] {
+  const addresses = masters.map((name) => addressOf(cluster, name));
   return addresses.filter(({ port }) => port !== 0);
 }
 

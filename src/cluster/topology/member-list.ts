@@ -20,8 +20,10 @@ export type MasterPhase = 'joining' | 'promoting' | 'member' | 'leaving' | 'aban
 interface RosterEntry extends MasterOptions {
   readonly name: string;
   readonly phase: MasterPhase;
-  /** The master began without a vote. Only the store knows whether it has got one since. */
+  /** The master began without a vote. */
   readonly isLearner?: true;
+  /** The learner has got a vote. The store knows that first, so this is saved after the change. */
+  readonly isPromoted?: true;
   /** The URLs by which clients of etcd's API know the master. */
   readonly peerUrls?: readonly string[];
 }
@@ -121,7 +123,13 @@ export class MemberList {
 
   /** Returns the masters that serve and certainly have a vote. */
   voters(): string[] {
-    return this.withPart('store').filter((name) => !this.beganAsLearner(name));
+    const learners = this.learners();
+    return this.withPart('store').filter((name) => !learners.includes(name));
+  }
+
+  /** Returns the masters that began without a vote, and are not known to have got one. */
+  learners(): string[] {
+    return this.record.masters.flatMap(({ name, isLearner, isPromoted }) => (isLearner && !isPromoted ? [name] : []));
   }
 
   has(name: string, part: MasterPart): boolean {
@@ -169,6 +177,10 @@ export class MemberList {
 
   setPeerUrls(name: string, peerUrls: readonly string[]): Promise<void> {
     return this.#update(name, { peerUrls });
+  }
+
+  setPromoted(name: string): Promise<void> {
+    return this.#update(name, { isPromoted: true });
   }
 
   setVersion(name: string, emulatedVersion: string): Promise<void> {

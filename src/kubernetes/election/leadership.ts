@@ -96,7 +96,7 @@ class Candidate {
     this.#candidacy = candidacy;
     this.#context = context;
     const stepDown$ = (_fence: Fence, renewed$: Observable<number>) => merge(this.#lossy$(renewed$), refusals$);
-    const options = { ttlSeconds, isTtlFixed: false, replicas: this.#replicas, stepDown$ };
+    const options = { ttlSeconds, isTtlFixed: false, isReserved: true, replicas: this.#replicas, stepDown$ } as const;
     this.#contender = new Contender(raceContest(key, name), options, context);
     const known$ = replicas$.pipe(tap((replicas) => this.#replicas.replace(replicas)));
     const standing$ = this.#contender.compete$().pipe(

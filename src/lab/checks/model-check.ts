@@ -15,7 +15,7 @@ import { operation } from '../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { Event } from '../../store/mvcc/event.ts';
-import { containsKey, prefixRange } from '../../store/mvcc/key-range.ts';
+import { overlaps, partsOf, prefixRange } from '../../store/mvcc/key-range.ts';
 import { type Transaction } from '../../store/mvcc/transaction.ts';
 import type { WatchRequest } from '../../store/protocol/store.ts';
 import type { Replica } from '../../store/replica/replica.ts';
@@ -285,8 +285,7 @@ function writesObjects({ type, request }: Body): boolean {
       if (step.type === 'transaction') return writes(step.transaction);
       if (step.type === 'put') return step.key.startsWith(registryPrefix);
       return (
-        step.type === 'deleteRange' &&
-        (step.range.start.startsWith(registryPrefix) || containsKey(step.range, registryPrefix))
+        step.type === 'deleteRange' && partsOf(step.range).some((part) => overlaps(part, prefixRange(registryPrefix)))
       );
     });
   const asked = request as StoreRequest;

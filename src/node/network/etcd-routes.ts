@@ -12,7 +12,7 @@ import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 export interface EtcdRoute {
   /** The address that pods connect to. */
   readonly address: string;
-  /** One for each master that has a replica. */
+  /** One for each master whose replica has a vote. */
   readonly endpoints: readonly SocketAddress[];
 }
 

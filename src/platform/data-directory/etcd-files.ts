@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { etcdFolder } from '../../base/data-layout.ts';
-import { etcdAdminName } from '../../base/etcd-service.ts';
+import { adminGroup, etcdAdminName } from '../../base/etcd-service.ts';
 import type { EtcdAccess } from '../../cluster/access.ts';
 import type { ClusterIdentity } from '../../cluster/topology/identity.ts';
 
@@ -17,7 +17,7 @@ export async function openEtcdAccess(
   endpoints: () => readonly string[],
 ): Promise<EtcdAccess> {
   const { makeClientCertificate } = await import('./certificates.ts');
-  const { certificate, key } = await makeClientCertificate(certificates, etcdAdminName, ['system:masters']);
+  const { certificate, key } = await makeClientCertificate(certificates, etcdAdminName, [adminGroup]);
   const path = join(folder, etcdFolder);
   await mkdir(path, { recursive: true, mode: 0o700 });
   const write = async (name: string, text: string): Promise<string> => {

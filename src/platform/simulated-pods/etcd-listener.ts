@@ -1,9 +1,9 @@
 /** The Grpc port of a simulated master: the server of real threads on the simulated network, without TLS. */
 import { createServer, type Server } from 'node:net';
-import { etcdAdminName, etcdPodUser } from '../../base/etcd-service.ts';
+import { adminGroup, etcdAdminName, etcdPodUser } from '../../base/etcd-service.ts';
 import type { GrpcCommand, GrpcEvent } from '../../runtime/ports/grpc-port.ts';
 import { addressOfEnd } from '../../runtime/ports/pod-faults.ts';
-import { type ConnectionHandlers, GrpcServer, type ListenCommand } from '../io/etcd/grpc-server.ts';
+import { type ConnectionHandlers, GrpcServer, type ListenCommand, type Peer } from '../io/etcd/grpc-server.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/simulated-process/event-loop.ts';
 import { startsHttp2 } from './http2/frame-reader.ts';
 
@@ -37,7 +37,7 @@ export class EtcdListener {
         const first: Buffer | null = socket.read(3);
         if (first === null) return;
         socket.off('readable', sniff).unshift(first);
-        if (startsHttp2(first)) session(socket, { isAdmitted: true, commonName: this.#nameAt(socket.remoteAddress) });
+        if (startsHttp2(first)) session(socket, this.#peerAt(socket.remoteAddress));
         else page(socket);
       };
       socket.on('error', () => {}).on('readable', sniff);
@@ -45,9 +45,10 @@ export class EtcdListener {
     return server.listen(port, () => report({ type: 'listening', host, port }));
   }
 
-  /** Returns the name in the certificate that this client would have on threads. */
-  #nameAt(address = ''): string {
+  /** Returns the subject of the certificate that this client would have on threads. */
+  #peerAt(address = ''): Peer {
     const client = this.#options.simulation.network.hosts.get(address.replace('::ffff:', ''));
-    return addressOfEnd(client?.end ?? '') === null ? etcdAdminName : etcdPodUser.name;
+    if (addressOfEnd(client?.end ?? '') === null) return { commonName: etcdAdminName, groups: [adminGroup] };
+    return { commonName: etcdPodUser.name, groups: [etcdPodUser.group] };
   }
 }

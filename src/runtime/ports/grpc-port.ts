@@ -14,6 +14,8 @@ export interface GrpcCredentials {
   readonly token: string | null;
   /** The common name in the certificate of the client. */
   readonly commonName: string | null;
+  /** The organizations in that certificate. */
+  readonly groups: readonly string[];
 }
 
 export type GrpcCommand =

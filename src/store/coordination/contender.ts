@@ -52,6 +52,8 @@ export interface ContenderOptions {
   readonly ttlSeconds: number;
   /** Without it, a holder moves to a longer lease while the store is slow. */
   readonly isTtlFixed: boolean;
+  /** For a component of the cluster, whose leases pods cannot use. */
+  readonly isReserved?: true;
   /** The replicas to ask. The caller keeps the list up to date. */
   readonly replicas: FailoverList<StoreRef>;
   /** Its error ends the competition. Default: every failure is retried. */

@@ -27,6 +27,8 @@ export interface LeaseHolderOptions {
   readonly ttlSeconds: number;
   /** With true, leases do not get longer. */
   readonly isTtlFixed: boolean;
+  /** For a component of the cluster, whose leases pods cannot use. */
+  readonly isReserved?: true;
   /** A list that the caller keeps up to date. */
   readonly replicas: FailoverList<StoreRef>;
   readonly nowMs: () => MonotonicMs;
@@ -70,8 +72,10 @@ export class LeaseHolder {
 
   /** Takes a new lease. */
   *grant(timeoutMs: number): Flow<Granted | FailedRequest> {
-    const sinceMs = this.#options.nowMs();
-    const granted = yield* this.send({ type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 }, timeoutMs);
+    const { nowMs, isReserved } = this.#options;
+    const sinceMs = nowMs();
+    const request = { type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 } as const;
+    const granted = yield* this.send(isReserved ? { isReserved, ...request } : request, timeoutMs);
     if (granted.type === 'failed') return granted;
     assert(granted.type === 'leaseGranted', 'a reply has the type of its request', { actual: granted.type });
     const lifetimeMs = granted.ttlSeconds * 1000;

@@ -4,6 +4,11 @@ export interface KeyRange {
   readonly start: string;
   /** The first key after the range, or null if the range has no end. */
   readonly end: string | null;
+  /**
+   * Ranges whose keys do not belong to this one, in ascending order. They do not overlap, and have no exceptions.
+   * @internal
+   */
+  readonly except?: readonly KeyRange[];
 }
 
 /** The whole keyspace. */
@@ -28,9 +33,29 @@ export function prefixRange(prefix: string): KeyRange {
 /** Returns whether the range contains only its start. */
 export function isSingleKey(range: KeyRange): boolean {
   const { start, end } = range;
+  if (range.except !== undefined) return false;
   return end !== null && end.length === start.length + 1 && end.endsWith('\0') && end.startsWith(start);
 }
 
 export function containsKey(range: KeyRange, key: string): boolean {
-  return key >= range.start && (range.end === null || key < range.end);
+  if (key < range.start || (range.end !== null && key >= range.end)) return false;
+  return range.except === undefined || !range.except.some((gap) => containsKey(gap, key));
+}
+
+/** Returns whether each of two ranges begins before the other one ends. */
+export function overlaps(left: KeyRange, right: KeyRange): boolean {
+  return (left.end === null || right.start < left.end) && (right.end === null || left.start < right.end);
+}
+
+/** Returns the keys of a range as ranges without exceptions, in ascending order. None of them is empty. */
+export function partsOf({ start, end, except = [] }: KeyRange): readonly KeyRange[] {
+  const parts: KeyRange[] = [];
+  let from = start;
+  for (const gap of except) {
+    const to = end !== null && end < gap.start ? end : gap.start;
+    if (from < to) parts.push({ start: from, end: to });
+    if (gap.end === null) return parts;
+    if (gap.end > from) from = gap.end;
+  }
+  return end === null || from < end ? [...parts, { start: from, end }] : parts;
 }

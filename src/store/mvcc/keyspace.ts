@@ -17,7 +17,7 @@ import type { Event } from './event.ts';
 import { EventLog } from './event-log.ts';
 import { checksumOf, HistoryHash } from './history-hash.ts';
 import { appendVersion, type KeyHistory, liveVersion, nextChange, versionAt } from './key-history.ts';
-import type { KeyRange } from './key-range.ts';
+import { type KeyRange, partsOf } from './key-range.ts';
 import {
   costBytes,
   firstRevision,
@@ -121,6 +121,12 @@ export class Keyspace {
 
   /** Like `scan`, for a caller that does not need all values. */
   scanStored(range: KeyRange, revision: Revision | null, visit: (stored: StoredVersion) => boolean): void {
+    if (range.except !== undefined) {
+      let goesOn = true;
+      for (const part of partsOf(range))
+        if (goesOn) this.scanStored(part, revision, (stored) => (goesOn = visit(stored)));
+      return;
+    }
     if (revision === null || (revision === this.#revision && this.#open.length === 0)) {
       this.#live.scan(range.start, range.end, (history) => visit(history[history.length - 1] as StoredVersion));
       return;

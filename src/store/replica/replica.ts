@@ -38,6 +38,7 @@ import { defaultReplicaSettings, type ReplicaOptions, type ReplicaSettings } fro
 import { type Leadership, type LogListener, ReplicatedLog } from './replicated-log.ts';
 import { readReply } from './reply.ts';
 import { checkRequest, takesSpace } from './request-check.ts';
+import { leaseIdFrom } from './reserved-leases.ts';
 import { type AppliedBatch, StateMachine } from './state-machine.ts';
 import { definiteError, type StoreError } from './store-error.ts';
 import type { RequestHandle, StoreRequest, StoreStatus } from './store-request.ts';
@@ -362,7 +363,7 @@ export class Replica {
         else this.#proposer.propose(request, handle, deadlineMs);
         return;
       case 'leaseGrant': {
-        const id = request.id === 0 ? this.#chooseLeaseId() : request.id;
+        const id = request.id === 0 ? this.#chooseLeaseId(request.isReserved) : request.id;
         this.#proposer.propose({ ...request, id }, handle, deadlineMs);
         return;
       }
@@ -403,12 +404,12 @@ export class Replica {
   }
 
   /**
-   * Lease ids are random, so replicas need no common counter. They are below 2^52, so that every client can represent
+   * Lease ids are random, so replicas need no common counter. They are below 2^53, so that every client can represent
    * them exactly.
    */
-  #chooseLeaseId(): LeaseId {
+  #chooseLeaseId(isReserved?: boolean): LeaseId {
     for (;;) {
-      const id = (this.#random.uint32() * 0x10_0000 + (this.#random.uint32() & 0xf_ffff)) as LeaseId;
+      const id = leaseIdFrom(this.#random.uint32() * 0x10_0000 + (this.#random.uint32() & 0xf_ffff), isReserved);
       if (id !== 0 && !this.#machine.mvcc.leases.has(id)) return id;
     }
   }

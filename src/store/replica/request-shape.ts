@@ -107,7 +107,11 @@ function rangeProblem(range: KeyRange): Problem {
   if (typeof start !== 'string' || (typeof end !== 'string' && end !== null)) {
     return expected('a range', '{ start, end }', range);
   }
-  return keyProblem(start) ?? (end === null ? null : keyProblem(end));
+  const problem = keyProblem(start) ?? (end === null ? null : keyProblem(end));
+  if (problem !== null || range.except === undefined) return problem;
+  return eachProblem('the exceptions of a range', range.except, (gap) =>
+    gap?.except === undefined ? rangeProblem(gap) : expected('an exception', '{ start, end }', gap),
+  );
 }
 
 function keyProblem(key: unknown): Problem {

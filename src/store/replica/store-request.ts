@@ -41,7 +41,13 @@ export type StoreRequest =
    */
   | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
   /** With id 0, the store chooses the id. */
-  | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number }
+  | {
+      readonly type: 'leaseGrant';
+      readonly id: LeaseId;
+      readonly ttlSeconds: number;
+      /** For a component of the cluster. The store chooses an id that pods cannot use. @internal */
+      readonly isReserved?: boolean;
+    }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
   | { readonly type: 'leaseList'; readonly serializable?: boolean }
   | LeaderAsk

@@ -117,9 +117,15 @@ function readOperation(reader: ByteReader, depth: number): Operation {
 
 /**
  * Most ranges are a single key, so their end is not written. 0 means a single key, 1 no end, and 2 that an end follows.
+ * After a 3 come the exceptions, and then one of these forms.
  */
 function writeRange(writer: ByteWriter, range: KeyRange): void {
   writer.binaryString(range.start);
+  if (range.except !== undefined) {
+    writer.byte(3);
+    writer.varint(range.except.length);
+    for (const gap of range.except) writeRange(writer, gap);
+  }
   if (isSingleKey(range)) writer.byte(0);
   else if (range.end === null) writer.byte(1);
   else {
@@ -131,6 +137,12 @@ function writeRange(writer: ByteWriter, range: KeyRange): void {
 function readRange(reader: ByteReader): KeyRange {
   const start = reader.binaryString();
   const form = reader.byte();
+  if (form !== 3) return readEnd(reader, start, form);
+  const except = readList(reader, () => readEnd(reader, reader.binaryString(), reader.byte()));
+  return { ...readEnd(reader, start, reader.byte()), except };
+}
+
+function readEnd(reader: ByteReader, start: string, form: number): KeyRange {
   if (form === 0) return { start, end: `${start}\0` };
   if (form > 2) reader.fail();
   return { start, end: form === 1 ? null : reader.binaryString() };

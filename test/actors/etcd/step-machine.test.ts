@@ -30,7 +30,7 @@ const args = {
   members: [],
 };
 
-const anybody = { token: null, commonName: 'client' };
+const anybody = { token: null, commonName: 'client', groups: ['system:masters'] };
 
 /** The actor with one watch stream, number 1, whose messages are kept. */
 class Conversation {

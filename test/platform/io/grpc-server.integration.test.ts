@@ -71,7 +71,11 @@ test('a call has the token and the name of its client, and a failure has its cod
   const metadata = new Metadata();
   metadata.set('token', 'abc');
   expect(await call(clientOf(), '/t/Fail', undefined, metadata)).toMatchObject({ code: 9, details: '100 % größer\n' });
-  expect(events.findLast(({ type }) => type === 'called').credentials).toEqual({ token: 'abc', commonName: 'ann' });
+  expect(events.findLast(({ type }) => type === 'called').credentials).toEqual({
+    token: 'abc',
+    commonName: 'ann',
+    groups: ['admins'],
+  });
 });
 
 test('an unknown method and a client outside of the group are refused', async () => {

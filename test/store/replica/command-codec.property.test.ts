@@ -17,9 +17,13 @@ const bytes = fc.uint8Array({ maxLength: 20 });
 const number = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const revision = number.map((value) => value as Revision);
 const lease = number.map((value) => value as LeaseId);
-const range: fc.Arbitrary<KeyRange> = fc.oneof(
+const plainRange: fc.Arbitrary<KeyRange> = fc.oneof(
   key.map((start) => ({ start, end: `${start}\0` })),
   fc.record({ start: key, end: fc.option(key) }),
+);
+const range = fc.oneof(
+  plainRange,
+  fc.tuple(plainRange, fc.array(plainRange, { maxLength: 2 })).map(([whole, except]) => ({ ...whole, except })),
 );
 const operator = fc.constantFrom('=', '!=', '<', '>' as const);
 const compare: fc.Arbitrary<Compare> = fc.oneof(

@@ -5,7 +5,7 @@
 
 import { OrderedMap } from '../../../base/ordered-map.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
-import { type KeyRange, prefixRange } from '../../../store/mvcc/key-range.ts';
+import { type KeyRange, partsOf, prefixRange } from '../../../store/mvcc/key-range.ts';
 import { isTombstone, type KeyValue } from '../../../store/mvcc/key-value.ts';
 import { countUpTo } from '../../common/core/collections.ts';
 
@@ -46,13 +46,14 @@ export class CommittedLog {
     return versionAt(this.#versions.get(key) ?? [], revision);
   }
 
-  range({ start, end }: KeyRange, revision: number): readonly KeyValue[] {
+  range(range: KeyRange, revision: number): readonly KeyValue[] {
     const found: KeyValue[] = [];
-    this.#versions.scan(start, end, (versions) => {
-      const version = versionAt(versions, revision);
-      if (version !== null) found.push(version);
-      return true;
-    });
+    for (const { start, end } of partsOf(range))
+      this.#versions.scan(start, end, (versions) => {
+        const version = versionAt(versions, revision);
+        if (version !== null) found.push(version);
+        return true;
+      });
     return found;
   }
 

@@ -7,7 +7,7 @@ import { createServer as createHttpServer, type IncomingMessage, type ServerResp
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server, Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';
-import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
 import { OpenSockets } from '../sockets/listening.ts';
 import { GrpcCall, statusCodes, type Timers } from './grpc-call.ts';
 import { createSessionServer } from './session-server.ts';
@@ -15,10 +15,7 @@ import { createSessionServer } from './session-server.ts';
 export type ListenCommand = Extract<GrpcCommand, { type: 'listen' }>;
 
 /** What the certificate of a connection says. */
-export interface Peer {
-  readonly isAdmitted: boolean;
-  readonly commonName: string | null;
-}
+export type Peer = Omit<GrpcCredentials, 'token'>;
 
 export interface ConnectionHandlers {
   /** Takes a connection that speaks HTTP/2. */
@@ -141,9 +138,10 @@ export class GrpcServer {
         statusCodes.unimplemented,
         method.replace(/^\/?(.*)\/(.*)$/, 'unknown method $2 for service $1'),
       );
-    if (!peer.isAdmitted) return open.fail(statusCodes.permissionDenied, 'etcdserver: permission denied');
+    if (!peer.groups.some((group) => command.groups.includes(group)))
+      return open.fail(statusCodes.permissionDenied, 'etcdserver: permission denied');
     const token = headers['token'] ?? headers.authorization;
-    const credentials = { token: token === undefined ? null : String(token), commonName: peer.commonName };
+    const credentials = { token: token === undefined ? null : String(token), ...peer };
     const requiresLeader = headers['hasleader'] === 'true';
     if (isUnary) {
       return open.readOne(command.messageBytesMax, (bytes) => {

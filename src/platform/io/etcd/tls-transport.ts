@@ -19,7 +19,7 @@ function listen(command: ListenCommand, { session, page, report }: ConnectionHan
   const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
   const server = createServer(options, (socket) => {
     socket.on('error', () => {});
-    if (socket.alpnProtocol === 'h2') return session(socket, peerOf(socket, command));
+    if (socket.alpnProtocol === 'h2') return session(socket, peerOf(socket));
     page(socket);
     return readByStream(socket);
   });
@@ -27,11 +27,8 @@ function listen(command: ListenCommand, { session, page, report }: ConnectionHan
   return server;
 }
 
-function peerOf(socket: TLSSocket, { groups }: ListenCommand): Peer {
+function peerOf(socket: TLSSocket): Peer {
   const { subject } = socket.getPeerCertificate();
   const name: unknown = subject?.CN;
-  return {
-    isAdmitted: organizationsOf(subject).some((group) => groups.includes(group)),
-    commonName: typeof name === 'string' ? name : null,
-  };
+  return { commonName: typeof name === 'string' ? name : null, groups: organizationsOf(subject) };
 }

@@ -6,7 +6,7 @@ import { utf8 } from '../../../../src/base/bytes.ts';
 import type { Random } from '../../../../src/base/random.ts';
 
 export const huge = 2 ** 62;
-export const keys = ['a', 'a\0', 'a/b', 'b', 'c', '\xff'];
+export const usualKeys = ['a', 'a\0', 'a/b', 'b', 'c', '\xff'];
 const values = ['', 'x', 'y', 'é'].map(utf8);
 const leases = [1, 2, 3];
 
@@ -16,19 +16,19 @@ function some(random: Random, chance: number, fields: Record<string, readonly un
   return Object.fromEntries(chosen.map(([name, all]) => [name, random.pick(all)]));
 }
 
-function span(random: Random): object {
+function span(random: Random, keys: readonly string[]): object {
   return { key: random.pick(keys), ...some(random, 0.6, { rangeEnd: ['\0', '\0', ...keys] }) };
 }
 
 /** Returns a method and a request for a store that is at `revision`. */
-export function storeRequest(random: Random, revision: number): [string, object] {
+export function storeRequest(random: Random, revision: number, keys = usualKeys): [string, object] {
   const revisions = [-1, 1, revision - 9, revision - 2, revision, revision + 1, huge];
   // A request can fail for one of these reasons only.
   const risk = random.pick(['revision', 'lease', 'key']);
   const on = [true];
   const list = (make: () => object): object[] => Array.from({ length: random.integer(0, 2) }, make);
   const range = () => ({
-    ...span(random),
+    ...span(random, keys),
     ...some(random, 0.3, { limit: [-1, 1, 2, huge] }),
     ...(random.chance(0.4) && { sortOrder: random.integer(1, 2), sortTarget: random.integer(0, 4) }),
     ...(risk === 'revision' && some(random, 0.5, { revision: revisions.filter((each) => each > 0) })),
@@ -53,7 +53,7 @@ export function storeRequest(random: Random, revision: number): [string, object]
   const compare = () => {
     const target = random.integer(0, operands.length - 1);
     const [name, all] = operands[target];
-    return { ...span(random), result: random.integer(0, 3), target, [name]: random.pick(all) };
+    return { ...span(random, keys), result: random.integer(0, 3), target, [name]: random.pick(all) };
   };
   const transaction = (depth = 0): object => {
     const nested = { transaction: () => transaction(depth + 1) };
@@ -64,7 +64,7 @@ export function storeRequest(random: Random, revision: number): [string, object]
   const lease = () => ({ id: random.pick(leases) });
   const frequent = { Range: range, Put: put, Txn: transaction };
   const rare = {
-    DeleteRange: () => ({ ...deleteRange(), ...span(random) }),
+    DeleteRange: () => ({ ...deleteRange(), ...span(random, keys) }),
     Compact: () => ({ revision: random.pick(revisions), physical: true }),
     HashKV: () => ({ revision: random.pick([-1, 0, revision + 1, huge]) }),
     LeaseGrant: () => ({ ...lease(), ttlSeconds: 3_600 }),
@@ -82,9 +82,9 @@ export function storeRequest(random: Random, revision: number): [string, object]
   return [method, make()];
 }
 
-export function watchOptions(random: Random): object {
+export function watchOptions(random: Random, keys = usualKeys): object {
   return {
-    ...span(random),
+    ...span(random, keys),
     ...some(random, 0.4, { filters: [[0], [1], [7]], previous: [true], fragment: [true], watchId: [-2, 7] }),
   };
 }

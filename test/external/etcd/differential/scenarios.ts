@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { utf8 } from '../../../../src/base/bytes.ts';
 import { Random } from '../../../../src/base/random.ts';
 import type { Client } from './client.ts';
-import { authRequest, huge, keys, storeRequest, watchOptions } from './generated.ts';
+import { authRequest, huge, storeRequest, usualKeys, watchOptions } from './generated.ts';
 import { methods } from './methods.ts';
 
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
@@ -186,7 +186,7 @@ async function generated(client: Client): Promise<void> {
   // A compaction would race with the watches for the previous values.
   await send(false);
   // Each watch gets one of these writes, whatever its filter is.
-  await client.call('Txn', { success: keys.map((key) => ({ put: { key } })) });
+  await client.call('Txn', { success: usualKeys.map((key) => ({ put: { key } })) });
   await client.call('DeleteRange', everything);
   for (const watch of watches) {
     const events = [];

@@ -133,7 +133,8 @@ function* leaseOf(environment: ObjectEnvironment, { info }: StoredResource): Flo
   const known = eventLease.take(environment.stamp.monotonicMs);
   if (known !== null) return known;
   const ttlSeconds = eventTtlSeconds + eventLeaseReuseMs / 1000;
-  const { id } = yield* askStore(environment, { type: 'leaseGrant', id: noLease, ttlSeconds }, 'leaseGranted');
+  const grant = { type: 'leaseGrant', id: noLease, ttlSeconds, isReserved: true } as const;
+  const { id } = yield* askStore(environment, grant, 'leaseGranted');
   eventLease.granted(id, environment.stamp.monotonicMs);
   return id;
 }

@@ -1,0 +1,70 @@
+/** The store as one client of the API sees it. All requests for a pod pass the rules of pod-view.ts here. */
+import type { Effect } from '../../src/runtime/actor/effect.ts';
+import type { StreamReader, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
+import type { GrpcCredentials } from '../../src/runtime/ports/grpc-port.ts';
+import type { EtcdFailure } from '../../src/store/etcd/failure.ts';
+import { headerOf } from '../../src/store/etcd/header.ts';
+import type { ResponseHeader } from '../../src/store/etcd/messages.ts';
+import { isPod, podMethodRefusal, podRange, podRequest, type RequestStep } from '../../src/store/etcd/pod-view.ts';
+import type { StoreCall } from '../../src/store/etcd/store-call.ts';
+import type { Revision } from '../../src/store/mvcc/key-value.ts';
+import type { WatchItem, WatchRequest } from '../../src/store/protocol/store.ts';
+import type { StoreReply, StoreRequest } from '../../src/store/replica/store-request.ts';
+import type { StoreAccess } from './store-access.ts';
+
+type OnReply = (reply: StoreReply | EtcdFailure) => readonly Effect[];
+
+export class StoreView {
+  readonly #store: StoreAccess;
+  readonly #isPod: boolean;
+
+  constructor(store: StoreAccess, { groups }: GrpcCredentials) {
+    this.#store = store;
+    this.#isPod = isPod(groups);
+  }
+
+  /** Returns why the client cannot call this method, or null. */
+  refusalOf(method: string): EtcdFailure | null {
+    return this.#isPod ? podMethodRefusal(method) : null;
+  }
+
+  /** Returns the header of a reply at a revision, by default at the latest one that this server knows. */
+  header(revision: Revision = this.#store.revision): ResponseHeader {
+    this.#store.hearOf(revision);
+    return headerOf(this.#store.identity, revision);
+  }
+
+  /** Sends a request. `onReply` gets the reply, which is not `failed`, or the error. A refusal comes at once. */
+  ask(request: StoreRequest, onReply: OnReply): readonly Effect[] {
+    return this.#isPod ? this.#follow(podRequest(request), onReply) : [this.#store.ask(request, onReply)];
+  }
+
+  /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
+  carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): readonly Effect[] {
+    return this.ask(call.request, (reply) => {
+      if (reply.type === 'failure') return onReply(call.rescue?.(reply, this.header()) ?? reply);
+      const response = call.toResponse(reply, this.#store.identity);
+      return 'request' in response ? this.carryOut(response, onReply) : onReply(response);
+    });
+  }
+
+  watch(
+    { options, progressMs }: WatchRequest,
+    credit: number,
+    readerOf: (id: number) => StreamReader<WatchItem>,
+  ): SubscribeEffect {
+    const range = this.#isPod ? podRange(options.range) : options.range;
+    return this.#store.subscribe('watch', { options: { ...options, range }, progressMs }, credit, readerOf);
+  }
+
+  /** Ends a watch. Does nothing if there is none, or if it has ended. */
+  unwatch(subscription: number | null): readonly Effect[] {
+    if (subscription === null || !this.#store.exchanges.close(subscription)) return [];
+    return [{ type: 'unsubscribe', id: subscription }];
+  }
+
+  #follow(step: RequestStep, onReply: OnReply): readonly Effect[] {
+    if (!('request' in step)) return onReply(step);
+    return [this.#store.ask(step.request, (reply) => this.#follow(step.next(reply), onReply))];
+  }
+}

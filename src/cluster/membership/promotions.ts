@@ -1,0 +1,20 @@
+/** Brings the roster up to date with the learners that the store has made voters. */
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { StatusReader } from '../reports/status.ts';
+import type { MemberList } from '../topology/member-list.ts';
+import { replicaIdOf } from '../topology/names.ts';
+
+interface PromotionSources {
+  readonly roster: MemberList;
+  readonly launcher: Pick<Launcher, 'reconfigure'>;
+  readonly status: Pick<StatusReader, 'storeStatuses'>;
+}
+
+/** Saves the promotions that a replica knows of, and lets pods connect to these masters. */
+export async function notePromotions({ roster, launcher, status }: PromotionSources): Promise<void> {
+  if (roster.learners().length === 0) return;
+  const voters = (await status.storeStatuses()).flatMap(({ membership }) => membership.voters);
+  const promoted = roster.learners().filter((name) => voters.includes(replicaIdOf(name)));
+  for (const name of promoted) await roster.setPromoted(name);
+  if (promoted.length > 0) await launcher.reconfigure('masters');
+}
