@@ -35,7 +35,7 @@ export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
 export type { ClusterMembers } from './cluster/cluster.ts';
-export type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './cluster/events.ts';
+export type { ClusterEvent, Leadership, LogEntry, ObservedMessage, RoleLeader } from './cluster/events.ts';
 export type { FaultName } from './cluster/faults/core/kinds.ts';
 export type {
   FaultAction,

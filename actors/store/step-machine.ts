@@ -15,6 +15,7 @@ import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import {
+  describePeerMessage,
   refusalMessage,
   replayingMessage,
   type StoreLeadership,
@@ -92,7 +93,12 @@ const lengthsEveryMs = 100;
 /** The handle for requests of this actor itself. The requests of others have numbers from 1 on. */
 const ownHandle = 0 as RequestHandle;
 
-export const storeMachine: StepMachine<StoreArgs, StoreState, StoreProtocol, StoreEvents> = { init, step, flush };
+export const storeMachine: StepMachine<StoreArgs, StoreState, StoreProtocol, StoreEvents> = {
+  init,
+  step,
+  flush,
+  describeTell: describePeerMessage,
+};
 
 function init(args: StoreArgs, context: ActorContext): StoreState {
   return {

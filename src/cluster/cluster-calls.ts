@@ -12,6 +12,7 @@ import {
   number,
   numberFrom,
   object,
+  oneOf,
   optional,
   pathOrUrl,
   recordOf,
@@ -142,6 +143,7 @@ export const clusterCalls = {
   tryLock: rejects({ ...turn, options: turnOptions }),
   winElection: rejects({ ...turn, candidate: text('the name of a candidate'), options: turnOptions }),
   leaderOf$: emits(turn),
+  roleLeader$: emits({ role: oneOf('controllers', 'scheduler') }),
   fork: rejects({ options: options({ seed: number }) }),
   sleep: rejects({ durationMs: number }),
 } as const;

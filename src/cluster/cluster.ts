@@ -18,7 +18,14 @@ import { electionContest, lockContest } from '../store/coordination/contest.ts';
 import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
-import { acquire, type CoordinationOptions, type LockHandle, leaderOf$, tryLockTimeoutMs } from './api/coordination.ts';
+import {
+  acquire,
+  type CoordinationOptions,
+  type LockHandle,
+  leaderOf$,
+  roleLeader$,
+  tryLockTimeoutMs,
+} from './api/coordination.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
 import { type PodLogOptions, readPodLog } from './api/pod-log.ts';
@@ -34,7 +41,7 @@ import {
 } from './api/waits.ts';
 import { explain, type WhyOptions } from './api/why.ts';
 import { clusterCalls } from './cluster-calls.ts';
-import type { ClusterEvent, Leadership, LogEntry, ObservedMessage } from './events.ts';
+import type { ClusterEvent, Leadership, LogEntry, ObservedMessage, RoleLeader } from './events.ts';
 import type { Faults } from './fabric/faults.ts';
 import type { FaultPlans } from './faults/fault-plans.ts';
 import type { Inspection } from './inspection.ts';
@@ -623,6 +630,15 @@ export class Cluster implements AsyncDisposable {
    */
   leaderOf$(name: string): Observable<string | null> {
     return leaderOf$(this.store, this.#fabric, name);
+  }
+
+  /**
+   * Emits the master that leads the controllers or the scheduler, with its fencing token, or null if there is none, and
+   * then each change.
+   * @example cluster.roleLeader$('scheduler').subscribe(console.log);
+   */
+  roleLeader$(role: 'controllers' | 'scheduler'): Observable<RoleLeader | null> {
+    return roleLeader$(this.store, this.#fabric, role);
   }
 
   // --- Forks, time and end -------------------------------------------------------------------------------------------

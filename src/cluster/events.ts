@@ -1,7 +1,8 @@
-/** The items of `cluster.events$`, `storeLeader$`, `logs$` and `messages$`. */
+/** The items of `cluster.events$`, `storeLeader$`, `roleLeader$`, `logs$` and `messages$`. */
 
 import type { LogEntry } from '../runtime/host/cell.ts';
 import type { ActorFault } from '../runtime/host/host-world.ts';
+import type { Fence } from '../store/replica/recipes/election.ts';
 import type { FaultName } from './faults/core/kinds.ts';
 
 export type ClusterEvent =
@@ -60,10 +61,27 @@ export interface Leadership {
   readonly atMs: number;
 }
 
+/** The master that runs the controllers or the scheduler. */
+export interface RoleLeader {
+  /** Member name: `master-1`. */
+  readonly leader: string;
+  /** The fencing token of its writes. Each new leader has a higher `createRevision`, even if it is the same master. */
+  readonly fence: Fence;
+}
+
 /** One message between two actors. */
 export interface ObservedMessage {
   readonly from: string;
   readonly to: string;
+  /**
+   * Between replicas of the store, the type of the message, such as `vote`, `voteReply`, `append` or `heartbeat`.
+   * Otherwise the name of the operation, such as `tell`, `ask`, `reply` or `item`.
+   */
+  readonly kind: string;
+  /** The term of a Raft message. That of a pre-vote is the term in which the candidate would stand. */
+  readonly term?: number;
+  /** Whether a `voteReply` or a `preVoteReply` gives the vote. */
+  readonly granted?: boolean;
   readonly operation: number;
   readonly body: string;
   readonly bytes: number;

@@ -38,6 +38,8 @@ import type { ContenderContext } from '../../store/coordination/hedged-requests.
 import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import type { Transaction } from '../../store/mvcc/transaction.ts';
 import type { Fence } from '../../store/replica/recipes/election.ts';
+import type { RoleLeader } from '../events.ts';
+import { electionKeys } from '../topology/names.ts';
 import { contenderContext } from './contender-context.ts';
 import type { ProgramClient } from './program-client.ts';
 import { valueOf$ } from './wait-for-keys.ts';
@@ -106,7 +108,21 @@ export async function acquire(
  * cluster stops.
  */
 export function leaderOf$(store: StoreClient, fabric: Fabric, name: string): Observable<string | null> {
-  return valueOf$(store, fabric, electionKey(name), (value) => (value === null ? null : utf8Text(value)));
+  return valueOf$(store, fabric, electionKey(name), (found) => (found === undefined ? null : utf8Text(found.value)));
+}
+
+/** Does the same as `leaderOf$` for an election of the masters. A holder that moves to another lease is no change. */
+export function roleLeader$(
+  store: StoreClient,
+  fabric: Fabric,
+  role: keyof typeof electionKeys,
+): Observable<RoleLeader | null> {
+  const key = electionKeys[role];
+  const read = (found: KeyValue | undefined): RoleLeader | null =>
+    found === undefined
+      ? null
+      : { leader: utf8Text(found.value), fence: { key, createRevision: found.createRevision } };
+  return valueOf$(store, fabric, key, read, (last, next) => last?.fence.createRevision === next?.fence.createRevision);
 }
 
 class ProgramHold {

@@ -7,7 +7,7 @@ import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { StoreClient } from '../../store/client/store-client.ts';
 import { isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
-import type { Revision } from '../../store/mvcc/key-value.ts';
+import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
 
@@ -16,14 +16,15 @@ const retryMs = 20;
 const lookAgainMs = 1_000;
 
 /**
- * Emits the value of a key, or null if the key does not exist: now, and after each change. Completes when the cluster
- * stops.
+ * Emits what `read` makes of a key, which is undefined if it does not exist: now, and whenever that is not the same as
+ * before. Completes when the cluster stops.
  */
 export function valueOf$<Value>(
   store: StoreClient,
   fabric: FabricClock,
   key: string,
-  read: (value: Uint8Array | null) => Value,
+  read: (found: KeyValue | undefined) => Value,
+  isSame: (last: Value, next: Value) => boolean = Object.is,
 ): Observable<Value> {
   return fabric.observable(
     new Observable<Value>((subscriber) => {
@@ -34,8 +35,8 @@ export function valueOf$<Value>(
           isRetryable: (error) => !subscriber.closed && isTemporary(error),
           minMs: retryMs,
         });
-        const value = read(keyValues[0]?.value ?? null);
-        if (value !== last) subscriber.next(value);
+        const value = read(keyValues[0]);
+        if (last === undefined || !isSame(last, value)) subscriber.next(value);
         last = value;
         if (!subscriber.closed) cancel = whenChanged(store, fabric, key, revision, lookOn);
       };

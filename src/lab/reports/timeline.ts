@@ -5,7 +5,7 @@ import { type Check, numberFrom, options, trueOrFalse } from '../../base/argumen
 import type { Cluster } from '../../cluster/cluster.ts';
 import { eventFeed, type FeedEntry } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
-import { operation } from '../../runtime/host/delivery/envelope.ts';
+import { operationName } from '../../runtime/host/delivery/sent-message.ts';
 import { checkArguments, runningCluster } from '../common/argument-checks.ts';
 import { pictureSvg } from './core/picture/picture.ts';
 import type { Recording } from './core/picture/recording.ts';
@@ -24,8 +24,6 @@ export interface TimelineOptions {
   /** The number of entries that are kept. The oldest are dropped first. Default: 100,000. */
   readonly entriesMax?: number;
 }
-
-const operationNames = new Map<number, string>(Object.entries(operation).map(([name, code]) => [code, name]));
 
 const timelineOptions: Check = options({ messages: trueOrFalse, entriesMax: numberFrom(1) });
 
@@ -51,7 +49,7 @@ export class Timeline implements Disposable {
     const isSimulated = cluster.inspection.options.simulatedSeed !== null;
     this.#subscription.add(
       cluster.messages$.subscribe(({ from, to, operation: code, body, bytes }) => {
-        const text = [operationNames.get(code), body].filter(Boolean).join(' ');
+        const text = [operationName(code), body].filter(Boolean).join(' ');
         this.#add({ type: 'message', about: from, to, text, bytes });
         if (!isSimulated) this.#recorder.noteMessage(from, to);
       }),

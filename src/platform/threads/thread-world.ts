@@ -5,7 +5,8 @@ import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';
 import { Directory } from '../../runtime/host/delivery/directory.ts';
-import { bodyTypeOf, type Envelope } from '../../runtime/host/delivery/envelope.ts';
+import { sentMessage } from '../../runtime/host/delivery/sent-message.ts';
+import type { Observe } from '../../runtime/host/delivery/transport.ts';
 import { type ProcessorFault, restMs, slowestOf } from '../../runtime/host/faults/slow-processor.ts';
 import { Host, type HostOptions } from '../../runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
@@ -204,7 +205,9 @@ export class ThreadWorld implements HostWorld {
       },
       deadLetters: () => host.kernel.deadLetters.newest(),
       observe: (enabled) => {
-        host.transport.observe = enabled ? (...seen) => this.#observed(...seen) : null;
+        const report: Observe = (from, ...sent) =>
+          this.#options.report(sentMessage(host.cellAt(from)?.role, from, ...sent));
+        host.transport.observe = enabled ? report : null;
       },
     };
   }
@@ -347,9 +350,5 @@ export class ThreadWorld implements HostWorld {
       this.#runsUntilMs = trueMs() + slowestOf(this.#slowProcessors).runMs;
       return;
     }
-  }
-
-  #observed(from: string, to: string, envelope: Envelope, bytes: number): void {
-    this.#options.report({ type: 'messageSent', from, to, operation: envelope[0], body: bodyTypeOf(envelope), bytes });
   }
 }

@@ -22,6 +22,7 @@ export interface Role {
    * messages, instead of going first.
    */
   readonly mustYield?: (previous: InputBody['type'], next: InputBody['type']) => boolean;
+  readonly describeTell?: StepMachine<unknown, unknown>['describeTell'];
   /** Returns the arguments of a child, for actors whose children inherit some of theirs, and follow their changes. */
   readonly childArgs?: (parentArgs: unknown, ownArgs: unknown) => unknown;
 }
@@ -50,5 +51,6 @@ export function defineRole<
       ? (args, context) => new Pipeline(parts.actor as AnyActor, args, context)
       : (args, context) =>
           new StepMachineIncarnation(parts.machine as unknown as StepMachine<unknown, unknown>, args, context);
-  return { name, start, ...(ports === undefined ? {} : { ports }) };
+  const describeTell = 'machine' in parts ? parts.machine.describeTell : undefined;
+  return { name, start, describeTell, ...(ports === undefined ? {} : { ports }) };
 }

@@ -2,8 +2,9 @@
  * Messages to a replica of the store: requests, watches, and the messages between replicas. Every replica accepts all
  * requests, and forwards them to the leader if necessary.
  */
+import type { MessageKind } from '../../runtime/actor/actor.ts';
 import type { Effect, LogLevel } from '../../runtime/actor/effect.ts';
-import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
+import type { ActorPath, Body, Protocol } from '../../runtime/actor/protocol.ts';
 import type { Event } from '../mvcc/event.ts';
 import type { Revision } from '../mvcc/key-value.ts';
 import type { WatchOptions } from '../mvcc/watcher.ts';
@@ -114,6 +115,15 @@ export interface StoreProtocol extends Protocol {
     /** Delivers the current state, then each change. */
     readonly leadership: { readonly request: null; readonly item: StoreLeadership };
   };
+}
+
+/** Describes a message to another replica. */
+export function describePeerMessage({ type, message }: Body): MessageKind | null {
+  if (type !== 'peer') return null;
+  const peer = message as PeerMessage;
+  if (peer.type !== 'raft') return { kind: peer.type };
+  const { type: kind, term } = peer.message;
+  return 'granted' in peer.message ? { kind, term, granted: peer.message.granted } : { kind, term };
 }
 
 /** The address of a replica. */

@@ -5,7 +5,7 @@ import { callback, recordOf } from '../../../base/argument-checks.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ObservedMessage } from '../../../cluster/events.ts';
 import { redacted, redactSecret } from '../../../kubernetes/api/redaction.ts';
-import { operation } from '../../../runtime/host/delivery/envelope.ts';
+import { operationName } from '../../../runtime/host/delivery/sent-message.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
 import { type Breach, type Invariant, predicateReasons } from '../core/invariants/operators.ts';
 import { schedulerOf } from './clock.ts';
@@ -85,7 +85,7 @@ const describedMax = 300;
 
 function describe(item: unknown): string {
   if (isMessage(item))
-    return `a message from ${item.from} to ${item.to}: ${nameOf(item.operation)} ${item.body}`.trimEnd();
+    return `a message from ${item.from} to ${item.to}: ${operationName(item.operation)} ${item.body}`.trimEnd();
   if (isObjectSeen(item)) {
     const { namespace = '', name = '' } = item.object.metadata;
     const reference = `${item.object.kind?.toLowerCase() ?? 'object'}/${name}`;
@@ -110,8 +110,4 @@ function isMessage(item: unknown): item is ObservedMessage {
 
 function isObjectSeen(item: unknown): item is ObjectsSeen {
   return typeof item === 'object' && item !== null && 'object' in item && 'all' in item;
-}
-
-function nameOf(code: number): string {
-  return Object.entries(operation).find(([, each]) => each === code)?.[0] ?? String(code);
 }

@@ -93,6 +93,16 @@ test('the example of locks lets one worker print at a time, also when the leadin
   );
 });
 
+test('the example of votes prints an election, and the handover of both roles', async () => {
+  const [before = '', after = ''] = (await run('examples/masters/votes.mjs')).split('killing master-0\n');
+  expect(after).toMatch(/^term \d+: master-[12]\/store votes for master-[12]\/store$/m);
+  for (const role of ['controllers', 'scheduler']) {
+    const tokenIn = (text: string, master: string) =>
+      Number(new RegExp(`${role}: ${master} .* (\\d+)`).exec(text)?.[1]);
+    expect(tokenIn(after, 'master-[12]')).toBeGreaterThan(tokenIn(before, 'master-0'));
+  }
+});
+
 test('the example of a recovery keeps the data', async () => {
   expect(await run('examples/masters/recover.mjs')).toMatch(
     /^master-3 replaces master-0, master-1, master-2\. [^]*\nmaster-3, master-4, master-5: the lamp is bright\n$/,
