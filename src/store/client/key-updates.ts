@@ -14,6 +14,7 @@ import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
 import { putOperation, rangeQuery, type Transaction, type TransactionResult } from '../mvcc/transaction.ts';
 import type { StoreClock } from './store-connection.ts';
 import { invalidRequest, StoreRequestError } from './store-request-error.ts';
+import { type QueuedUpdate, UpdateQueue } from './update-queue.ts';
 
 /**
  * Returns the new value of a key. It gets what `get` returns, which is undefined for a missing key. It is called again
@@ -27,6 +28,8 @@ export interface KeyUpdate {
   readonly key: string;
   readonly change: ValueChange;
   readonly timeoutMs: number;
+  /** With false, the time behind other updates of this client does not count while the store serves them. */
+  readonly isTimeoutFixed: boolean;
   readonly read: (timeoutMs: number) => Promise<KeyValue | undefined>;
   /** Runs a transaction at most once. Resolves with null if a fence has refused it. */
   readonly write: (transaction: Transaction, timeoutMs: number) => Promise<Committed | null>;
@@ -37,15 +40,12 @@ type Outcome =
   | { readonly type: 'conflict'; readonly found: KeyValue | undefined };
 
 const late = Symbol('late');
+const behindOthers = "this client's earlier updates of the key did not end in time";
 
 /** The updates of one client. */
 export class KeyUpdates {
   readonly #clock: StoreClock;
-  /**
-   * For each key, the end of the updates that have had a conflict. They retry one at a time, because n updates that
-   * all retry at once need n² / 2 writes.
-   */
-  readonly #retries = new Map<string, Promise<unknown>>();
+  readonly #queues = new Map<string, UpdateQueue>();
 
   constructor(clock: StoreClock) {
     this.#clock = clock;
@@ -53,63 +53,90 @@ export class KeyUpdates {
 
   /** Resolves with the key as it was written, or with null if a fence has refused the write. */
   async run(update: KeyUpdate): Promise<KeyValue | null> {
-    const attempts = new Attempts(update, this.#clock, new Deadline(this.#clock, update.timeoutMs));
-    const first = await attempts.write(await attempts.read());
-    if (first.type === 'done') return first.written;
-    return this.#afterOthers(update.key, attempts.deadline, async () => {
-      let outcome = await attempts.write(await attempts.read());
-      while (outcome.type === 'conflict') outcome = await attempts.write(outcome.found);
-      return outcome.written;
-    });
-  }
-
-  /** Calls `run` when the earlier retries of the key have ended, or at the deadline. */
-  #afterOthers<Result>(key: string, deadline: Deadline, run: () => Promise<Result>): Promise<Result> {
-    const ahead = this.#retries.get(key) ?? Promise.resolve();
-    const result = this.#clock.drive(untilDeadline(ahead, deadline, this.#clock)).then(run);
-    const end: Promise<void> = Promise.allSettled([ahead, result]).then(() => {
-      if (this.#retries.get(key) === end) this.#retries.delete(key);
-    });
-    this.#retries.set(key, end);
-    return result;
+    const queue = this.#queues.get(update.key) ?? new UpdateQueue(this.#clock);
+    this.#queues.set(update.key, queue);
+    const attempts = new Attempts(update, this.#clock, queue);
+    queue.size += 1;
+    try {
+      return await attempts.run();
+    } finally {
+      queue.leave(attempts);
+      queue.size -= 1;
+      if (queue.size === 0) this.#queues.delete(update.key);
+    }
   }
 }
 
 /** The steps of one update, which share a deadline. */
-class Attempts {
+class Attempts implements QueuedUpdate {
   readonly deadline: Deadline;
+  readonly isDeadlineFixed: boolean;
   readonly #update: KeyUpdate;
   readonly #clock: StoreClock;
+  readonly #queue: UpdateQueue;
   #conflicts = 0;
+  #wasOvertaken = false;
 
-  constructor(update: KeyUpdate, clock: StoreClock, deadline: Deadline) {
+  constructor(update: KeyUpdate, clock: StoreClock, queue: UpdateQueue) {
     this.#update = update;
     this.#clock = clock;
-    this.deadline = deadline;
+    this.#queue = queue;
+    this.deadline = new Deadline(clock, update.timeoutMs);
+    this.isDeadlineFixed = update.isTimeoutFixed;
   }
 
-  async read(): Promise<KeyValue | undefined> {
-    return this.#update.read(this.#remainingMs()).catch((error: unknown) => {
+  async run(): Promise<KeyValue | null> {
+    await this.#enter();
+    // The head does not use what its predecessor has written. That may be out of date, and without the read, a client
+    // with many updates would always be faster than the retries of other clients.
+    let found = await this.#read();
+    for (;;) {
+      const value = bytesOf(await this.#changed(found));
+      await this.#returnIfOvertaken();
+      const outcome = await this.#write(found, value);
+      if (outcome.type === 'done') return outcome.written;
+      found = (await this.#returnIfOvertaken()) ? await this.#read() : outcome.found;
+    }
+  }
+
+  async #enter(): Promise<void> {
+    if (!(await this.#queue.enter(this, this.#wasOvertaken))) throw this.#timedOut(behindOthers);
+  }
+
+  /** Becomes the head of the queue again, and resolves with whether that was necessary. */
+  async #returnIfOvertaken(): Promise<boolean> {
+    if (this.#queue.isHead(this)) return false;
+    this.#wasOvertaken = true;
+    await this.#enter();
+    return true;
+  }
+
+  async #read(): Promise<KeyValue | undefined> {
+    this.#queue.beginStep(this, 'request');
+    const found = await this.#update.read(this.#remainingMs()).catch((error: unknown) => {
       if (!(error instanceof StoreRequestError)) throw error;
       // The store had replied before, so the conflicts have used up the time.
       if (this.#conflicts > 0 && this.deadline.hasPassed) throw this.#timedOut();
       // No write of this update is on its way.
       throw new StoreRequestError({ code: error.code, definite: true, message: error.message });
     });
+    this.#queue.progress();
+    return found;
   }
 
-  /** Writes the change of `found`, unless the key has changed since. */
-  async write(found: KeyValue | undefined): Promise<Outcome> {
+  /** Writes the value, unless the key has changed since it was `found`. */
+  async #write(found: KeyValue | undefined, value: Uint8Array): Promise<Outcome> {
     const { key, write } = this.#update;
     const range = singleKey(key);
     // A missing key has the revision 0. One that was deleted and created again has a higher revision than before.
     const isUnchanged = { type: 'modRevision', range, operator: '=', operand: found?.modRevision ?? 0 } as const;
-    const value = bytesOf(await this.#changed(found));
     const put = putOperation(key, value, { ignoreLease: found !== undefined });
     const read = { type: 'range', query: rangeQuery(range) } as const;
+    this.#queue.beginStep(this, 'request');
     const reply = await write({ compares: [isUnchanged], success: [put], failure: [read] }, this.#remainingMs());
     if (reply === null) return { type: 'done', written: null };
     if (reply.succeeded) {
+      this.#queue.progress();
       const { createRevision = reply.revision, version = 0, lease = noLease } = found ?? {};
       const written = { key, value, createRevision, modRevision: reply.revision, version: version + 1, lease };
       return { type: 'done', written };
@@ -120,10 +147,10 @@ class Attempts {
     return { type: 'conflict', found: result.range.keyValues[0] };
   }
 
-  /** A change that never ends would also hold up the later updates of its key. */
   async #changed(found: KeyValue | undefined): Promise<unknown> {
     const changing = this.#update.change(found);
     if (typeof changing === 'string' || changing instanceof Uint8Array) return changing;
+    this.#queue.beginStep(this, this.#wasOvertaken ? 'repeatedChange' : 'change');
     const value = await untilDeadline(Promise.resolve(changing), this.deadline, this.#clock);
     if (value === late) throw this.#timedOut();
     return value;
@@ -134,9 +161,9 @@ class Attempts {
     return this.deadline.remainingMs;
   }
 
-  #timedOut(): StoreRequestError {
+  #timedOut(delay = 'the read and the change took too long'): StoreRequestError {
     const isContended = this.#conflicts > 0;
-    const cause = isContended ? 'other writes kept changing it' : 'the read and the change took too long';
+    const cause = isContended ? 'other writes kept changing it' : delay;
     const why = `${cause}. Nothing was written, so you can retry`;
     const message = timedOutText(this.deadline.timeoutMs, `an update of the key ${shown(this.#update.key)}`, why);
     return new StoreRequestError({ code: isContended ? 'conflict' : 'timeout', definite: true, message });

@@ -120,7 +120,8 @@ export class StoreClient {
    * Changes the value of one key atomically, and resolves with the key as it was written. It reads the key, calls
    * `change`, and writes the result only if the key has not changed since the read. After a conflict it starts again,
    * until the timeout. The change is applied at most once: if the error is not `definite`, it may have been applied, or
-   * may still be, but only to the state that `change` saw. The key keeps its lease.
+   * may still be, but only to the state that `change` saw. The key keeps its lease. Concurrent calls of one client
+   * for the same key are queued. Unless you set `timeoutMs`, waiting in a queue that moves does not count.
    * @example await cluster.store.update('visits', (found) => String(found ? Number(textOf(found)) + 1 : 1));
    */
   async update(key: string, change: ValueChange, options: StoreRequestOptions = {}): Promise<KeyValue> {
@@ -128,6 +129,7 @@ export class StoreClient {
       key,
       change,
       timeoutMs: options.timeoutMs ?? requestTimeoutMs,
+      isTimeoutFixed: options.timeoutMs !== undefined,
       read: (timeoutMs) => this.get(key, { ...options, timeoutMs }),
       write: (transaction, timeoutMs) => this.transaction(transaction, { ...options, timeoutMs }),
     });
@@ -249,6 +251,7 @@ export class StoreClient {
         key,
         change,
         timeoutMs: requestTimeoutMs,
+        isTimeoutFixed: false,
         read: (timeoutMs) => this.get(key, { timeoutMs }),
         write: (transaction, timeoutMs) => this.fencedTransaction(fence, transaction, isWanted, { timeoutMs }),
       }),

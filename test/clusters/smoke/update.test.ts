@@ -33,13 +33,13 @@ test('a key that was deleted and created again with the same value is a conflict
   expect(seen).toEqual(revisions);
 });
 
-test('many concurrent updates all count, with two writes each at most', async () => {
+test('many concurrent updates all count, with one write each', async () => {
   await using cluster = await start();
   let changes = 0;
   const counted = (found) => ((changes += 1), increment(found));
   await Promise.all(Array.from({ length: 200 }, () => cluster.store.update('key', counted)));
   expect(await valueOf(cluster)).toBe('200');
-  expect(changes).toBeLessThan(400);
+  expect(changes).toBe(200);
 });
 
 test.for([
