@@ -13,8 +13,8 @@ interface PromotionSources {
 /** Saves the promotions that a replica knows of, and lets pods connect to these masters. */
 export async function notePromotions({ roster, launcher, status }: PromotionSources): Promise<void> {
   if (roster.learners().length === 0) return;
-  const voters = (await status.storeStatuses()).flatMap(({ membership }) => membership.voters);
-  const promoted = roster.learners().filter((name) => voters.includes(replicaIdOf(name)));
+  const voters = new Set((await status.storeStatuses()).flatMap(({ membership }) => membership.voters));
+  const promoted = roster.learners().filter((name) => voters.has(replicaIdOf(name)));
   for (const name of promoted) await roster.setPromoted(name);
   if (promoted.length > 0) await launcher.reconfigure('masters');
 }

@@ -44,8 +44,8 @@ export function etcdUrls(cluster: Listening): readonly string[] {
 }
 
 /**
- * Returns the route for proxies, or undefined if the cluster does not serve the API. A learner refuses most calls, and a
- * pod has no other address to try, so the route leads only to voters.
+ * Returns the route for proxies, or undefined if the cluster does not serve the API. A learner refuses most calls, and
+ * a pod has no other address to try, so the route leads only to voters.
  */
 export function etcdRoute(blueprint: BlueprintOptions): EtcdRoute | undefined {
   if (!blueprint.options.serveEtcd) return undefined;
