@@ -55,7 +55,7 @@ describe.runIf(has('linux'))('the stages', () => {
   });
 
   test('fail for a file whose tests are all skipped', () => {
-    const [file] = files.filter((each) => each.startsWith('test/external/published.'));
+    const file = files.find((each) => each.startsWith('test/external/published.'));
     const run = (REQUIRE_PROGRAMS: string) =>
       spawnSync(process.execPath, [vitest, 'run', file], { env: { REQUIRE_PROGRAMS }, encoding: 'utf8' });
     expect(run('no').status).toBe(0);
