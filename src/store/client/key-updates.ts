@@ -30,6 +30,8 @@ export interface KeyUpdate {
   readonly timeoutMs: number;
   /** With false, the time behind other updates of this client does not count while the store serves them. */
   readonly isTimeoutFixed: boolean;
+  /** The replica that the caller has chosen. It may be silent, so these updates have a queue of their own. */
+  readonly replica?: string | undefined;
   readonly read: (timeoutMs: number) => Promise<KeyValue | undefined>;
   /** Runs a transaction at most once. Resolves with null if a fence has refused it. */
   readonly write: (transaction: Transaction, timeoutMs: number) => Promise<Committed | null>;
@@ -53,8 +55,9 @@ export class KeyUpdates {
 
   /** Resolves with the key as it was written, or with null if a fence has refused the write. */
   async run(update: KeyUpdate): Promise<KeyValue | null> {
-    const queue = this.#queues.get(update.key) ?? new UpdateQueue(this.#clock);
-    this.#queues.set(update.key, queue);
+    const name = `${update.replica ?? ''}\0${update.key}`;
+    const queue = this.#queues.get(name) ?? new UpdateQueue(this.#clock);
+    this.#queues.set(name, queue);
     const attempts = new Attempts(update, this.#clock, queue);
     queue.size += 1;
     try {
@@ -62,7 +65,7 @@ export class KeyUpdates {
     } finally {
       queue.leave(attempts);
       queue.size -= 1;
-      if (queue.size === 0) this.#queues.delete(update.key);
+      if (queue.size === 0) this.#queues.delete(name);
     }
   }
 }
@@ -76,6 +79,8 @@ class Attempts implements QueuedUpdate {
   readonly #queue: UpdateQueue;
   #conflicts = 0;
   #wasOvertaken = false;
+  /** How long the change took before the update was first overtaken. */
+  #changeMs = 0;
 
   constructor(update: KeyUpdate, clock: StoreClock, queue: UpdateQueue) {
     this.#update = update;
@@ -106,6 +111,9 @@ class Attempts implements QueuedUpdate {
   /** Becomes the head of the queue again, and resolves with whether that was necessary. */
   async #returnIfOvertaken(): Promise<boolean> {
     if (this.#queue.isHead(this)) return false;
+    // The client's own updates have probably made the work so far useless, so it does not count. That holds only once.
+    if (!this.#wasOvertaken && !this.isDeadlineFixed)
+      this.deadline.extendTo(this.#clock.monotonicMs() + this.deadline.timeoutMs);
     this.#wasOvertaken = true;
     await this.#enter();
     return true;
@@ -150,9 +158,12 @@ class Attempts implements QueuedUpdate {
   async #changed(found: KeyValue | undefined): Promise<unknown> {
     const changing = this.#update.change(found);
     if (typeof changing === 'string' || changing instanceof Uint8Array) return changing;
-    this.#queue.beginStep(this, this.#wasOvertaken ? 'repeatedChange' : 'change');
+    const sinceMs = this.#clock.monotonicMs();
+    if (this.#wasOvertaken) this.#queue.beginStep(this, 'repeatedChange', this.#changeMs);
+    else this.#queue.beginStep(this, 'change');
     const value = await untilDeadline(Promise.resolve(changing), this.deadline, this.#clock);
     if (value === late) throw this.#timedOut();
+    if (!this.#wasOvertaken) this.#changeMs = this.#clock.monotonicMs() - sinceMs;
     return value;
   }
 

@@ -130,6 +130,7 @@ export class StoreClient {
       change,
       timeoutMs: options.timeoutMs ?? requestTimeoutMs,
       isTimeoutFixed: options.timeoutMs !== undefined,
+      replica: options.replica,
       read: (timeoutMs) => this.get(key, { ...options, timeoutMs }),
       write: (transaction, timeoutMs) => this.transaction(transaction, { ...options, timeoutMs }),
     });

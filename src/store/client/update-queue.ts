@@ -13,7 +13,7 @@ export interface QueuedUpdate {
   readonly isDeadlineFixed: boolean;
 }
 
-/** How long the waiters wait for each kind of step. */
+/** How long the waiters wait for each kind of step, in addition to the time that it is expected to take. */
 const patienceMs = {
   /** The first call of a change may never end, or may wait for one of them. */
   change: 100,
@@ -39,9 +39,9 @@ export class UpdateQueue {
   readonly #fresh = new Set<Waiter>();
   #head: QueuedUpdate | null = null;
   /** The current step of the head. Null before the first. */
-  #step: { readonly step: Step; readonly sinceMs: number } | null = null;
+  #step: { readonly step: Step; readonly sinceMs: number; readonly expectedMs: number } | null = null;
   #cancelOvertaking: (() => void) | null = null;
-  /** The number of waiters with each timeout. */
+  /** The number of waiters with each fixed timeout. The others count as Infinity. */
   readonly #timeouts = new Map<number, number>();
   #progressAtMs = -Infinity;
 
@@ -64,9 +64,10 @@ export class UpdateQueue {
   }
 
   /** Notes that an update begins a step. If it is the head, it is overtaken when the step takes too long. */
-  beginStep(update: QueuedUpdate, step: Step): void {
+  beginStep(update: QueuedUpdate, step: Step, expectedMs = 0): void {
     if (this.#head !== update) return;
-    this.#step = { step, sinceMs: this.#clock.monotonicMs() };
+    this.#noteChange();
+    this.#step = { step, sinceMs: this.#clock.monotonicMs(), expectedMs };
     this.#planOvertaking();
   }
 
@@ -78,6 +79,7 @@ export class UpdateQueue {
   /** Admits the next update, if this one is the head. */
   leave(update: QueuedUpdate): void {
     if (this.#head !== update) return;
+    this.#noteChange();
     const [next] = this.#returned.size > 0 ? this.#returned : this.#fresh;
     this.#head = next?.update ?? null;
     this.#step = null;
@@ -85,10 +87,17 @@ export class UpdateQueue {
     this.#planOvertaking();
   }
 
+  /** A running change counts as progress, because it ends or is overtaken. Only a silent store stalls the queue. */
+  #noteChange(): void {
+    if (this.#step !== null && this.#step.step !== 'request') this.progress();
+  }
+
   #wait(update: QueuedUpdate, waiters: Set<Waiter>): Promise<boolean> {
     const { deadline, isDeadlineFixed } = update;
-    const { remainingMs, timeoutMs } = deadline;
+    const { remainingMs } = deadline;
+    const timeoutMs = isDeadlineFixed ? deadline.timeoutMs : Infinity;
     const extend = (): void => {
+      this.#noteChange();
       if (!isDeadlineFixed) deadline.extendTo(this.#progressAtMs + remainingMs);
     };
     return new Promise((resolve) => {
@@ -106,7 +115,7 @@ export class UpdateQueue {
       const check = (): void => {
         extend();
         if (deadline.hasPassed) end(false);
-        else if (timeoutMs !== Infinity) cancel = this.#clock.after(Math.ceil(deadline.remainingMs), check);
+        else if (remainingMs !== Infinity) cancel = this.#clock.after(Math.ceil(deadline.remainingMs), check);
       };
       const waiter = { update, admit };
       waiters.add(waiter);
@@ -127,9 +136,9 @@ export class UpdateQueue {
     this.#cancelOvertaking = null;
     const head = this.#head;
     if (head === null || this.#step === null || this.#timeouts.size === 0) return;
-    const { step, sinceMs } = this.#step;
-    let waitMs = patienceMs[step];
-    // A change never takes more than half of a waiter's time. The store would not be faster for the waiter.
+    const { step, sinceMs, expectedMs } = this.#step;
+    let waitMs = expectedMs + patienceMs[step];
+    // A change never takes more than half of a fixed timeout. The store would not be faster for the waiter.
     if (step !== 'request') for (const timeoutMs of this.#timeouts.keys()) waitMs = Math.min(waitMs, timeoutMs / 2);
     const afterMs = sinceMs + waitMs - this.#clock.monotonicMs();
     this.#cancelOvertaking = this.#clock.after(Math.max(0, Math.ceil(afterMs)), () => this.leave(head));

@@ -15,19 +15,22 @@ test('1,000 updates succeed in the order of their calls, although they take long
   expect(cluster.nowMs() - startMs).toBeGreaterThan(5_000);
 });
 
-test.each([0, 20, 300, 2_000])('updates whose changes take %i ms succeed among quick and fenced ones', async (ms) => {
-  await using cluster = await start();
-  const lock = await cluster.acquireLock('job');
-  const ways = [
-    () => cluster.store.update('key', after(cluster, ms)),
-    () => cluster.store.update('key', increment),
-    () => lock.update('key', increment),
-  ];
-  await expectAllCount(
-    cluster,
-    times(90, (index) => ways[index % 3]()),
-  );
-});
+test.each([0, 20, 300, 2_400, 4_500])(
+  'updates whose changes take %i ms succeed among quick and fenced ones',
+  async (ms) => {
+    await using cluster = await start();
+    const lock = await cluster.acquireLock('job');
+    const ways = [
+      () => cluster.store.update('key', after(cluster, ms)),
+      () => cluster.store.update('key', increment),
+      () => lock.update('key', increment),
+    ];
+    await expectAllCount(
+      cluster,
+      times(90, (index) => ways[index % 3]()),
+    );
+  },
+);
 
 test('a change that throws, hangs or waits for the queue affects only its own call', async () => {
   await using cluster = await start();
@@ -90,17 +93,42 @@ test('without a majority, the whole queue fails within one timeout', async () =>
   expect((await expectTrueOutcomes(cluster, updates)).length).toBeGreaterThan(240);
 });
 
-test('an update that is pinned to a paused replica does not fail the others', async () => {
+test('updates that are pinned to a paused replica do not hold up the others', async () => {
   await using cluster = await start();
   const { name } = await cluster.leader();
   const follower = cluster.masters().findLast((master) => master !== name);
   await cluster.pause(follower);
-  const pinned = cluster.store.update('key', increment, { replica: `${follower}/store` }).catch((error) => error);
+  const pinned = Promise.allSettled(
+    times(3, () => cluster.store.update('key', increment, { replica: `${follower}/store` })),
+  );
   await expectAllCount(
     cluster,
-    times(10, () => cluster.store.update('key', increment)),
+    times(10, (index) => cluster.store.update('key', increment, index === 0 ? { timeoutMs: 1_000 } : {})),
   );
-  expect(await pinned).toMatchObject({ definite: true });
+  expect(await pinned).toMatchObject(times(3, () => ({ reason: { definite: true } })));
+});
+
+test('a slow change runs at most twice, if the timeouts leave room for the queue', async () => {
+  await using cluster = await start();
+  let changes = 0;
+  const counted = (found?: KeyValue) => ((changes += 1), after(cluster, 10_000)(found));
+  await expectAllCount(
+    cluster,
+    times(10, () => cluster.store.update('key', counted, { timeoutMs: 200_000 })),
+  );
+  expect(changes).toBeLessThan(20);
+});
+
+test('a change that hangs in its retry does not hold up the others for ever', async () => {
+  await using cluster = await start();
+  const { store } = cluster;
+  let changes = 0;
+  const hangsLater = (found?: KeyValue) => ((changes += 1) === 1 ? after(cluster, 300)(found) : new Promise(() => {}));
+  store.update('key', hangsLater as never, { timeoutMs: Infinity }).catch(() => {});
+  const first = store.update('key', increment);
+  await cluster.sleep(500);
+  expect(changes).toBe(2);
+  await expectAllCount(cluster, [first, store.update('key', increment)]);
 });
 
 test('a cluster that stops cancels the queue', async () => {
