@@ -369,12 +369,13 @@ export class Masters {
     };
     for (const name of roster.in('leaving')) await attempt(name, () => this.#leave(name, finishTimeoutMs));
     for (const name of roster.in('abandoned')) await attempt(name, () => this.#finishRemoval(name, finishTimeoutMs));
-    await notePromotions(this.#sources);
     const known = roster.replicas().map(replicaIdOf);
     const plan: Planner = (statuses) => strayStep(known, statuses);
-    if (this.#isFinishDue) return;
     const what = 'the removal of unknown replicas';
-    await attempt('', () => this.#carryOut(plan, { what, deadline: this.#deadline(finishTimeoutMs) }));
+    if (!this.#isFinishDue)
+      await attempt('', () => this.#carryOut(plan, { what, deadline: this.#deadline(finishTimeoutMs) }));
+    // This comes last, because by now a leader has replied, or another attempt is due.
+    await notePromotions(this.#sources);
   }
 
   /** Removes the replica of a master, a voter or a learner, from the members of the store. */

@@ -32,3 +32,15 @@ test('a promotion that the cluster has missed is noticed when it next looks at i
   await cluster.sleep(2_000);
   expect(cluster.inspection.roster.voters()).toEqual(['master-0', 'master-1']);
 });
+
+test('a missed promotion is noticed even if no replica replies at first', async () => {
+  await using cluster = await Cluster.start({ masters: 2, learners: 1, kubernetes: false, simulated: { seed: 1 } });
+  await cluster.store.put('key', 'value');
+  await cluster.store.request({ type: 'memberPromote', replica: 2 as never }, 'members');
+  await cluster.addMaster({ learner: true });
+  for (const name of cluster.masters()) await cluster.pause(name);
+  await cluster.sleep(1_500);
+  for (const name of cluster.masters()) await cluster.resume(name);
+  await cluster.sleep(10_000);
+  expect(cluster.inspection.roster.voters()).toEqual(['master-0', 'master-1']);
+});
