@@ -10,7 +10,7 @@ import { shown } from '../../base/argument-checks.ts';
 import { adminGroup } from '../../base/etcd-service.ts';
 import { containsKey, type KeyRange, overlaps, partsOf, prefixRange, singleKey } from '../mvcc/key-range.ts';
 import type { LeaseId } from '../mvcc/key-value.ts';
-import { type Operation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
+import type { Operation, Transaction } from '../mvcc/transaction.ts';
 import { isReservedLease } from '../replica/reserved-leases.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { type EtcdFailure, failure, failures } from './failure.ts';
@@ -97,15 +97,9 @@ export function podRequest(request: StoreRequest): RequestStep {
     case 'leaseTimeToLive':
       return isReservedLease(request.id) ? failures.leaseNotFound : { request, next: withoutReserved };
     case 'leaseList':
-      return { request, next: withoutReserved };
-    case 'compact': {
-      // The cluster needs its history, and compacts it by itself. A read fails for the same revisions as a compaction.
-      const query = rangeQuery({ start: '\0\0', end: '\0\0' }, { revision: request.revision });
-      return {
-        request: { type: 'range', query, serializable: false },
-        next: (reply) => (reply.type === 'range' ? { type: 'compacted', revision: reply.revision } : reply),
-      };
-    }
+      return { request: { withoutKeysIn: reservedRanges, ...request }, next: withoutReserved };
+    // This ends the cluster's history too, but changes none of its keys. Its watchers relist, as after any compaction.
+    case 'compact':
     case 'status':
       return send(request);
     default:

@@ -6,6 +6,7 @@
  */
 import { assert, must } from '../../base/assert.ts';
 import { mixNumber } from '../../base/hash.ts';
+import { containsKey, type KeyRange } from './key-range.ts';
 import { type LeaseId, noLease } from './key-value.ts';
 
 export interface Lease {
@@ -50,6 +51,13 @@ export class LeaseTable {
   keysOf(id: LeaseId): string[] {
     const held = this.#leases.get(id);
     return held === undefined ? [] : [...held.keys].sort();
+  }
+
+  /** Returns whether a key of the lease lies in one of the ranges. */
+  hasKeyIn(id: LeaseId, ranges: readonly KeyRange[]): boolean {
+    for (const range of ranges)
+      for (const key of this.#leases.get(id)?.keys ?? []) if (containsKey(range, key)) return true;
+    return false;
   }
 
   add(lease: Lease): void {

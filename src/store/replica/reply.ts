@@ -56,7 +56,7 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
     case 'readRevision':
       return { type: 'revision', revision, isLeader };
     case 'leaseList': {
-      const leases = mvcc.leases.all();
+      const leases = mvcc.leases.all().filter(({ id }) => !mvcc.leases.hasKeyIn(id, request.withoutKeysIn ?? []));
       return { type: 'leases', revision, ids: leases.map(({ id }) => id), leases };
     }
     case 'hash': {

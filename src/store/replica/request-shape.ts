@@ -40,6 +40,7 @@ export function requestProblem(request: StoreRequest): Problem {
     case 'memberRemove':
       return numberProblem('a replica', request.replica);
     case 'leaseList':
+      return eachProblem('the ranges of keys', request.withoutKeysIn ?? [], rangeProblem);
     case 'readRevision':
     case 'status':
       return null;

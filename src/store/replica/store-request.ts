@@ -1,5 +1,6 @@
 /** The requests to a replica and its replies. Every replica takes every request, and finds the leader itself. */
 import type { Brand } from '../../base/brand.ts';
+import type { KeyRange } from '../mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../mvcc/key-value.ts';
 import { type Lease } from '../mvcc/lease-table.ts';
 import type { OperationResult, RangeQuery, Transaction } from '../mvcc/transaction.ts';
@@ -49,7 +50,12 @@ export type StoreRequest =
       readonly isReserved?: boolean;
     }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
-  | { readonly type: 'leaseList'; readonly serializable?: boolean }
+  | {
+      readonly type: 'leaseList';
+      readonly serializable?: boolean;
+      /** Leaves out each lease that has a key in one of these ranges. @internal */
+      readonly withoutKeysIn?: readonly KeyRange[];
+    }
   | LeaderAsk
   | { readonly type: 'compact'; readonly revision: Revision }
   /** Returns the current revision, which is at least that of every write that was acknowledged before the request. */

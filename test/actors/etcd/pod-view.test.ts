@@ -57,7 +57,6 @@ function clusterState({ mvcc }: ServedStore): unknown {
     keys,
     leaseKeys: mvcc.leases.keysOf(clusterLease),
     lease: mvcc.leases.get(clusterLease),
-    floor: mvcc.compactRevision,
   };
 }
 
@@ -113,8 +112,7 @@ describe.each(Object.entries(books))('with authentication %s', (_, book) => {
       if (isRefusal(actual[0])) {
         const reserved = `^HashKV|"/(registry|threemaster)/|"name":"/(registry|threemaster)"|${clusterLease}`;
         expect(text).toMatch(new RegExp(reserved));
-      } else if (method !== 'Compact')
-        calls.push({ request: text, actual, expected: own.call(admin, method, request) });
+      } else calls.push({ request: text, actual, expected: own.call(admin, method, request) });
     }
     // Watches and waiting calls get their replies later.
     for (const { request, actual, expected } of calls) expect(actual, String(request)).toEqual(expected);
@@ -169,8 +167,10 @@ test.each<[string, object]>([
   ['LeaseGrant', { id: clusterLease + 1, ttlSeconds: 5 }],
   ['LeaseRevoke', { id: clusterLease }],
 ])('%s %j is refused with the reason', (method, request) => {
+  // As in etcd, the services Lock and Election pass on an error of the store without its code.
+  const code = /^(Txn|Lease)/.test(method) ? 7 : 2;
   expect(clusterStore(emptyAuthStore).call(pod, method, request)).toEqual([
-    expect.stringMatching(/belongs? to the cluster/),
+    expect.stringMatching(`^${code} .* belongs? to the cluster`),
   ]);
 });
 
@@ -183,14 +183,38 @@ test('a lease with an ordinary ID does not give a pod access to the reserved key
   expect(store.mvcc.leases.keysOf(7 as LeaseId)).toHaveLength(2);
 });
 
-test('a compaction of a pod has its revision checked, and leaves the history alone', () => {
+test('a pod does not find a lease with an ordinary ID that has reserved keys, as after an upgrade or a restore', () => {
+  const store = new ServedStore();
+  for (const id of [7, 8, 9]) store.call(admin, 'LeaseGrant', { id, ttlSeconds: 60 });
+  store.call(admin, 'Put', { key: '/registry/events/a', lease: 7 });
+  store.call(pod, 'Put', { key: '/s', lease: 8 });
+  expect(store.call(pod, 'LeaseLeases')).toMatchObject([{ leases: [{ id: 8 }, { id: 9 }] }]);
+  expect(store.call(admin, 'LeaseLeases')).toMatchObject([{ leases: { length: 3 } }]);
+});
+
+test('after a compaction of a pod, the earlier revisions are gone', () => {
   const store = new ServedStore();
   for (const key of 'abcd') store.call(pod, 'Put', { key });
-  store.call(admin, 'Compact', { revision: 3 });
-  expect(store.call(pod, 'Compact', { revision: 2 })).toEqual([expect.stringContaining('has been compacted')]);
-  expect(store.call(pod, 'Compact', { revision: 6 })).toEqual([expect.stringContaining('is a future revision')]);
-  expect(store.call(pod, 'Compact', { revision: 5 })).toMatchObject([{ header: { revision: 5 } }]);
-  expect(store.mvcc.compactRevision).toBe(3);
+  expect(store.call(pod, 'Compact', { revision: 4 })).toMatchObject([{ header: { revision: 5 } }]);
+  const compacted = [expect.stringContaining('has been compacted')];
+  expect(store.call(pod, 'Range', { key: 'a', revision: 3 })).toEqual(compacted);
+  expect(store.call(pod, 'Compact', { revision: 4 })).toEqual(compacted);
+  const watch = store.call(pod, 'Watch', { create: { key: 'a', startRevision: 2 } });
+  expect(watch.at(-1)).toMatchObject({ canceled: true, compactRevision: 4 });
+});
+
+test.each([
+  ['/', '0'],
+  ['/registry/a', '/t'],
+  ['/s', '/threemaster/b'],
+])('a comparison from %s to %s depends only on the keys of users', (key, rangeEnd) => {
+  const store = new ServedStore();
+  for (const reserved of ['/registry/b', '/threemaster/a']) store.call(admin, 'Put', { key: reserved });
+  const isEmpty = { compares: [{ key, rangeEnd, version: 0 }] };
+  expect(store.call(admin, 'Txn', isEmpty)).toMatchObject([{ succeeded: false }]);
+  expect(store.call(pod, 'Txn', isEmpty)).toMatchObject([{ succeeded: true }]);
+  store.call(pod, 'Put', { key: '/s' });
+  expect(store.call(pod, 'Txn', isEmpty)).toMatchObject([{ succeeded: false }]);
 });
 
 test('the store chooses reserved IDs for the cluster, and only for it', () => {

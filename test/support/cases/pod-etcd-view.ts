@@ -34,6 +34,7 @@ export function testPodEtcdView(options: ClusterOptions): void {
       watched: own,
       removed: own,
       leases: [],
+      past: expect.stringContaining('has been compacted'),
       refusals: ['call Snapshot', 'write "/registry/a"', 'call AuthEnable', lease, lease].map((what) =>
         expect.stringContaining(`a pod cannot ${what}`),
       ),
