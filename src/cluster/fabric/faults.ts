@@ -1,8 +1,6 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 
-import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
@@ -11,42 +9,17 @@ import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
 import { fullDisksOf } from '../../runtime/host/faults/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
-import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
-import { type MemberList, replacedError } from '../topology/member-list.ts';
-import { storePath } from '../topology/names.ts';
-import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import { replacedError } from '../topology/member-list.ts';
+import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { ChildFaults } from './child-faults.ts';
 import { FaultReach } from './fault-reach.ts';
 import { LinkFaults } from './link-faults.ts';
-import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
-import { type PodFaultSources, PodFaults, type PodPause } from './pod-faults.ts';
+import { type MemberFaultSources, MemberFaults, wholeCluster, wholeProgram } from './member-faults.ts';
+import { type PodFaultSources, PodFaults } from './pod-faults.ts';
 
-/** The name for pausing all members together, as if their machine were suspended. */
-export const wholeCluster = 'cluster';
-/** The name for pausing the program that uses the cluster. */
-export const wholeProgram = 'program';
-
-/** A client in this program. */
-export interface FaultyClient {
-  readonly links: Pick<ClientLinks, 'begin' | 'end'>;
-  pause(): void;
-  resume(): void;
-  cutOff(): void;
-  reconnect(): void;
-}
-
-/** The program, and clients in it that can be paused or cut off by themselves, by name. */
-export type FaultyClients = ReadonlyMap<string, FaultyClient>;
-
-interface FaultSources extends PodFaultSources {
-  readonly emit: (event: ClusterEvent) => void;
-  /** True if the masters have a store of their own. */
-  readonly hasReplicas: boolean;
-  readonly clients: FaultyClients;
+interface FaultSources extends PodFaultSources, MemberFaultSources {
   readonly tcpMembers: () => readonly string[];
-  readonly roster: Pick<MemberList, 'isRetired'>;
-  readonly assertNotStopped: (call: string) => void;
   /** The names of the controllers that a leading master runs. */
   readonly controllers: readonly string[];
   readonly isSpawned: (name: string) => boolean;
@@ -77,37 +50,24 @@ export class Faults {
   readonly reach: FaultReach;
   /** When the last delayed request arrives. It is on its way, so the end of its fault cannot release it. */
   heldUntilMs = 0;
+  readonly #members: MemberFaults;
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
-  readonly #emit: (event: ClusterEvent) => void;
   readonly #nodes: FaultSources['nodes'];
   readonly #hasReplicas: boolean;
-  readonly #clients: FaultyClients;
   readonly #roster: FaultSources['roster'];
-  readonly #assertNotStopped: FaultSources['assertNotStopped'];
-  /** The pauses of pods that calls have begun. A fault plan ends its own. */
-  readonly #podPauses = new Set<PodPause>();
   readonly #hostFaults = new Set<Partial<HostFaults>>();
-  /**
-   * The threads or actors that were paused, by the name that was used. The same name can mean other threads or actors
-   * when it is resumed, because masters join and leave.
-   */
-  readonly #paused = new Map<string, readonly MemberTarget[]>();
-  /** The members that `slow` made slow. */
-  readonly #slow = new Map<string, Partial<HostFaults>>();
 
   constructor(sources: FaultSources) {
-    const { fabric, launcher, emit, hasReplicas, clients, roster, assertNotStopped } = sources;
+    const { fabric, launcher, hasReplicas, roster } = sources;
     this.children = new ChildFaults({ ...sources, hosts: this });
     this.pods = new PodFaults(sources, (path) => this.isRunning(path));
     this.links = new LinkFaults(sources, this);
     this.reach = new FaultReach(launcher, this);
-    this.#clients = clients;
+    this.#members = new MemberFaults(sources, this);
     this.#roster = roster;
-    this.#assertNotStopped = assertNotStopped;
     this.#fabric = fabric;
     this.#launcher = launcher;
-    this.#emit = emit;
     this.#nodes = sources.nodes;
     this.#hasReplicas = hasReplicas;
   }
@@ -117,136 +77,30 @@ export class Faults {
     this.children.inherit(former.children);
     this.pods.inherit(former.pods);
     this.links.inherit(former.links);
-    for (const [name, targets] of former.#paused) if (!former.#clients.has(name)) this.#paused.set(name, targets);
-    for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
-    for (const pause of former.#podPauses) this.#podPauses.add(pause);
+    this.#members.inherit(former.#members);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
-  async kill(name: string): Promise<void> {
-    if (this.children.isChild(name)) return this.children.kill(name);
-    if (this.pods.isPod(name)) return this.#killPods(name);
-    this.#assertReplica(name);
-    const target = this.pods.sparingSockets(this.target(name));
-    this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
-    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
-    for (const actor of this.residentsOf(name)) await this.kill(actor);
-    if (target.type === 'actors') {
-      await this.#killActors(name, target);
-      return;
-    }
-    await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
+  kill(name: string): Promise<void> {
+    return this.#members.kill(name);
   }
 
-  async #killActors(name: string, { thread, paths }: Extract<MemberTarget, { type: 'actors' }>): Promise<void> {
-    const whole = this.target(name);
-    // A thread that is spared has to run to end its actors.
-    if (whole.type === 'threads') await resumeTargets(this.#fabric, this.#launcher, [whole]);
-    await this.#launcher.killActors(thread.name, paths);
+  pause(name: string, options: { readonly forMs?: number } = {}): Promise<void> {
+    return this.#members.pause(name, options);
   }
 
-  async #killPods(name: string): Promise<void> {
-    await this.pods.bind(name);
-    await this.pods.kill(name);
-    this.#emit({ type: 'killed', wallMs: this.#fabric.wallMs(), name });
-  }
-
-  async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
-    const client = this.#clients.get(name);
-    if (client !== undefined) return this.#pauseClient(name, client, forMs);
-    if (name === wholeCluster) await this.#pauseAll();
-    else if (this.pods.isPod(name)) await this.#pausePods(name);
-    else await (this.children.isChild(name) ? this.children.pause(name) : this.#pauseMember(name));
-    this.pods.warn(`the pause of ${name}`, this.pods.missesOf({ type: 'pause', of: this.nodesIn([name]) }));
-    this.#resumeAfter(name, forMs);
-  }
-
-  async #pausePods(name: string): Promise<void> {
-    await this.pods.bind(name);
-    this.#podPauses.add(await this.pods.pause(name));
-    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
-  }
-
-  async #resumePods(name: string): Promise<void> {
-    const isMeant = (pause: PodPause): boolean => pause.name === name || pause.pods.every((pod) => pod.name === name);
-    for (const pause of [...this.#podPauses].filter(isMeant)) {
-      this.#podPauses.delete(pause);
-      await this.pods.end(pause);
-      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name: pause.name });
-    }
-  }
-
-  async #pauseMember(name: string): Promise<void> {
-    this.#assertReplica(name);
-    const target = this.target(name);
-    for (const actor of this.residentsOf(name)) await this.pause(actor);
-    const targets = [...this.#frontsOf(name), target];
-    this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
-    // A paused thread could not pause the programs of its nodes.
-    await this.pods.setPaused(this.nodesIn([name]), 'node', true);
-    await pauseTargets(this.#fabric, this.#launcher, targets);
-    const remote = sharedPauses(this.#launcher, target, this.children.elsewhere(target));
-    if (remote.length > 0) await this.children.hold(name, remote);
-    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
-  }
-
-  #resumeAfter(name: string, forMs: number | undefined): void {
-    // The member may have been removed since.
-    if (forMs !== undefined)
-      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
-  }
-
-  async resume(name: string): Promise<void> {
-    if (name === wholeCluster) {
-      this.#paused.delete(name);
-      this.#fabric.resumeAll();
-      await this.pods.setPaused(this.#nodes(), 'cluster', false);
-      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
-      return;
-    }
-    const client = this.#clients.get(name);
-    if (client !== undefined) {
-      this.#paused.delete(name);
-      client.resume();
-      this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
-      return;
-    }
-    if (this.pods.isPod(name)) return this.#resumePods(name);
-    for (const actor of this.residentsOf(name)) await this.resume(actor);
-    const targets = this.children.isChild(name) ? [] : [...(this.#paused.get(name) ?? []), this.target(name)];
-    this.#paused.delete(name);
-    await this.children.resume(name);
-    await this.#endSlowness(name);
-    await resumeTargets(this.#fabric, this.#launcher, targets);
-    await this.#resumePrograms(targets);
-    this.#emit({ type: 'resumed', wallMs: this.#fabric.wallMs(), name });
-  }
-
-  /** Ends the pause of the programs whose runtime has been resumed or replaced. */
-  #resumePrograms(targets: readonly MemberTarget[]): Promise<void> {
-    const runtimes = targets.flatMap(pathsOfTarget).filter((path) => path === runtimeOf(memberOf(path)));
-    return this.pods.resumeNodes(runtimes.map(memberOf));
-  }
-
-  #frontsOf(name: string): readonly MemberTarget[] {
-    return frontsOf(this.#launcher.topology, this.partsOf(name));
+  resume(name: string): Promise<void> {
+    return this.#members.resume(name);
   }
 
   /** Makes a member slow until `resume`. Replaces an earlier slowness. */
-  async slow(name: string, { runMs, ofMs, forMs }: SlownessOptions): Promise<void> {
-    if (!(runMs > 0 && runMs < ofMs))
-      throw new ClusterOptionsError(`runMs must be above 0 and below ofMs, not ${runMs} of ${ofMs}`);
-    this.#assertReplica(name);
-    if (this.children.isChild(name)) await this.children.assertExists(name);
-    const faults = this.slowdownOf([name], { runMs, ofMs });
-    await this.#endSlowness(name);
-    this.#slow.set(name, faults);
-    await this.addToHosts(faults);
-    const nodes = this.nodesIn([name]);
-    if (nodes.length > 0) await this.pods.inspect();
-    this.pods.warn(`the slowdown of ${name}`, this.pods.missesOf({ type: 'slow', of: nodes }));
-    this.#emit({ type: 'slowed', wallMs: this.#fabric.wallMs(), name });
-    this.#resumeAfter(name, forMs);
+  slow(name: string, options: SlownessOptions): Promise<void> {
+    return this.#members.slow(name, options);
+  }
+
+  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
+  restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
+    return this.#members.restart(name, stop, reportedName);
   }
 
   /** Returns the faults that make some members, parts or children slow. */
@@ -274,53 +128,6 @@ export class Faults {
       lags: all.flatMap(({ lags = [] }) => lags),
       refusals: all.flatMap(({ refusals = [] }) => refusals),
     };
-  }
-
-  async #endSlowness(name: string): Promise<void> {
-    const faults = this.#slow.get(name);
-    if (faults === undefined) return;
-    this.#slow.delete(name);
-    await this.endOnHosts(faults);
-  }
-
-  #pauseClient(name: string, client: FaultyClient, forMs: number | undefined): void {
-    this.#paused.set(name, []);
-    client.pause();
-    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name });
-    // Forks do not get this task, because the program stays with the original.
-    if (forMs !== undefined) this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}));
-  }
-
-  async #pauseAll(): Promise<void> {
-    this.#paused.set(wholeCluster, []);
-    await this.pods.setPaused(this.#nodes(), 'cluster', true);
-    this.#fabric.pauseAll();
-    this.#emit({ type: 'paused', wallMs: this.#fabric.wallMs(), name: wholeCluster });
-  }
-
-  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
-  async restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
-    this.#assertNotStopped('restart');
-    if (this.#roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
-    if (this.children.isChild(name)) return this.children.restart(name, stop !== undefined);
-    if (this.pods.isPod(name)) return this.#killPods(name);
-    this.#assertReplica(name);
-    const target = this.pods.sparingSockets(this.target(name));
-    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
-    if (stop !== undefined) await stop();
-    await this.children.release([name, ...this.partsOf(name)]);
-    if (target.type === 'actors') {
-      await this.#killActors(name, target);
-      await this.#launcher.startActorsAgain(target.thread.name, target.paths);
-    } else {
-      const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));
-      await Promise.all(running.map((thread) => this.#launcher.kill(thread.name)));
-      this.#launcher.forgetDown(pathsOn(target.threads));
-      await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
-    }
-    await this.#resumePrograms([target]);
-    for (const actor of this.residentsOf(name)) await this.restart(actor);
-    this.#emit({ type: 'restarted', wallMs: this.#fabric.wallMs(), name: reportedName });
   }
 
   /** Adds faults of clocks, disks, processors and actors. `endOnHosts` ends them. */
@@ -425,12 +232,12 @@ export class Faults {
   }
 
   get isClusterPaused(): boolean {
-    return this.#paused.has(wholeCluster);
+    return this.#members.isPaused(wholeCluster);
   }
 
   /** True while the whole cluster, or the program that uses it, is paused. */
   get stopsClients(): boolean {
-    return this.isClusterPaused || this.#paused.has(wholeProgram);
+    return this.isClusterPaused || this.#members.isPaused(wholeProgram);
   }
 
   /** Resolves with true if an actor has ended permanently, without being killed, while its thread runs. */
@@ -472,14 +279,6 @@ export class Faults {
   /** Throws ClusterOptionsError if `name` means no member, part, thread, child or pod. */
   assertKnown(name: string): void {
     if (!this.children.isChild(name) && !this.pods.isPod(name)) this.target(name);
-  }
-
-  /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */
-  #assertReplica(name: string): void {
-    if (this.#hasReplicas || name !== storePath(memberOf(name))) return;
-    throw new ClusterOptionsError(
-      `${name} has no data to lose, because the cluster uses an external etcd. Stop or pause an etcd member instead`,
-    );
   }
 
   #assertDisk(store: string): void {

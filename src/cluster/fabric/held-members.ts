@@ -5,7 +5,7 @@
 
 import { isWithin } from '../../runtime/actor/address.ts';
 import type { Faults } from './faults.ts';
-import { wholeCluster } from './faults.ts';
+import { wholeCluster } from './member-faults.ts';
 
 export class HeldMembers {
   readonly #faults: Faults;

@@ -3,8 +3,9 @@ import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
-import type { Faults, FaultyClient, FaultyClients } from './faults.ts';
+import type { Faults } from './faults.ts';
 import { resolveForPods, resolveRule, withHomes } from './link-ends.ts';
+import type { FaultyClient, FaultyClients } from './member-faults.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 
 interface LinkFaultSources {

@@ -1,0 +1,271 @@
+/** Kills, pauses, throttles and restarts members, their parts and the actors that live on them. */
+
+import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
+import { memberOf } from '../../runtime/actor/address.ts';
+import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import type { SlownessOptions } from '../../runtime/fabric/slowdown.ts';
+import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
+import type { ClusterEvent } from '../events.ts';
+import { ClusterOptionsError } from '../options/options.ts';
+import { type MemberList, replacedError } from '../topology/member-list.ts';
+import { storePath } from '../topology/names.ts';
+import { frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import type { Faults } from './faults.ts';
+import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
+import type { PodPause } from './pod-faults.ts';
+
+/** The name for pausing all members together, as if their machine were suspended. */
+export const wholeCluster = 'cluster';
+/** The name for pausing the program that uses the cluster. */
+export const wholeProgram = 'program';
+
+/** A client in this program. */
+export interface FaultyClient {
+  readonly links: Pick<ClientLinks, 'begin' | 'end'>;
+  pause(): void;
+  resume(): void;
+  cutOff(): void;
+  reconnect(): void;
+}
+
+/** The program, and clients in it that can be paused or cut off by themselves, by name. */
+export type FaultyClients = ReadonlyMap<string, FaultyClient>;
+
+export interface MemberFaultSources {
+  readonly fabric: Fabric;
+  readonly launcher: Launcher;
+  readonly emit: (event: ClusterEvent) => void;
+  /** True if the masters have a store of their own. */
+  readonly hasReplicas: boolean;
+  readonly clients: FaultyClients;
+  readonly nodes: () => readonly string[];
+  readonly roster: Pick<MemberList, 'isRetired'>;
+  readonly assertNotStopped: (call: string) => void;
+}
+
+export class MemberFaults {
+  readonly #sources: MemberFaultSources;
+  readonly #faults: Faults;
+  readonly #fabric: Fabric;
+  readonly #launcher: Launcher;
+  /** The pauses of pods that calls have begun. A fault plan ends its own. */
+  readonly #podPauses = new Set<PodPause>();
+  /**
+   * The threads or actors that were paused, by the name that was used. The same name can mean other threads or actors
+   * when it is resumed, because masters join and leave.
+   */
+  readonly #paused = new Map<string, readonly MemberTarget[]>();
+  /** The members that `slow` made slow. */
+  readonly #slow = new Map<string, Partial<HostFaults>>();
+
+  constructor(sources: MemberFaultSources, faults: Faults) {
+    this.#sources = sources;
+    this.#faults = faults;
+    this.#fabric = sources.fabric;
+    this.#launcher = sources.launcher;
+  }
+
+  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
+  inherit(former: MemberFaults): void {
+    for (const [name, targets] of former.#paused)
+      if (!former.#sources.clients.has(name)) this.#paused.set(name, targets);
+    for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
+    for (const pause of former.#podPauses) this.#podPauses.add(pause);
+  }
+
+  /** Returns whether a pause by this name has not been resumed. */
+  isPaused(name: string): boolean {
+    return this.#paused.has(name);
+  }
+
+  async kill(name: string): Promise<void> {
+    if (this.#faults.children.isChild(name)) return this.#faults.children.kill(name);
+    if (this.#faults.pods.isPod(name)) return this.#killPods(name);
+    this.#assertReplica(name);
+    const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
+    this.#announce('killed', name);
+    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
+    for (const actor of this.#faults.residentsOf(name)) await this.kill(actor);
+    if (target.type === 'actors') {
+      await this.#killActors(name, target);
+      return;
+    }
+    await Promise.all(target.threads.map((thread) => this.#launcher.kill(thread.name)));
+  }
+
+  async #killActors(name: string, { thread, paths }: Extract<MemberTarget, { type: 'actors' }>): Promise<void> {
+    const whole = this.#faults.target(name);
+    // A thread that is spared has to run to end its actors.
+    if (whole.type === 'threads') await resumeTargets(this.#fabric, this.#launcher, [whole]);
+    await this.#launcher.killActors(thread.name, paths);
+  }
+
+  async #killPods(name: string): Promise<void> {
+    await this.#faults.pods.bind(name);
+    await this.#faults.pods.kill(name);
+    this.#announce('killed', name);
+  }
+
+  async pause(name: string, { forMs }: { readonly forMs?: number } = {}): Promise<void> {
+    const client = this.#sources.clients.get(name);
+    if (client !== undefined) return this.#pauseClient(name, client, forMs);
+    if (name === wholeCluster) await this.#pauseAll();
+    else if (this.#faults.pods.isPod(name)) await this.#pausePods(name);
+    else await (this.#faults.children.isChild(name) ? this.#faults.children.pause(name) : this.#pauseMember(name));
+    this.#faults.pods.warn(
+      `the pause of ${name}`,
+      this.#faults.pods.missesOf({ type: 'pause', of: this.#faults.nodesIn([name]) }),
+    );
+    this.#resumeAfter(name, forMs);
+  }
+
+  async #pausePods(name: string): Promise<void> {
+    await this.#faults.pods.bind(name);
+    this.#podPauses.add(await this.#faults.pods.pause(name));
+    this.#announce('paused', name);
+  }
+
+  async #resumePods(name: string): Promise<void> {
+    const isMeant = (pause: PodPause): boolean => pause.name === name || pause.pods.every((pod) => pod.name === name);
+    for (const pause of [...this.#podPauses].filter(isMeant)) {
+      this.#podPauses.delete(pause);
+      await this.#faults.pods.end(pause);
+      this.#announce('resumed', pause.name);
+    }
+  }
+
+  async #pauseMember(name: string): Promise<void> {
+    this.#assertReplica(name);
+    const target = this.#faults.target(name);
+    for (const actor of this.#faults.residentsOf(name)) await this.pause(actor);
+    const targets = [...this.#frontsOf(name), target];
+    this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
+    // A paused thread could not pause the programs of its nodes.
+    await this.#faults.pods.setPaused(this.#faults.nodesIn([name]), 'node', true);
+    await pauseTargets(this.#fabric, this.#launcher, targets);
+    const remote = sharedPauses(this.#launcher, target, this.#faults.children.elsewhere(target));
+    if (remote.length > 0) await this.#faults.children.hold(name, remote);
+    this.#announce('paused', name);
+  }
+
+  #resumeAfter(name: string, forMs: number | undefined): void {
+    // The member may have been removed since.
+    if (forMs !== undefined)
+      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
+  }
+
+  async resume(name: string): Promise<void> {
+    if (name === wholeCluster) {
+      this.#paused.delete(name);
+      this.#fabric.resumeAll();
+      await this.#faults.pods.setPaused(this.#sources.nodes(), 'cluster', false);
+      this.#announce('resumed', name);
+      return;
+    }
+    const client = this.#sources.clients.get(name);
+    if (client !== undefined) {
+      this.#paused.delete(name);
+      client.resume();
+      this.#announce('resumed', name);
+      return;
+    }
+    if (this.#faults.pods.isPod(name)) return this.#resumePods(name);
+    for (const actor of this.#faults.residentsOf(name)) await this.resume(actor);
+    const targets = this.#faults.children.isChild(name)
+      ? []
+      : [...(this.#paused.get(name) ?? []), this.#faults.target(name)];
+    this.#paused.delete(name);
+    await this.#faults.children.resume(name);
+    await this.#endSlowness(name);
+    await resumeTargets(this.#fabric, this.#launcher, targets);
+    await this.#resumePrograms(targets);
+    this.#announce('resumed', name);
+  }
+
+  /** Ends the pause of the programs whose runtime has been resumed or replaced. */
+  #resumePrograms(targets: readonly MemberTarget[]): Promise<void> {
+    const runtimes = targets.flatMap(pathsOfTarget).filter((path) => path === runtimeOf(memberOf(path)));
+    return this.#faults.pods.resumeNodes(runtimes.map(memberOf));
+  }
+
+  #frontsOf(name: string): readonly MemberTarget[] {
+    return frontsOf(this.#launcher.topology, this.#faults.partsOf(name));
+  }
+
+  async slow(name: string, { runMs, ofMs, forMs }: SlownessOptions): Promise<void> {
+    if (!(runMs > 0 && runMs < ofMs))
+      throw new ClusterOptionsError(`runMs must be above 0 and below ofMs, not ${runMs} of ${ofMs}`);
+    this.#assertReplica(name);
+    if (this.#faults.children.isChild(name)) await this.#faults.children.assertExists(name);
+    const faults = this.#faults.slowdownOf([name], { runMs, ofMs });
+    await this.#endSlowness(name);
+    this.#slow.set(name, faults);
+    await this.#faults.addToHosts(faults);
+    const nodes = this.#faults.nodesIn([name]);
+    if (nodes.length > 0) await this.#faults.pods.inspect();
+    this.#faults.pods.warn(`the slowdown of ${name}`, this.#faults.pods.missesOf({ type: 'slow', of: nodes }));
+    this.#announce('slowed', name);
+    this.#resumeAfter(name, forMs);
+  }
+
+  async #endSlowness(name: string): Promise<void> {
+    const faults = this.#slow.get(name);
+    if (faults === undefined) return;
+    this.#slow.delete(name);
+    await this.#faults.endOnHosts(faults);
+  }
+
+  #pauseClient(name: string, client: FaultyClient, forMs: number | undefined): void {
+    this.#paused.set(name, []);
+    client.pause();
+    this.#announce('paused', name);
+    // Forks do not get this task, because the program stays with the original.
+    if (forMs !== undefined) this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}));
+  }
+
+  async #pauseAll(): Promise<void> {
+    this.#paused.set(wholeCluster, []);
+    await this.#faults.pods.setPaused(this.#sources.nodes(), 'cluster', true);
+    this.#fabric.pauseAll();
+    this.#announce('paused', wholeCluster);
+  }
+
+  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
+  async restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
+    this.#sources.assertNotStopped('restart');
+    if (this.#sources.roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
+    if (this.#faults.children.isChild(name)) return this.#faults.children.restart(name, stop !== undefined);
+    if (this.#faults.pods.isPod(name)) return this.#killPods(name);
+    this.#assertReplica(name);
+    const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
+    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
+    if (stop !== undefined) await stop();
+    await this.#faults.children.release([name, ...this.#faults.partsOf(name)]);
+    if (target.type === 'actors') {
+      await this.#killActors(name, target);
+      await this.#launcher.startActorsAgain(target.thread.name, target.paths);
+    } else {
+      const running = target.threads.filter((thread) => this.#launcher.isUp(thread.name));
+      await Promise.all(running.map((thread) => this.#launcher.kill(thread.name)));
+      this.#launcher.forgetDown(pathsOn(target.threads));
+      await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
+    }
+    await this.#resumePrograms([target]);
+    for (const actor of this.#faults.residentsOf(name)) await this.restart(actor);
+    this.#announce('restarted', reportedName);
+  }
+
+  /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */
+  #assertReplica(name: string): void {
+    if (this.#sources.hasReplicas || name !== storePath(memberOf(name))) return;
+    throw new ClusterOptionsError(
+      `${name} has no data to lose, because the cluster uses an external etcd. Stop or pause an etcd member instead`,
+    );
+  }
+
+  #announce(type: 'killed' | 'paused' | 'slowed' | 'resumed' | 'restarted', name: string): void {
+    this.#sources.emit({ type, wallMs: this.#fabric.wallMs(), name });
+  }
+}
