@@ -506,7 +506,6 @@ export class Cluster implements AsyncDisposable {
    * @example const { name } = await cluster.addNode();
    */
   async addNode({ group = '' }: { readonly group?: string } = {}): Promise<Member> {
-    this.#running.assertNotStopped('addNode');
     return new Member(this.#faults, await this.#running.nodes.add(group));
   }
 
@@ -578,7 +577,7 @@ export class Cluster implements AsyncDisposable {
     actor: string | URL | Pick<ActorDefinition, 'module'>,
     options: SpawnOptions = {},
   ): Promise<object> {
-    this.#running.assertNotStopped('spawn');
+    this.#running.queue.assertOpen('spawn');
     refuseInActorFile();
     const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
     await this.#running.spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client));

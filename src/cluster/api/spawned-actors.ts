@@ -31,6 +31,7 @@ import type { ClusterArgs } from '../actor-api/cluster-access.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
@@ -49,6 +50,7 @@ export interface SpawnedActorsParts {
   readonly fabric: Fabric;
   readonly bridge: Bridge;
   readonly launcher: Launcher;
+  readonly queue: LifecycleQueue;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
   readonly options: Pick<CheckedOptions, 'timing'>;
@@ -215,10 +217,13 @@ export class SpawnedActors {
   }
 
   async #add(name: string, spawned: Spawned): Promise<void> {
-    const { fabric, launcher } = this.#parts;
+    const { fabric, launcher, queue } = this.#parts;
+    const members = spawned.member === undefined ? [name] : [name, spawned.member];
     this.#spawned.set(name, spawned);
     this.#stopped.delete(name);
-    await fabric.drive(Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]));
+    const add = (): Promise<unknown> =>
+      Promise.all([launcher.add(this.#design(name, spawned)), this.#refreshHomes(spawned)]);
+    await fabric.drive(queue.step('spawn', members, add));
   }
 
   /** Frees a name whose actor has ended or is stopping. */

@@ -14,8 +14,16 @@ import { replacedError } from '../topology/member-list.ts';
 import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { ChildFaults } from './child-faults.ts';
 import { FaultReach } from './fault-reach.ts';
+import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { LinkFaults } from './link-faults.ts';
-import { type MemberFaultSources, MemberFaults, wholeCluster, wholeProgram } from './member-faults.ts';
+import {
+  type KillOptions,
+  type MemberFaultSources,
+  MemberFaults,
+  type RestartOptions,
+  wholeCluster,
+  wholeProgram,
+} from './member-faults.ts';
 import { type PodFaultSources, PodFaults } from './pod-faults.ts';
 
 interface FaultSources extends PodFaultSources, MemberFaultSources {
@@ -51,6 +59,7 @@ export class Faults {
   /** When the last delayed request arrives. It is on its way, so the end of its fault cannot release it. */
   heldUntilMs = 0;
   readonly #members: MemberFaults;
+  readonly #queue: LifecycleQueue;
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #nodes: FaultSources['nodes'];
@@ -65,6 +74,7 @@ export class Faults {
     this.links = new LinkFaults(sources, this);
     this.reach = new FaultReach(launcher, this);
     this.#members = new MemberFaults(sources, this);
+    this.#queue = sources.queue;
     this.#roster = roster;
     this.#fabric = fabric;
     this.#launcher = launcher;
@@ -81,26 +91,46 @@ export class Faults {
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
-  kill(name: string): Promise<void> {
-    return this.#members.kill(name);
+  kill(name: string, options: KillOptions = {}): Promise<void> {
+    return this.#unlessStopping('kill', name, () => this.#members.kill(name, options));
   }
 
   pause(name: string, options: { readonly forMs?: number } = {}): Promise<void> {
-    return this.#members.pause(name, options);
+    return this.#unlessStopping('pause', name, () => this.#members.pause(name, options));
   }
 
   resume(name: string): Promise<void> {
-    return this.#members.resume(name);
+    return this.#unlessStopping('resume', name, () => this.#members.resume(name));
   }
 
   /** Makes a member slow until `resume`. Replaces an earlier slowness. */
   slow(name: string, options: SlownessOptions): Promise<void> {
-    return this.#members.slow(name, options);
+    return this.#unlessStopping('slow', name, () => this.#members.slow(name, options));
   }
 
-  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
-  restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
-    return this.#members.restart(name, stop, reportedName);
+  async restart(name: string, options: RestartOptions = {}): Promise<void> {
+    if (options.stop !== undefined && !this.children.isChild(name) && !this.pods.isPod(name)) {
+      await this.#step('restart', name, () => this.#members.prepareRestart(name));
+      // This waits for the cluster, so it is no step.
+      await this.#queue.run('restart', options.stop);
+    }
+    await this.#step('restart', name, () => this.#members.restart(name, options));
+  }
+
+  /** A cluster that stops leaves such a call nothing to do. */
+  #unlessStopping(call: string, name: string, work: () => Promise<void>): Promise<void> {
+    return this.#step(call, name, work).catch((error: unknown) => {
+      if (!this.#queue.isClosed) throw error;
+    });
+  }
+
+  /** Runs `work` as a step of all members and spawned actors that `name` hits. */
+  #step(call: string, name: string, work: () => Promise<void>): Promise<void> {
+    // Only the API knows the pods, and a step must not wait for it.
+    if (this.pods.isPod(name)) return this.#queue.run(call, work);
+    const names = [name, ...this.residentsOf(name)];
+    const targets = names.flatMap((each) => findTarget(this.#launcher.topology, each) ?? []);
+    return this.#queue.step(call, [...names, ...targets.flatMap(pathsOfTarget)].map(memberOf), work);
   }
 
   /** Returns the faults that make some members, parts or children slow. */

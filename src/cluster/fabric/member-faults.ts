@@ -1,4 +1,7 @@
-/** Kills, pauses, throttles and restarts members, their parts and the actors that live on them. */
+/**
+ * Kills, pauses, throttles and restarts members, their parts and the actors that live on them. `Faults` runs each of
+ * these calls as a step of the `LifecycleQueue`.
+ */
 
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
@@ -13,6 +16,7 @@ import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import type { Faults } from './faults.ts';
+import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
 import type { PodPause } from './pod-faults.ts';
 
@@ -42,7 +46,19 @@ export interface MemberFaultSources {
   readonly clients: FaultyClients;
   readonly nodes: () => readonly string[];
   readonly roster: Pick<MemberList, 'isRetired'>;
-  readonly assertNotStopped: (call: string) => void;
+  readonly queue: LifecycleQueue;
+}
+
+export interface KillOptions {
+  /** Leaves the spawned actors that live on the member alone. */
+  readonly sparesResidents?: boolean;
+}
+
+export interface RestartOptions extends KillOptions {
+  /** Ends the actors in a gentler way, before what is left of them is killed. */
+  readonly stop?: () => Promise<void>;
+  /** The name in the event. Default: that of the target. */
+  readonly reportedName?: string;
 }
 
 export class MemberFaults {
@@ -80,14 +96,14 @@ export class MemberFaults {
     return this.#paused.has(name);
   }
 
-  async kill(name: string): Promise<void> {
+  async kill(name: string, { sparesResidents = false }: KillOptions = {}): Promise<void> {
     if (this.#faults.children.isChild(name)) return this.#faults.children.kill(name);
     if (this.#faults.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
     const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
     this.#announce('killed', name);
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
-    for (const actor of this.#faults.residentsOf(name)) await this.kill(actor);
+    if (!sparesResidents) for (const actor of this.#faults.residentsOf(name)) await this.kill(actor);
     if (target.type === 'actors') {
       await this.#killActors(name, target);
       return;
@@ -151,9 +167,11 @@ export class MemberFaults {
   }
 
   #resumeAfter(name: string, forMs: number | undefined): void {
+    if (forMs === undefined) return;
+    // Forks do not get the task of a client, because the program stays with the original.
+    const task = this.#sources.clients.has(name) ? undefined : ({ type: 'resume', member: name } as const);
     // The member may have been removed since.
-    if (forMs !== undefined)
-      this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}), { type: 'resume', member: name });
+    this.#sources.queue.after(forMs, () => void this.#faults.resume(name).catch(() => {}), task);
   }
 
   async resume(name: string): Promise<void> {
@@ -221,27 +239,34 @@ export class MemberFaults {
     this.#paused.set(name, []);
     client.pause();
     this.#announce('paused', name);
-    // Forks do not get this task, because the program stays with the original.
-    if (forMs !== undefined) this.#fabric.after(forMs, () => void this.resume(name).catch(() => {}));
+    this.#resumeAfter(name, forMs);
   }
 
   async #pauseAll(): Promise<void> {
     this.#paused.set(wholeCluster, []);
     await this.#faults.pods.setPaused(this.#sources.nodes(), 'cluster', true);
+    // A stop needs time to pass.
+    this.#sources.queue.assertOpen('pause');
     this.#fabric.pauseAll();
     this.#announce('paused', wholeCluster);
   }
 
-  /** `stop` can end the actors in a gentler way, before what is left of them is killed. */
-  async restart(name: string, stop?: () => Promise<void>, reportedName = name): Promise<void> {
-    this.#sources.assertNotStopped('restart');
-    if (this.#sources.roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
+  /** Throws if a member or part cannot be restarted. Otherwise lets its sockets work, so that they can be closed. */
+  async prepareRestart(name: string): Promise<void> {
+    this.#assertNotRetired(name);
+    this.#assertReplica(name);
+    this.#faults.target(name);
+    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
+  }
+
+  /** The caller has run `stop`, except for a child or a pod. */
+  async restart(name: string, options: RestartOptions = {}): Promise<void> {
+    const { stop, reportedName = name, sparesResidents = false } = options;
+    this.#assertNotRetired(name);
     if (this.#faults.children.isChild(name)) return this.#faults.children.restart(name, stop !== undefined);
     if (this.#faults.pods.isPod(name)) return this.#killPods(name);
-    this.#assertReplica(name);
+    await this.prepareRestart(name);
     const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
-    if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
-    if (stop !== undefined) await stop();
     await this.#faults.children.release([name, ...this.#faults.partsOf(name)]);
     if (target.type === 'actors') {
       await this.#killActors(name, target);
@@ -253,8 +278,12 @@ export class MemberFaults {
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
     await this.#resumePrograms([target]);
-    for (const actor of this.#faults.residentsOf(name)) await this.restart(actor);
+    if (!sparesResidents) for (const actor of this.#faults.residentsOf(name)) await this.restart(actor);
     this.#announce('restarted', reportedName);
+  }
+
+  #assertNotRetired(name: string): void {
+    if (this.#sources.roster.isRetired(memberOf(name))) throw replacedError(memberOf(name));
   }
 
   /** Throws ClusterOptionsError if `name` means the store of a master, but an etcd has the data. */

@@ -91,8 +91,8 @@ export class FaultInjector {
 
   constructor(sources: InjectorSources) {
     this.#sources = sources;
-    const { faults, clients, masters, api, fabric } = sources;
-    this.#world = { faults, clients, api, fabric, masters, held: new HeldMembers(faults) };
+    const { faults, clients, masters, api, fabric, queue } = sources;
+    this.#world = { faults, clients, api, fabric, queue, masters, held: new HeldMembers(faults) };
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */

@@ -13,6 +13,7 @@ import type { ApiClient } from '../api/api-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type FaultyClients, wholeCluster, wholeProgram } from '../fabric/member-faults.ts';
 import { hasPart, masterParts } from '../options/core/control-plane.ts';
 import { ClusterOptionsError } from '../options/options.ts';
@@ -62,7 +63,7 @@ export interface FaultPlanSources {
   readonly leadership$: Observable<Leadership>;
   readonly emit: (event: ClusterEvent) => void;
   readonly warn: (message: string) => void;
-  readonly assertNotStopped: (call: string) => void;
+  readonly queue: LifecycleQueue;
   readonly api: Pick<ApiClient, 'get' | 'list' | 'patch' | 'evict' | 'delete' | 'watch'>;
   readonly store: Pick<StoreClient, 'revision' | 'request'>;
 }
@@ -109,6 +110,8 @@ export class FaultPlans {
   #beginning = 0;
   /** The number of calls of `run` that have not returned. */
   #calls = 0;
+  /** The plans up to this number have been stopped, including those that had not begun yet. */
+  #stoppedThrough = 0;
 
   constructor(sources: FaultPlanSources) {
     this.#sources = sources;
@@ -127,7 +130,7 @@ export class FaultPlans {
    * @example await cluster.faults.run({ steps: [{ at: '1s', kill: 'leader', for: '3s' }] });
    */
   async run(plan: FaultPlan | string, options: FaultRunOptions = {}): Promise<FaultReport> {
-    this.#sources.assertNotStopped('faults.run');
+    this.#sources.queue.assertOpen('faults.run');
     const planned = parseFaultPlan(typeof plan === 'string' ? readFaultPlan(plan) : plan);
     this.#checkNames(planned);
     this.#checkMessages(planned);
@@ -137,7 +140,7 @@ export class FaultPlans {
     }
     this.#calls += 1;
     try {
-      return await this.#run(planned, options);
+      return await this.#sources.queue.run('faults.run', () => this.#run(planned, options));
     } finally {
       this.#calls -= 1;
     }
@@ -186,6 +189,7 @@ export class FaultPlans {
     const abort = (): void => running.run.abort();
     signal?.addEventListener('abort', abort);
     if (signal?.aborted === true) abort();
+    if (number <= this.#stoppedThrough) running.run.abort({ heals: false });
     try {
       return await this.#sources.fabric.drive(running.report);
     } finally {
@@ -260,9 +264,10 @@ export class FaultPlans {
 
   /** Ends all plans without healing their faults, because the cluster stops. */
   async stop(): Promise<void> {
+    this.#stoppedThrough = this.#lastNumber;
     const running = [...this.#running.values()];
     for (const { run } of running) run.abort({ heals: false });
-    await this.#sources.fabric.drive(Promise.all(running.map(({ report }) => report)));
+    await this.#sources.fabric.drive(Promise.allSettled(running.map(({ report }) => report)));
   }
 
   /** Emits the events for which steps can wait. */
@@ -285,6 +290,7 @@ export class FaultPlans {
     const { masters, members, nodes, sites } = this.#sources;
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
+    this.#sources.queue.assertOpen('the fault');
     const clients = [...this.#sources.clients.keys()].filter((name) => name !== wholeProgram);
     const lacking = members().flatMap((name) =>
       masterParts.filter((part) => !hasPart(masters.optionsOf(name), part)).map((part) => `${name}/${part}`),
@@ -304,8 +310,8 @@ export class FaultPlans {
   }
 
   async #leaders(): Promise<Membership['leaders']> {
-    const { fabric, status } = this.#sources;
-    const store = await waitUntil(new Deadline(fabric, electionMs), () => status.leader());
+    const { queue, status } = this.#sources;
+    const store = await waitUntil(new Deadline(queue, electionMs), () => status.leader());
     return { ...noLeaders, store, ...(store === null ? {} : await status.holders()) };
   }
 }

@@ -18,6 +18,7 @@ import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
 import type { ApiClient } from '../api/api-client.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { describePods, type PodChoice } from './core/pod-targets.ts';
 import type { InjectedFault } from './core/report.ts';
 import { controllerName, type NamedController, type RolloutChoice } from './core/rollout-targets.ts';
@@ -27,6 +28,7 @@ import { listPods } from './labelled-targets.ts';
 export interface MaintenanceWorld {
   readonly api: Pick<ApiClient, 'get' | 'list' | 'patch' | 'evict'>;
   readonly fabric: FabricClock;
+  readonly queue: LifecycleQueue;
 }
 
 /** Its functions use only the world that they get, because a fork of the cluster continues them. */
@@ -133,7 +135,7 @@ export async function beginDrain(world: MaintenanceWorld, nodes: readonly string
   }
   const before = (await evictablePodsOn(api, nodes)).filter((pod) => !isBeingDeleted(pod));
   const heal: Maintenance['heal'] = (later) =>
-    retry(new Deadline(later.fabric, uncordonTimeoutMs), () => setUnschedulable(later.api, nodes, null), {
+    retry(new Deadline(later.queue, uncordonTimeoutMs), () => setUnschedulable(later.api, nodes, null), {
       isRetryable: () => true,
       minMs: 500,
     });

@@ -100,7 +100,8 @@ export function composeCluster(foundation: ClusterFoundation): RunningCluster {
     published,
     identity,
   });
-  const requests = new MemberRequests({ roster, fabric, launcher, masters: cluster.masters, status: cluster.status });
+  const { queue, masters, status } = cluster;
+  const requests = new MemberRequests({ roster, queue, launcher, masters, status });
   bridge.respond = ({ request }) => requests.respond(request);
   bridge.removeActor = (name) => cluster.spawnedActors.retire(name);
   return cluster;

@@ -48,8 +48,8 @@ export async function forkCluster(
   });
 }
 
-function checkIsIdle({ isStopping, masters, faultPlans }: RunningCluster): void {
-  if (isStopping) throw new ForkError('stopped', 'the cluster has been stopped: fork it before you call stop');
+function checkIsIdle({ queue, masters, faultPlans }: RunningCluster): void {
+  if (queue.isClosed) throw new ForkError('stopped', 'the cluster has been stopped: fork it before you call stop');
   const busy = masters.isChanging
     ? 'a master is joining or leaving'
     : faultPlans.isChanging

@@ -1,4 +1,5 @@
 /** Stops members or their components as on SIGTERM, while the cluster keeps running. */
+
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ApiServerProtocol } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
@@ -8,6 +9,7 @@ import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import type { MasterOptions } from '../options/core/control-plane.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import { usesOwnReplica } from '../topology/masters.ts';
@@ -26,6 +28,7 @@ interface GracefulSources extends Pick<BlueprintOptions, 'options' | 'roster'> {
   readonly bridge: Bridge;
   readonly launcher: Launcher;
   readonly faults: Faults;
+  readonly queue: LifecycleQueue;
   /** Lets another replica lead in place of that of a master. */
   readonly handOver: (master: string) => Promise<void>;
   /** Stops the actors of some threads in the order of shutdown.ts. */
@@ -51,7 +54,7 @@ export class GracefulStops {
     const member = memberOf(name);
     const hasGateway = name === apiServerPath(member) && launcher.topology.actorAt(gatewayPath(member)) !== undefined;
     const part = hasGateway ? `${member}/api` : name;
-    return faults.restart(part, () => this.stop(part), name);
+    return faults.restart(part, { stop: () => this.stop(part), reportedName: name });
   }
 
   /** Ends the actors of a member or component. */
@@ -61,9 +64,9 @@ export class GracefulStops {
     if (paths.has(storePath(memberOf(name)))) await handOver(memberOf(name));
     const threads = [...launcher.topology.threads.values()];
     await this.end(threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })));
-    const { options, fabric } = this.#sources;
+    const { options, queue } = this.#sources;
     if (!hasShortcut(options.timing, 'quickShutdown') && this.#leavesWatchers(memberOf(name), paths))
-      await fabric.drive(fabric.sleep(options.timing.writeTimeoutMs + peerShutdownMs));
+      await queue.sleep(options.timing.writeTimeoutMs + peerShutdownMs);
   }
 
   /** Returns whether the replica of a master is among `paths`, and an API server that uses it is not. */
@@ -78,23 +81,25 @@ export class GracefulStops {
 
   /** Resolves when the last messages of the actors have arrived, because killing their threads would lose them. */
   async end(threads: readonly ThreadDesign[]): Promise<void> {
-    const { fabric, endThreads } = this.#sources;
+    const { fabric, queue, endThreads } = this.#sources;
     await this.announce(threads);
+    // A cluster that stops ends all actors in its own order.
+    queue.assertOpen('the shutdown');
     await endThreads(threads);
     const ended = threads.filter(({ actors }) => actors.length > 0);
     const transitMs = Math.max(0, ...ended.map(({ name }) => fabric.transitMs(name)));
-    if (transitMs > 0) await fabric.drive(fabric.sleep(transitMs));
+    if (transitMs > 0) await queue.sleep(transitMs);
   }
 
   /** Lets the API servers of some threads fail `/readyz`. Resolves when their shutdown delays are over. */
   async announce(threads: readonly ThreadDesign[]): Promise<void> {
-    const { fabric, bridge, faults } = this.#sources;
+    const { fabric, bridge, faults, queue } = this.#sources;
     const all = threads.flatMap(({ actors }) => actors);
     const servers = all.filter(({ path, role }) => role === 'apiserver' && faults.isRunning(path));
     const announce = async ({ path }: { readonly path: string }): Promise<void> => {
       const ask = { type: 'shutDown', request: null } as const;
       const outcome = await bridge.ask(actorAt<ApiServerProtocol>(path), ask, replyTimeoutMs);
-      if (outcome.type === 'reply' && outcome.reply.remainingMs > 0) await fabric.sleep(outcome.reply.remainingMs);
+      if (outcome.type === 'reply' && outcome.reply.remainingMs > 0) await queue.sleep(outcome.reply.remainingMs);
     };
     if (servers.length > 0) await fabric.drive(Promise.all(servers.map(announce)));
   }

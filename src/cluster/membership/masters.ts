@@ -31,6 +31,7 @@ import type { StoreReply, StoreStatus } from '../../store/replica/store-request.
 import { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { ClusterEvent } from '../events.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../options/core/control-plane.ts';
 import { masterProblem, neededParts } from '../options/master-options.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
@@ -47,6 +48,7 @@ export interface MastersSources {
   readonly roster: MemberList;
   readonly fabric: Fabric;
   readonly launcher: Launcher;
+  readonly queue: LifecycleQueue;
   readonly store: StoreClient;
   readonly status: StatusReader;
   readonly refusals: Refusals;
@@ -89,16 +91,14 @@ const leaveTimeoutMs = 15_000;
 const finishTimeoutMs = 3_000;
 const finishAgainMs = 1_000;
 const requestTimeoutMs = 1_000;
+/** The subject of all changes of the masters. */
+const subject = 'masters';
 
 export class Masters {
   readonly #sources: MastersSources;
-  /** The most recent change. The next one waits for it. */
-  #turn: Promise<unknown> = Promise.resolve();
   #isFinishDue = false;
-  #cancelFinish: () => void = () => {};
-  #isOver = false;
-  /** The number of changes that are in progress or wait. */
-  #changes = 0;
+  /** The number of recoveries that wait for earlier changes. */
+  #waitingRecoveries = 0;
 
   constructor(sources: MastersSources) {
     this.#sources = sources;
@@ -106,7 +106,7 @@ export class Masters {
 
   /** True while a master is joining or leaving. */
   get isChanging(): boolean {
-    return this.#changes > 0;
+    return this.#sources.queue.isChanging(subject);
   }
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
@@ -118,7 +118,7 @@ export class Masters {
    * Adds a master and resolves with its name when it serves. With `isLearner`, its replica has no vote until `promote`.
    */
   add(given: NewMaster = {}): Promise<string> {
-    return this.inTurn(async () => {
+    return this.change(async () => {
       const { roster, emit, fabric } = this.#sources;
       const master: NewMaster = { ...given, ...roster.optionsOfNew(given) };
       this.#assertValid(master);
@@ -136,7 +136,7 @@ export class Masters {
 
   /** Gives the replica of a learner a vote. Does nothing if the replica has one. */
   promote(name: string): Promise<void> {
-    return this.inTurn(async () => {
+    return this.change(async () => {
       const { roster } = this.#sources;
       this.#assertMember(name);
       this.#assertReplica(roster.optionsOf(name));
@@ -148,9 +148,12 @@ export class Masters {
     });
   }
 
-  /** Chooses the version that masters emulate from their next start on. If it throws, none has changed. */
+  /**
+   * Chooses the version that masters emulate from their next start on. If it throws, none has changed. It does not wait
+   * for a change, because that can need the master that is about to restart.
+   */
   setVersion(names: readonly string[], emulatedVersion: string): Promise<void> {
-    return this.inTurn(async () => {
+    return this.#sources.queue.run(stoppingError, async () => {
       for (const name of names) this.#assertMember(name);
       this.#assertValid({ emulatedVersion });
       for (const name of names) await this.#sources.roster.setVersion(name, emulatedVersion);
@@ -164,7 +167,7 @@ export class Masters {
       return step.type === 'wait' ? { type: 'done' } : step;
     };
     const deadline = this.#deadline(this.#sources.options.timing.writeTimeoutMs);
-    await this.#carryOut(plan, { what: `${name} to transfer leadership`, deadline }).catch(ignoreTimeout);
+    await this.#carryOut(plan, { what: `${name} to transfer leadership`, deadline }).catch(ignoreRefusal);
   }
 
   optionsOf(name: string): MasterOptions {
@@ -173,7 +176,7 @@ export class Masters {
 
   /** Removes a master permanently. Does nothing if it was removed before. */
   remove(name: string): Promise<void> {
-    return this.inTurn(async () => {
+    return this.change(async () => {
       const { roster } = this.#sources;
       if (roster.isFormer(name)) return;
       if (roster.phaseOf(name) === undefined) {
@@ -199,7 +202,7 @@ export class Masters {
 
   /** Finishes joins and removals that an earlier process has not completed. If that fails, retries later. */
   resume(): Promise<void> {
-    return this.inTurn(async () => {
+    return this.change(async () => {
       const { roster, warn } = this.#sources;
       for (const name of roster.in('joining', 'promoting')) {
         await this.#join(name, joinTimeoutMs).catch((error: Error) => {
@@ -210,26 +213,32 @@ export class Masters {
     });
   }
 
-  /** Interrupts a join or removal. Resolves when it has stopped. The next start of the cluster finishes it. */
-  async stop(): Promise<void> {
-    this.#isOver = true;
-    this.#cancelFinish();
-    await this.#sources.fabric.drive(this.#turn);
+  /** Runs a change of the masters after the earlier ones. If the cluster stops, its next start finishes the change. */
+  change<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#sources.queue.change(stoppingError, subject, work);
   }
 
-  /** Runs a change of the masters when the earlier ones have ended. */
-  inTurn<Result>(run: () => Promise<Result>): Promise<Result> {
-    const mine = this.#turn.then(() => {
-      this.#assertNotStopping();
-      return run();
+  /** Does the same for a recovery. Earlier changes then stop waiting for a majority that is not running. */
+  recover<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#waitingRecoveries += 1;
+    return this.change(() => {
+      this.#waitingRecoveries -= 1;
+      return work();
     });
-    this.#changes += 1;
-    this.#turn = mine
-      .catch(() => {})
-      .then(() => {
-        this.#changes -= 1;
-      });
-    return this.#sources.fabric.drive(mine);
+  }
+
+  /** Starts threads of a master. */
+  #start(name: string, threads: readonly ThreadDesign[]): Promise<void> {
+    const { queue, launcher } = this.#sources;
+    return queue.step(stoppingError, [name], async () => {
+      for (const thread of threads) await launcher.add(thread);
+    });
+  }
+
+  /** Kills threads of a master, and removes them from the topology. */
+  removeThreads(name: string, threads: readonly ThreadDesign[]): Promise<void> {
+    const { queue, launcher } = this.#sources;
+    return queue.step(stoppingError, [name], () => launcher.removeDesigns(threads));
   }
 
   #assertMember(name: string): void {
@@ -289,7 +298,7 @@ export class Masters {
       return nextStep(replicaIdOf(name), statuses);
     };
     try {
-      if (!launcher.holds(...pathsOf(store))) await launcher.add(store);
+      if (!launcher.holds(...pathsOf(store))) await this.#start(name, [store]);
       await launcher.reconfigure('replicas');
       if (roster.has(name, 'store'))
         await this.#carryOut(plan, {
@@ -298,9 +307,7 @@ export class Masters {
           // The phase is saved first, because the replica may get a vote even if the request seems to fail.
           before: ({ type }) => (type === 'memberPromote' ? roster.set(name, 'promoting') : Promise.resolve()),
         });
-      await launcher.add(api);
-      await launcher.add(control);
-      for (const other of others) await launcher.add(other);
+      await this.#start(name, [api, control, ...others]);
       await resources.open(name);
       if (roster.has(name, 'apiserver'))
         await this.#until('timeout', what, deadline, async () =>
@@ -309,7 +316,7 @@ export class Masters {
       await roster.set(name, 'member');
       await launcher.reconfigure('replicas', 'masters');
     } catch (error) {
-      if (this.#isOver) throw error;
+      if (this.#sources.queue.isClosed) throw error;
       await this.#undoJoin(name);
       if (error instanceof MembershipError) throw error;
       throw new MembershipError('failed', `${name} could not join: ${(error as Error).message}`);
@@ -333,7 +340,7 @@ export class Masters {
     const { api, control, others } = this.#sources.design(name);
     const serving = [api, control, ...others].filter((design) => launcher.holds(...pathsOf(design)));
     await end(serving);
-    await launcher.removeDesigns(serving);
+    await this.removeThreads(name, serving);
     await this.#removeReplica(name, deadline);
     await this.#untilForgotten(name, deadline);
     await this.#removeParts(name);
@@ -346,7 +353,7 @@ export class Masters {
     const { roster, launcher, resources } = this.#sources;
     await roster.set(name, 'abandoned');
     const { store, api, control, others } = this.#sources.design(name);
-    await launcher.removeDesigns([...others, control, api, store]);
+    await this.removeThreads(name, [...others, control, api, store]);
     await launcher.reconfigure('replicas');
     await resources.clear(name);
   }
@@ -363,7 +370,8 @@ export class Masters {
     const { roster, warn } = this.#sources;
     const attempt = async (name: string, run: () => Promise<void>): Promise<void> => {
       await run().catch((error: Error) => {
-        if (!this.#isOver) warn('the removal of a master is not complete yet', { master: name, reason: error.message });
+        if (!this.#sources.queue.isClosed)
+          warn('the removal of a master is not complete yet', { master: name, reason: error.message });
         this.#finishLater();
       });
     };
@@ -396,16 +404,17 @@ export class Masters {
   }
 
   #finishLater(): void {
-    if (this.#isFinishDue || this.#isOver) return;
+    if (this.#isFinishDue) return;
     this.#isFinishDue = true;
-    this.#cancelFinish = this.#sources.fabric.after(finishAgainMs, () => this.finish(), { type: 'finishMasters' });
+    this.#sources.queue.after(finishAgainMs, () => this.finish(), { type: 'finishMasters' });
   }
 
   /** Finishes interrupted joins and removals. If that fails, retries later. */
   finish(): void {
     this.#isFinishDue = false;
-    void this.inTurn(() => this.#finishPending()).catch(({ message }: Error) => {
-      this.#sources.warn('cleanup after removed masters failed', { reason: message });
+    void this.change(() => this.#finishPending()).catch(({ message }: Error) => {
+      if (!this.#sources.queue.isClosed)
+        this.#sources.warn('cleanup after removed masters failed', { reason: message });
     });
   }
 
@@ -445,9 +454,11 @@ export class Masters {
   ): Promise<void> {
     let last: string | null = null;
     const check = async (remainingMs: number): Promise<boolean> => {
-      this.#assertNotStopping();
+      this.#sources.queue.assertOpen(stoppingError);
       last = await blocker(remainingMs);
-      return last === null;
+      if (last === null || !(await this.#yieldsToRecovery())) return last === null;
+      const why = 'no majority of the masters is running, and a recovery is about to begin. Retry when it has ended';
+      throw new MembershipError('noQuorum', `Stopped waiting for ${what}: ${why}`);
     };
     if (await waitUntil(deadline, check)) return;
     const reasons = [last ?? '', ...this.#sources.refusals.diskFailures()];
@@ -455,11 +466,12 @@ export class Masters {
   }
 
   #deadline(timeoutMs: number): Deadline {
-    return new Deadline(this.#sources.fabric, timeoutMs);
+    return new Deadline(this.#sources.queue, timeoutMs);
   }
 
-  #assertNotStopping(): void {
-    if (this.#isOver) throw new MembershipError('failed', 'the cluster is stopping');
+  async #yieldsToRecovery(): Promise<boolean> {
+    const { status } = this.#sources;
+    return this.#waitingRecoveries > 0 && !(await status.survivors(await status.storeStatuses())).areMajority;
   }
 }
 
@@ -473,8 +485,12 @@ function pathsOf({ actors }: ThreadDesign): readonly string[] {
   return actors.map(({ path }) => path);
 }
 
-function ignoreTimeout(error: unknown): void {
-  if (!(error instanceof MembershipError && error.code === 'timeout')) throw error;
+function stoppingError(): MembershipError {
+  return new MembershipError('failed', 'the cluster is stopping');
+}
+
+function ignoreRefusal(error: unknown): void {
+  if (!(error instanceof MembershipError)) throw error;
 }
 
 /** Returns a StoreRequestError as a value. Throws any other error, because it is a bug. */

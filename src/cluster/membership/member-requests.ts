@@ -8,15 +8,13 @@ import { replicaIdOf } from '../topology/names.ts';
 import type { Masters, MastersSources } from './masters.ts';
 import { MembershipError } from './membership-error.ts';
 
-type Sources = Pick<MastersSources, 'roster' | 'fabric' | 'launcher' | 'status'> & { readonly masters: Masters };
+type Sources = Pick<MastersSources, 'roster' | 'queue' | 'launcher' | 'status'> & { readonly masters: Masters };
 
 /** Long enough for an election, and shorter than the five seconds for which `etcdctl` waits. */
 const healthTimeoutMs = 2_000;
 
 export class MemberRequests {
   readonly #sources: Sources;
-  /** Each request waits for the one before, so a client that repeats an addition finds the member of its first call. */
-  #latest: Promise<unknown> = Promise.resolve();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -24,16 +22,15 @@ export class MemberRequests {
 
   /** Makes a change and resolves with the member or the reason why it was not made. Never rejects. */
   respond(change: MemberChange): Promise<MemberChangeReply> {
-    const reply = this.#latest
-      .then(() => this.#carryOut(change))
+    // Each request waits for the one before, so a client that repeats an addition finds the member of its first call.
+    return this.#sources.queue
+      .change('the change', 'requests of etcd clients', () => this.#carryOut(change))
       .catch(
         (error: Error): MemberRefusal => ({
           reason: error instanceof MembershipError ? error.code : 'failed',
           message: error.message,
         }),
       );
-    this.#latest = reply;
-    return reply;
   }
 
   async #carryOut(change: MemberChange): Promise<MemberChangeReply> {
@@ -46,7 +43,7 @@ export class MemberRequests {
     const refusal = await this.#refusal(change, name);
     if (refusal !== null) return refusal;
     if (change.type === 'update') {
-      await masters.inTurn(() => roster.setPeerUrls(name, change.peerUrls));
+      await roster.setPeerUrls(name, change.peerUrls);
       await launcher.reconfigure('masters');
     } else await masters[change.type](name);
     return { replica };
@@ -54,14 +51,14 @@ export class MemberRequests {
 
   /** Resolves with why a change cannot be made now, or null. `name` is the master that it concerns. */
   async #refusal(change: MemberChange, name?: string): Promise<MemberRefusal | null> {
-    const { roster, fabric, status } = this.#sources;
+    const { roster, queue, status } = this.#sources;
     const urls = 'peerUrls' in change ? change.peerUrls : [];
     const owner = roster
       .replicas()
       .find((other) => other !== name && roster.peerUrls(other).some((url) => urls.includes(url)));
     if (owner !== undefined) return { reason: 'peerUrlExists', message: `${owner} has this peer URL` };
     let refusal: MemberRefusal | null = null;
-    await waitUntil(new Deadline(fabric, healthTimeoutMs), async () => {
+    await waitUntil(new Deadline(queue, healthTimeoutMs), async () => {
       refusal = healthRefusal(change, await status.storeStatuses());
       return refusal === null;
     });

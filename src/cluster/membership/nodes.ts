@@ -1,7 +1,8 @@
 /** Adds and removes worker nodes, and brings them back when a cluster whose data survive the process starts again. */
 
+import { stoppedText } from '../../base/wait-messages.ts';
 import type { GroupMember } from '../../control-plane/controllers/nodeautoscaler/plan-nodes.ts';
-import { isNotFound } from '../../kubernetes/api/status-errors.ts';
+import { isNotFound, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
@@ -9,6 +10,7 @@ import type { StoreClient } from '../../store/client/store-client.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { hasCondition } from '../api/waits.ts';
 import type { Faults } from '../fabric/faults.ts';
+import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
 import { assertKubernetes } from '../options/without-kubernetes.ts';
 import {
@@ -25,6 +27,7 @@ import { registeredNodes, SavedNodes } from './saved-nodes.ts';
 export interface NodesSources {
   readonly options: CheckedOptions;
   readonly launcher: Launcher;
+  readonly queue: LifecycleQueue;
   readonly faults: Faults;
   readonly api: ApiClient;
   readonly store: StoreClient;
@@ -121,13 +124,21 @@ export class Nodes {
 
   /** Adds a node, to `group` if it is not empty, and returns the name of the node. */
   async add(group = ''): Promise<string> {
-    const { launcher, designNode, options } = this.#sources;
+    const { options, queue } = this.#sources;
+    queue.assertOpen('addNode');
     assertKubernetes(options, 'addNode');
     if (group !== '' && !options.nodeGroups.some(({ name }) => name === group)) {
       throw new ClusterOptionsError(`no node group ${group}`);
     }
     this.#list = withNewNode(this.#list, this.#numbers, group);
     const { index } = this.#list.nodes.at(-1) as NodeList['nodes'][number];
+    await queue.change('addNode', nodeName(index), () => this.#add(index, group));
+    return nodeName(index);
+  }
+
+  async #add(index: number, group: string): Promise<void> {
+    const { launcher, designNode, queue } = this.#sources;
+    const name = nodeName(index);
     // The node is saved before it registers, so that a kill leaves no Node object without a node.
     if (this.#saved !== null) {
       await this.save().catch((error: unknown) => {
@@ -135,25 +146,34 @@ export class Nodes {
         throw error;
       });
     }
-    this.#groupOf.set(nodeName(index), group);
-    await launcher.add(designNode(index, group));
-    return nodeName(index);
+    await queue.step('addNode', [name], () => {
+      this.#groupOf.set(name, group);
+      return launcher.add(designNode(index, group));
+    });
   }
 
   /** Removes a node and its Node object permanently. If that has failed halfway, another call finishes it. */
   async remove(name: string): Promise<void> {
-    const { launcher, faults, options } = this.#sources;
+    const { options, queue } = this.#sources;
     assertKubernetes(options, 'removeNode');
-    if (!this.#list.nodes.some(({ index }) => nodeName(index) === name)) return this.#removeForeign(name);
-    if (this.#groupOf.has(name)) {
+    const isOwn = this.#list.nodes.some(({ index }) => nodeName(index) === name);
+    const stopped = (): Error => serviceUnavailable(stoppedText(`the removal of ${name}`));
+    await queue.change(stopped, name, () => (isOwn ? this.#remove(name) : this.#removeForeign(name)));
+  }
+
+  async #remove(name: string): Promise<void> {
+    const { launcher, faults, queue } = this.#sources;
+    const removed = this.#list.nodes.filter(({ index }) => nodeName(index) === name);
+    // An earlier call has removed it.
+    if (removed.length === 0) return;
+    await queue.step('removeNode', [name], async () => {
+      if (!this.#groupOf.delete(name)) return;
       const target = faults.target(name);
-      this.#groupOf.delete(name);
       if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
       else await launcher.removeActors(target.thread.name, target.paths);
-    }
+    });
     // The Node object goes first, for the same reason.
     await this.#deleteObject(name);
-    const removed = this.#list.nodes.filter(({ index }) => nodeName(index) === name);
     this.#list = withoutNode(this.#list, nodeIndex(name));
     if (this.#saved === null) return;
     await this.save().catch((error: unknown) => {

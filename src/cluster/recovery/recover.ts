@@ -2,6 +2,7 @@
 
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
+import { MembershipError } from '../membership/membership-error.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { RecoveryOptions, RecoveryReport } from '../reports/core/recovery-report.ts';
 import { storePath } from '../topology/names.ts';
@@ -22,26 +23,34 @@ export async function recoverRunning(
   cluster: RunningCluster,
   { dryRun = false, survivor }: RecoveryOptions,
 ): Promise<RecoveryReport> {
-  const { options, roster, fabric } = cluster.parts;
-  if (options.etcd !== null)
+  const { masters, queue, status } = cluster;
+  if (cluster.parts.options.etcd !== null)
     throw new ClusterOptionsError('the cluster uses an external etcd: recover it with the etcd tools');
-  const report = await cluster.masters.inTurn(async () => {
-    const former = roster.record.masters.map(({ name }) => name);
-    const candidates = survivor === undefined ? await findSurvivors(cluster) : [survivor];
-    // Any refusal comes before the first master is ended.
-    const preview = await plan(cluster, candidates);
-    if (dryRun) return reportRecovery(preview, true);
-    const committed = reportRecovery(await endOldCluster(cluster, candidates), false);
-    cluster.reports.log('masters', 'warn', committed.text, {});
-    await startNewCluster(cluster, committed.master, former);
-    for (const name of former) cluster.reports.emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
-    cluster.reports.emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name: committed.master });
-    return committed;
+  const candidates = async (): Promise<readonly string[]> =>
+    survivor === undefined ? findSurvivors(cluster) : [survivor];
+  if (dryRun) return masters.change(async () => reportRecovery(await plan(cluster, await candidates()), true));
+  const report = await masters.recover(async () => replaceCluster(cluster, await candidates()));
+  await queue.run('recover', async () => {
+    await cluster.refusals.failIfUnstartable(() => status.withoutNodes().untilReady(() => {}));
+    // The survivor can have missed that a node was added or removed.
+    await cluster.nodes.save();
   });
-  if (dryRun) return report;
-  await cluster.refusals.failIfUnstartable(() => cluster.status.withoutNodes().untilReady(() => {}));
-  // The survivor can have missed that a node was added or removed.
-  await cluster.nodes.save();
+  return report;
+}
+
+async function replaceCluster(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryReport> {
+  const { roster, fabric } = cluster.parts;
+  const former = roster.record.masters.map(({ name }) => name);
+  // Any refusal comes before the first master is ended.
+  await plan(cluster, candidates);
+  const report = reportRecovery(await endOldCluster(cluster, candidates), false);
+  cluster.reports.log('masters', 'warn', report.text, {});
+  try {
+    await startNewCluster(cluster, report.master, former);
+  } finally {
+    for (const name of former) cluster.reports.emit({ type: 'masterRemoved', wallMs: fabric.wallMs(), name });
+    cluster.reports.emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name: report.master });
+  }
   return report;
 }
 
@@ -77,9 +86,12 @@ async function findSurvivors(cluster: RunningCluster): Promise<readonly string[]
   return parts.roster.replicas();
 }
 
-/** Ends the old masters, and replaces them in the roster. If that fails, starts those again that it has ended. */
+/**
+ * Ends the old masters, and replaces them in the roster. If that fails, starts those again that it has ended. The
+ * actors that users have spawned on them keep running, as when a master is removed.
+ */
 async function endOldCluster(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryPlan> {
-  const { faults, parts } = cluster;
+  const { faults, parts, queue } = cluster;
   const { roster, launcher, designMaster, identity } = parts;
   const storeless = roster.members().filter((name) => !roster.has(name, 'store'));
   const living = [...livingMasters(cluster), ...storeless.filter((name) => faults.downParts(name).length === 0)];
@@ -88,7 +100,9 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
   // A majority that came back now would acknowledge writes that the new cluster lacks.
   roster.setRetiring(old);
   try {
-    for (const name of old) await faults.kill(name);
+    for (const name of old) await faults.kill(name, { sparesResidents: true });
+    // A cluster that stops kills nothing.
+    queue.assertOpen('recover');
     const final = await plan(cluster, candidates);
     await replaceMasters(oldCluster(cluster), final, () => {
       if (identity !== null) inheritPorts(identity.ports, final);
@@ -99,22 +113,24 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
   } catch (error) {
     roster.setRetiring([]);
     await launcher.removeDesigns(planned);
-    for (const name of living) await faults.restart(name);
+    for (const name of living) await faults.restart(name, { sparesResidents: true });
     throw error;
   } finally {
     roster.setRetiring([]);
   }
 }
 
-async function startNewCluster({ parts, faults }: RunningCluster, master: string, former: readonly string[]) {
+async function startNewCluster({ parts, faults, masters }: RunningCluster, master: string, former: readonly string[]) {
   const { launcher, designMaster, listeners } = parts;
   for (const name of former) {
-    await launcher.removeDesigns(Object.values(designMaster(name)).flat());
+    await masters.removeThreads(name, Object.values(designMaster(name)).flat());
     await listeners.close(name);
   }
   try {
     await faults.restart(master);
-    await listeners.open(master);
+    await listeners.open(master).catch(({ message }: Error) => {
+      throw new MembershipError('failed', `${master} has replaced the masters, but ${message}. Restart it`);
+    });
   } finally {
     await launcher.reconfigure('replicas', 'masters');
   }

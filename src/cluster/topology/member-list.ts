@@ -74,6 +74,8 @@ export class MemberList {
   readonly #keep: (record: MemberListRecord) => Promise<void>;
   readonly #record$: BehaviorSubject<MemberListRecord>;
   #retiring: readonly string[] = [];
+  /** The end of the last write. */
+  #saved: Promise<void> = Promise.resolve();
 
   /** `keep` saves a record. It resolves when the record is as durable as the logs of the cluster. */
   constructor(record: MemberListRecord, keep: (record: MemberListRecord) => Promise<void>, kubernetes = true) {
@@ -148,8 +150,7 @@ export class MemberList {
 
   /** Gives all masters the usual parts of this cluster, in a single write. */
   adoptUsualParts(): Promise<void> {
-    const masters = this.record.masters.map((entry) => ({ ...entry, ...this.#usual }));
-    return this.#change({ ...this.record, masters });
+    return this.#change(({ masters }) => ({ masters: masters.map((entry) => ({ ...entry, ...this.#usual })) }));
   }
 
   in(...phases: readonly MasterPhase[]): string[] {
@@ -190,7 +191,7 @@ export class MemberList {
   /** Adds a master in the phase `joining` and returns its name. */
   async add(master: NewMaster = {}): Promise<string> {
     const { isLearner = false, peerUrls } = master;
-    const { masters, next } = this.record;
+    const { next } = this.record;
     const name = masterName(next);
     const entry: RosterEntry = {
       name,
@@ -199,26 +200,23 @@ export class MemberList {
       ...(peerUrls && { peerUrls }),
       ...this.optionsOfNew(master),
     };
-    await this.#change({ ...this.record, masters: [...masters, entry], next: next + 1 });
+    await this.#change(({ masters }) => ({ masters: [...masters, entry], next: next + 1 }));
     return name;
   }
 
   /** Returns a name that no other master will get, whether it is used or not. */
   async reserve(): Promise<string> {
     const { next } = this.record;
-    await this.#change({ ...this.record, next: next + 1 });
+    await this.#change(() => ({ next: next + 1 }));
     return masterName(next);
   }
 
   /** Makes a master with a reserved name the only one, in a single write. */
   async replaceAll(name: string): Promise<void> {
-    const { masters, next, replaced = [] } = this.record;
-    const former = masters.map((entry) => entry.name);
-    await this.#change({
+    await this.#change(({ masters, replaced = [] }) => ({
       masters: [{ name, phase: 'member', ...this.optionsOfNew() }],
-      next,
-      replaced: [...replaced, ...former],
-    });
+      replaced: [...replaced, ...masters.map((entry) => entry.name)],
+    }));
   }
 
   async set(name: string, phase: MasterPhase): Promise<void> {
@@ -226,7 +224,7 @@ export class MemberList {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#change({ ...this.record, masters: this.record.masters.filter((entry) => entry.name !== name) });
+    await this.#change(({ masters }) => ({ masters: masters.filter((entry) => entry.name !== name) }));
   }
 
   /** A new master has the version of the cluster while an API server still has it, and otherwise the oldest one. */
@@ -238,13 +236,20 @@ export class MemberList {
   }
 
   #update(name: string, fields: Partial<RosterEntry>): Promise<void> {
-    const masters = this.record.masters.map((entry) => (entry.name === name ? { ...entry, ...fields } : entry));
-    return this.#change({ ...this.record, masters });
+    return this.#change(({ masters }) => ({
+      masters: masters.map((entry) => (entry.name === name ? { ...entry, ...fields } : entry)),
+    }));
   }
 
-  async #change(record: MemberListRecord): Promise<void> {
-    await this.#keep(record);
-    this.#record$.next(record);
+  /** Each write builds on the one before, because the options of a master can change while another one joins. */
+  #change(changed: (record: MemberListRecord) => Partial<MemberListRecord>): Promise<void> {
+    const saved = this.#saved.then(async () => {
+      const record = { ...this.record, ...changed(this.record) };
+      await this.#keep(record);
+      this.#record$.next(record);
+    });
+    this.#saved = saved.catch(() => {});
+    return saved;
   }
 }
 

@@ -75,6 +75,8 @@ export class WorkerFabric implements Fabric {
   readonly #placements = { name: `threemaster-${randomUUID()}`, posted: new Int32Array(new SharedArrayBuffer(4)) };
   readonly #workers = new Map<string, WorkerThread>();
   readonly #spawnedWorkers = new Set<WorkerThread>();
+  /** The workers that `startThread` is still setting up. */
+  readonly #starting = new Set<WorkerThread>();
   readonly #clocks = new ThreadClocks();
   readonly #podPorts = new PortTable();
   readonly #starvation = new StarvationMeter();
@@ -148,6 +150,11 @@ export class WorkerFabric implements Fabric {
     });
     this.#workers.set(name, worker);
     if (entry === spawnedEntry) this.#spawnedWorkers.add(worker);
+    this.#starting.add(worker);
+    await this.#setUp(worker, plan).finally(() => this.#starting.delete(worker));
+  }
+
+  async #setUp(worker: WorkerThread, { name, entry, expected }: ThreadPlan): Promise<void> {
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));
@@ -155,11 +162,11 @@ export class WorkerFabric implements Fabric {
     if (entry !== spawnedEntry) return;
     // Children can start as soon as the thread has links, so it gets its faults and the placements first.
     await worker.call((control) => control.followPlacements(this.#placements));
-    await worker.joinMesh(this.#mesh.join(name, plan.expected));
+    await worker.joinMesh(this.#mesh.join(name, expected));
   }
 
   async startActors(thread: string, specs: readonly ActorSpec[]): Promise<void> {
-    if (!this.#mesh.has(thread)) return this.#thread(thread).call((control) => control.start(specs));
+    if (!this.#mesh.has(thread)) return this.#command(thread, (control) => control.start(specs));
     for (const spec of specs) this.#mesh.command(thread, { type: 'start', spec });
   }
 
@@ -357,7 +364,9 @@ export class WorkerFabric implements Fabric {
 
   async close(): Promise<void> {
     this.#unwatch();
-    await Promise.all([...this.#workers.values()].map((worker) => worker.finish()));
+    // A worker that would still get calls cannot be kept for the next cluster.
+    const end = (worker: WorkerThread): Promise<void> => (this.#starting.has(worker) ? worker.kill() : worker.finish());
+    await Promise.all([...this.#workers.values()].map(end));
     this.#world.close();
   }
 
@@ -386,16 +395,21 @@ export class WorkerFabric implements Fabric {
 
   /** The wait for a thread of spawned actors is limited, because one of them can block it forever. */
   async #injectFault(thread: string, type: 'kill' | 'suspend' | 'resume', path: string): Promise<void> {
-    if (!this.#mesh.has(thread)) return this.#thread(thread).call((control) => control[type](path));
+    if (!this.#mesh.has(thread)) return this.#command(thread, (control) => control[type](path));
     this.#mesh.command(thread, { type, path });
     return this.#notify(thread, (control) => control.catchUp());
   }
 
-  /** Calls a thread. A paused thread handles the call first when it resumes. */
-  async #notify(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
+  /** Calls a thread. A paused one is not awaited: it handles the call first when it resumes. */
+  async #command(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
     const called = this.#thread(thread).call(use);
-    if (!this.#standsStill(thread)) return withinTime(this, called, maxWaitMs, undefined);
+    if (!this.#standsStill(thread)) return called;
     void called.catch(() => {});
+  }
+
+  /** Does the same, but waits only for a limited time. */
+  #notify(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
+    return withinTime(this, this.#command(thread, use), maxWaitMs, undefined);
   }
 
   /** Calls all threads. Paused threads handle the call first when they resume. */

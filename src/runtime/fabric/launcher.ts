@@ -46,6 +46,7 @@ export class Launcher {
   /** Spawned actors that have ended for good or are about to. They do not start again with their thread. */
   readonly retired = new Set<string>();
   #table: ThreadTable;
+  #isClosed = false;
 
   constructor(options: LauncherOptions) {
     this.#options = options;
@@ -182,7 +183,9 @@ export class Launcher {
     this.#downOnPurpose.delete(name);
     const paths = design.entry === spawnedEntry && start === 'again' ? design.actors.map(({ path }) => path) : [];
     const expected = paths.filter((path) => !this.isActorKilled(path) && !this.retired.has(path));
+    this.#assertOpen(name);
     await fabric.startThread({ expected, ...planOf(design) });
+    this.#assertOpen(name);
     this.#up.add(name);
     try {
       const open = this.#linksOf(design).filter((pair) => pair.every((end) => this.#isThere(end)));
@@ -198,6 +201,7 @@ export class Launcher {
       for (const { path } of design.actors)
         if (this.#actorsDown.get(path) === 'suspended') this.#actorsDown.delete(path);
       this.#addRoutes(design);
+      this.#assertOpen(name);
       const specs = this.#specs(design, start);
       await fabric.startActors(name, specs);
       const started = new Set(specs.map(({ path }) => path));
@@ -208,9 +212,19 @@ export class Launcher {
     }
   }
 
+  /** From now on, no thread or actor starts. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #assertOpen(thread: string): void {
+    if (this.#isClosed) throw new Error(`${thread} starts nothing, because the cluster has been stopped`);
+  }
+
   /** Starts killed actors again. If their whole thread was killed, its other actors stay down. */
   async startActorsAgain(thread: string, paths: readonly string[], start: 'first' | 'again' = 'again'): Promise<void> {
     const design = this.#table.thread(thread);
+    this.#assertOpen(thread);
     this.forgetDown(paths);
     if (this.#up.has(thread)) {
       const placed = paths.flatMap((path) => this.#table.actorAt(path) ?? []);

@@ -5,6 +5,7 @@
 
 import { expect, test } from 'vitest';
 import { Faults } from '../../../src/cluster/fabric/faults.ts';
+import { LifecycleQueue } from '../../../src/cluster/fabric/lifecycle-queue.ts';
 import { areLinked } from '../../../src/cluster/topology/links.ts';
 import type { Fabric } from '../../../src/runtime/fabric/fabric.ts';
 import { Launcher } from '../../../src/runtime/fabric/launcher.ts';
@@ -195,7 +196,7 @@ test('a thread ends when its last actor is removed', async () => {
 test('a paused target is resumed by the same name after the actors on its thread have changed', async () => {
   const { fabric, launcher } = await standing('store', 'apiserver');
   const faults = new Faults({
-    assertNotStopped: () => {},
+    queue: new LifecycleQueue(fabric as unknown as Fabric),
     fabric: fabric as unknown as Fabric,
     launcher,
     emit: () => {},
