@@ -41,7 +41,7 @@ import type { ClusterStatus } from './core/cluster-status.ts';
 import { type CrashLoop, problemsOf } from './core/problems.ts';
 import { reportDivergence } from './divergence.ts';
 import { absentMachines, machinesOf, machineTrouble } from './machines.ts';
-import { memberStatuses, ownPart, waitOf } from './member-status.ts';
+import { type MemberReports, memberStatuses, ownPart, waitOf } from './member-status.ts';
 import { missingNodes, type NodeTroubles, nodeTrouble, troubleOf } from './node-readiness.ts';
 import { noLeader, waitForLeader, waitForReady } from './status-waits.ts';
 
@@ -93,6 +93,12 @@ export interface Observation {
   readonly nodes: () => Promise<NodeTroubles>;
   /** Resolves with a master whose API server is ready, but gets no connections from the load balancer. */
   readonly unused?: (servers: ReadonlySet<string>) => Promise<string | undefined>;
+}
+
+interface MembersView extends Pick<MemberReports, 'masters' | 'designs' | 'reports'> {
+  readonly nodes: readonly string[];
+  /** The masters whose replicas have no thread yet, or none after a crash. */
+  readonly starting: readonly string[];
 }
 
 /** The members that serve the programs of this machine. */
@@ -165,21 +171,20 @@ export class StatusReader {
    */
   async survivors(stores: readonly StoreMemberStatus[]): Promise<{ names: string[]; areMajority: boolean }> {
     const { replicas, roster, faults } = this.#sources;
-    const names: string[] = [];
-    for (const name of replicas()) {
-      if (!faults.isStopped(storePath(name)) && !(await faults.hasEnded(storePath(name)))) names.push(name);
-    }
+    const ifRunning = async (name: string): Promise<string[]> =>
+      faults.isStopped(storePath(name)) || (await faults.hasEnded(storePath(name))) ? [] : [name];
+    const names = (await Promise.all(replicas().map(ifRunning))).flat();
     const membership = furthestAmong(stores)?.membership ?? membershipOf(roster.withPart('store').map(replicaIdOf));
     return { names, areMajority: areMajority(names.map(replicaIdOf), membership) };
   }
 
   /** Resolves with what the user can do if no majority of the masters runs. */
   async #majorityNotes(stores: readonly StoreMemberStatus[]): Promise<string[]> {
-    const { etcd, roster, name } = this.#sources;
+    const { etcd, replicas, name } = this.#sources;
     if (etcd !== null || leaderAmong(stores) !== undefined) return [];
     const { names, areMajority: areEnough } = await this.survivors(stores);
     if (areEnough) return [];
-    const lost = roster.withPart('store').filter((master) => !names.includes(master));
+    const lost = replicas().filter((master) => !names.includes(master));
     const furthest = furthestAmong(stores);
     const kept = furthest === undefined ? '' : ` ${furthest.name} has the data up to revision ${furthest.revision}.`;
     return [
@@ -241,17 +246,13 @@ export class StatusReader {
   }
 
   async status(look: Observation = this.#look()): Promise<ClusterStatus> {
-    const { topology, masters, nodes, faults, etcd, options, fabric } = this.#sources;
-    const shown = new Set([...masters(), ...nodes(), ...machineMembers]);
-    const designs = [...topology().threads.values()].filter(({ actors }) =>
-      actors.some(({ path }) => shown.has(memberOf(path))),
-    );
-    const [stores, servers, holders, nodeTroubles, reports, allNodes, controllers] = await Promise.all([
+    const { topology, masters, faults, etcd, options, fabric } = this.#sources;
+    const [stores, servers, holders, nodeTroubles, firstView, allNodes, controllers] = await Promise.all([
       look.stores(),
       look.servers(),
       look.holders(),
       look.nodes(),
-      this.#inspect(designs),
+      this.#viewMembers(),
       this.#sources.hasMachines ? this.#listNodes() : null,
       troubledControllers(fabric, faults, topology()),
     ]);
@@ -262,7 +263,12 @@ export class StatusReader {
     // A store without space is the reason for much else, such as nodes that cannot report.
     const missing =
       divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
-    const links = disturbedLinks(rulesOfMembers(faults), [...masters(), ...nodes()]);
+    const majorityNotes = await this.#majorityNotes(stores);
+    let view = firstView;
+    // Without its reports, a master that has come meanwhile would have no part that can be down.
+    while (masters().some((name) => !view.masters.includes(name))) view = await this.#viewMembers();
+    const { nodes, designs, reports } = view;
+    const links = disturbedLinks(rulesOfMembers(faults), [...masters(), ...nodes]);
     const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
     const masterStatuses = masters().map((name) => {
       if (divergence?.masters.includes(name)) return memberStatus(name, 'its data has diverged');
@@ -270,7 +276,13 @@ export class StatusReader {
       const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
       return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
     });
-    const nodeStatuses = nodes().map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name)));
+    // The store can need the vote of a master that is joining or leaving, so it is listed while its replica is stopped.
+    for (const name of this.#sources.replicas().filter((each) => !masters().includes(each))) {
+      const status = memberStatus(name, null);
+      const isStopped = status.parts.some(({ path, state }) => path === storePath(name) && state !== 'running');
+      if (isStopped && !view.starting.includes(name)) masterStatuses.push(status);
+    }
+    const nodeStatuses = nodes.map((name) => memberStatus(name, nodeTrouble(nodeTroubles, name)));
     const services = machineMembers.map((name) => memberStatus(name, null)).filter(({ parts }) => parts.length > 0);
     return {
       ready: missing === null,
@@ -283,7 +295,7 @@ export class StatusReader {
       revision: furthest?.revision ?? 0,
       notes: [
         ...(divergence === null ? [] : [divergence.advice]),
-        ...(await this.#majorityNotes(stores)),
+        ...majorityNotes,
         ...timingNotes(options.profile, options.timing),
       ],
       deadLetters: this.#sources.deadLetters(),
@@ -292,16 +304,31 @@ export class StatusReader {
         members: [...masterStatuses, ...nodeStatuses, ...services],
         threadOf: new Map(designs.flatMap(({ name, actors }) => actors.map(({ path }) => [path, name]))),
         crashLoops: this.#sources.crashLoops(),
-        machines: absentMachines(allNodes ?? [], shown),
+        machines: absentMachines(allNodes ?? [], new Set([...masters(), ...nodes])),
         refused: this.#sources.refused(),
         fullDisks: faults.fullDisks(),
         fullStores: stores.filter(({ isFull }) => isFull),
       }),
       masters: masterStatuses,
       nodes: nodeStatuses,
-      simulatesPods: nodes().length > 0 && simulatesPods(options),
+      simulatesPods: nodes.length > 0 && simulatesPods(options),
       ...(machines === null ? {} : { machines }),
     };
+  }
+
+  /** Resolves with the members at the time of the call, and with the reports of their threads. */
+  async #viewMembers(): Promise<MembersView> {
+    const { topology, replicas, faults } = this.#sources;
+    const masters = this.#sources.masters();
+    const nodes = this.#sources.nodes();
+    const shown = new Set([...masters, ...replicas(), ...nodes, ...machineMembers]);
+    const designs = [...topology().threads.values()].filter(({ actors }) =>
+      actors.some(({ path }) => shown.has(memberOf(path))),
+    );
+    const starting = replicas().filter(
+      (name) => !faults.isRunning(storePath(name)) && !faults.isStopped(storePath(name)),
+    );
+    return { masters, nodes, starting, designs, reports: await this.#inspect(designs) };
   }
 
   #look({ needsStore = false } = {}): Observation {
