@@ -99,8 +99,14 @@ export class Faults {
     return this.#unlessStopping('pause', name, () => this.#members.pause(name, options));
   }
 
-  resume(name: string): Promise<void> {
-    return this.#unlessStopping('resume', name, () => this.#members.resume(name));
+  async resume(name: string): Promise<void> {
+    await this.#unlessStopping('resume', name, () => this.#members.resume(name));
+    for (const path of this.#members.doubted()) await this.revive(path);
+  }
+
+  /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
+  revive(path: string): Promise<void> {
+    return this.#unlessStopping('restart', path, () => this.#members.revive(path));
   }
 
   /** Makes a member slow until `resume`. Replaces an earlier slowness. */

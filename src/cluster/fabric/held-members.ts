@@ -5,7 +5,6 @@
 
 import { isWithin } from '../../runtime/actor/address.ts';
 import type { Faults } from './faults.ts';
-import { wholeCluster } from './member-faults.ts';
 
 export class HeldMembers {
   readonly #faults: Faults;
@@ -14,10 +13,6 @@ export class HeldMembers {
   readonly #paused: string[] = [];
   /** The pauses that have ended, but are within one that has not. */
   readonly #ended = new Set<string>();
-  /** The pauses that are just ending. Other faults can end meanwhile. */
-  readonly #resuming = new Set<string>();
-  /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
-  readonly #doubted = new Set<string>();
 
   constructor(faults: Faults) {
     this.#faults = faults;
@@ -28,7 +23,6 @@ export class HeldMembers {
     this.#killed.push(...former.#killed);
     this.#paused.push(...former.#paused);
     for (const name of former.#ended) this.#ended.add(name);
-    for (const path of former.#doubted) this.#doubted.add(path);
   }
 
   /** Kills a member or part until `endKill`, after `stop`. Throws if it is down already for another reason. */
@@ -73,19 +67,9 @@ export class HeldMembers {
     for (const ended of this.#ended) {
       if (this.#paused.some((held) => this.#covers(held, ended))) continue;
       this.#ended.delete(ended);
-      this.#resuming.add(ended);
-      await this.#faults.resume(ended).finally(() => this.#resuming.delete(ended));
+      await this.#faults.resume(ended);
       await this.#pauseAgain(ended);
     }
-    for (const path of this.#doubted) await this.revive(path);
-  }
-
-  /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
-  async revive(path: string): Promise<void> {
-    const pauses = [...this.#paused, ...this.#ended, ...this.#resuming];
-    if (pauses.some((held) => held === wholeCluster || isWithin(path, held))) return void this.#doubted.add(path);
-    this.#doubted.delete(path);
-    if (await this.#faults.hasEnded(path)) await this.#faults.restart(path);
   }
 
   #isPartlyUp(name: string): boolean {

@@ -73,6 +73,8 @@ export class MemberFaults {
    * when it is resumed, because masters join and leave.
    */
   readonly #paused = new Map<string, readonly MemberTarget[]>();
+  /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
+  readonly #doubted = new Set<string>();
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
 
@@ -88,6 +90,7 @@ export class MemberFaults {
     for (const [name, targets] of former.#paused)
       if (!former.#sources.clients.has(name)) this.#paused.set(name, targets);
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
+    for (const path of former.#doubted) this.#doubted.add(path);
     for (const pause of former.#podPauses) this.#podPauses.add(pause);
   }
 
@@ -267,6 +270,7 @@ export class MemberFaults {
     if (this.#faults.pods.isPod(name)) return this.#killPods(name);
     await this.prepareRestart(name);
     const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
+    for (const path of pathsOfTarget(target)) this.#doubted.delete(path);
     await this.#faults.children.release([name, ...this.#faults.partsOf(name)]);
     if (target.type === 'actors') {
       await this.#killActors(name, target);
@@ -280,6 +284,19 @@ export class MemberFaults {
     await this.#resumePrograms([target]);
     if (!sparesResidents) for (const actor of this.#faults.residentsOf(name)) await this.restart(actor);
     this.#announce('restarted', reportedName);
+  }
+
+  /** Restarts an actor if it has ended by itself. If it is paused, `doubted` returns it instead. */
+  async revive(path: string): Promise<void> {
+    this.#doubted.delete(path);
+    // Its master has been removed.
+    if (!this.#launcher.holds(path)) return;
+    if (this.isPaused(wholeCluster) || !this.#faults.isRunning(path)) this.#doubted.add(path);
+    else if (await this.#faults.hasEnded(path)) await this.restart(path);
+  }
+
+  doubted(): readonly string[] {
+    return [...this.#doubted];
   }
 
   #assertNotRetired(name: string): void {

@@ -381,7 +381,7 @@ export class FaultInjector {
     const heal = await this.#disturbHosts({ disks: disks.map((of) => ({ of, slowerByMs, isFull, failure })) });
     return async (world) => {
       await heal(world);
-      for (const path of stores) await world.held.revive(path);
+      for (const path of stores) await world.faults.revive(path);
     };
   }
 
