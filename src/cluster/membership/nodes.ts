@@ -22,6 +22,7 @@ import {
 } from '../topology/core/node-list.ts';
 import { nodeIndex, nodeName, nodeNumbersOf } from '../topology/names.ts';
 import { areNodesSaved, sharingThreads } from '../topology/nodes.ts';
+import { deletionsAtOnce, NodeTombstones } from './node-tombstones.ts';
 import { registeredNodes, SavedNodes } from './saved-nodes.ts';
 
 export interface NodesSources {
@@ -45,24 +46,23 @@ export interface NodesRestore {
   readonly untilServing: () => Promise<unknown>;
 }
 
-/** Deletions that are sent together share a write to the disk. */
-const deletionsAtOnce = 50;
-
 export class Nodes {
   readonly #sources: NodesSources;
   readonly #numbers: NodeNumbers;
   /** Null if the data end with the process. */
   readonly #saved: SavedNodes | null;
+  readonly #tombstones: NodeTombstones;
   /** The group of each node in the topology, or an empty string. */
   #groupOf = new Map<string, string>();
   /** What is saved. It also has the nodes that are being added or removed. */
   #list: NodeList;
 
   constructor(sources: NodesSources) {
-    const { options, store } = sources;
+    const { options, store, queue } = sources;
     this.#sources = sources;
     this.#numbers = nodeNumbersOf(options);
     this.#saved = areNodesSaved(options) ? new SavedNodes(store, options.machine) : null;
+    this.#tombstones = new NodeTombstones(store, queue);
     const { first } = this.#numbers;
     const nodes = Array.from({ length: options.nodes }, (_, index) => ({ index: first + index }));
     this.#list = { count: options.nodes, nodes, next: first + options.nodes };
@@ -82,6 +82,7 @@ export class Nodes {
   async restore({ count, hasData, timeoutMs, untilServing }: NodesRestore): Promise<NodeList> {
     const { api, options } = this.#sources;
     const saved = hasData ? ((await this.#saved?.read({ timeoutMs })) ?? null) : null;
+    if (hasData) await this.#tombstones.clear(this.#numbers, { timeoutMs });
     if (hasData && saved === null) await untilServing();
     const known = saved ?? (hasData ? registeredNodes(await api.list('nodes'), this.#numbers) : null);
     if (known !== null) this.#list = nodesForStart(known, this.#numbers, { count, groups: options.nodeGroups });
@@ -130,21 +131,23 @@ export class Nodes {
     if (group !== '' && !options.nodeGroups.some(({ name }) => name === group)) {
       throw new ClusterOptionsError(`no node group ${group}`);
     }
+    const { next } = this.#list;
     this.#list = withNewNode(this.#list, this.#numbers, group);
     const { index } = this.#list.nodes.at(-1) as NodeList['nodes'][number];
-    await queue.change('addNode', nodeName(index), () => this.#add(index, group));
+    await queue.change('addNode', nodeName(index), () => this.#add(index, group, index < next));
     return nodeName(index);
   }
 
-  async #add(index: number, group: string): Promise<void> {
+  async #add(index: number, group: string, isNameReused: boolean): Promise<void> {
     const { launcher, designNode, queue } = this.#sources;
     const name = nodeName(index);
-    // The node is saved before it registers, so that a kill leaves no Node object without a node.
-    if (this.#saved !== null) {
-      await this.save().catch((error: unknown) => {
-        this.#list = withoutNode(this.#list, index);
-        throw error;
-      });
+    try {
+      if (isNameReused) await this.#tombstones.remove(name);
+      // The node is saved before it registers, so that a kill leaves no Node object without a node.
+      if (this.#saved !== null) await this.save();
+    } catch (error) {
+      this.#list = withoutNode(this.#list, index);
+      throw error;
     }
     await queue.step('addNode', [name], () => {
       this.#groupOf.set(name, group);
@@ -172,6 +175,7 @@ export class Nodes {
       if (target.type === 'threads') await launcher.remove(target.threads.map((thread) => thread.name));
       else await launcher.removeActors(target.thread.name, target.paths);
     });
+    await this.#tombstones.add(name);
     // The Node object goes first, for the same reason.
     await this.#deleteObject(name);
     this.#list = withoutNode(this.#list, nodeIndex(name));

@@ -21,7 +21,7 @@ import type { SessionInput, SessionInputOutcome, SessionSize } from './session.t
 
 /** Proves the leadership of a sender. The API server passes the fence on to the store. */
 export interface Fence extends Omit<StoreFence, 'createRevision'> {
-  /** Any number, because programs can set it. */
+  /** Any number, because programs can set it. With 0, the fence holds while the key is absent. */
   readonly createRevision: number;
 }
 

@@ -7,6 +7,12 @@ import type { WallMs } from '../../base/brand.ts';
 import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type { KubeletSessionItem, SessionInput, SessionInputOutcome, SessionRequest, SessionSize } from './session.ts';
 
+/**
+ * The store has this prefix and a node's name as a key once the node was removed. A kubelet registers only while that
+ * key is absent, so a request that outlives its node creates no Node object.
+ */
+export const removedNodesPrefix = '/threemaster/removed-nodes/';
+
 export interface KubeletLogsRequest {
   readonly namespace: string;
   readonly pod: string;

@@ -254,9 +254,10 @@ export class Requests {
   }
 }
 
-/** The fences of users' own locks and elections always count. */
+/** The fences of users' own locks and elections always count, and so do those that require an absent key. */
 function withEffectiveFence({ settings }: RequestEnvironment, api: ResourceRequest): ResourceRequest {
-  return settings.ignoresLeaderFences === true && isSystemComponent(api) ? { ...api, fence: null } : api;
+  const isOfLeader = isSystemComponent(api) && api.fence?.createRevision !== 0;
+  return settings.ignoresLeaderFences === true && isOfLeader ? { ...api, fence: null } : api;
 }
 
 function* handlePath(

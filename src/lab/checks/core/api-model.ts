@@ -166,7 +166,7 @@ export class ApiModel {
       return `${shown}, ${revision < oldest ? `which was outdated at revision ${oldest}` : 'which the log does not have'}`;
     const { fence } = request;
     const isFenced = fence !== null && request.verb !== 'patch' && revision > oldest;
-    if (isFenced && log.at(fence.key, revision - 1)?.createRevision !== fence.createRevision)
+    if (isFenced && (log.at(fence.key, revision - 1)?.createRevision ?? 0) !== fence.createRevision)
       return `${shown}, although its writer had lost ${fence.key}`;
     return this.#contentProblem(request, object, stored);
   }

@@ -14,6 +14,7 @@ import type { ApiOutcome, ApiServerClient } from '../../../kubernetes/client/api
 import { writeLease } from '../../../kubernetes/client/lease-write.ts';
 import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { ContainerImage, Node, NodeStatus } from '../../../kubernetes/kinds/node/strategy.ts';
+import { removedNodesPrefix } from '../../../kubernetes/protocol/kubelet.ts';
 import { type RuntimeRef, runtimeCallTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import { ask, type Flow, sleep } from '../../../runtime/actor/flow.ts';
 import type { KubeletLimits } from '../limits.ts';
@@ -90,10 +91,12 @@ function leaseOf({ description, limits, wallMs, node }: NodeSituation): Lease {
 /** Registers the node; repeats that until an API server has done it. */
 export function* registerNode(situation: NodeSituation): Flow<void> {
   const { api, description, limits } = situation;
+  const fence = { key: removedNodesPrefix + description.name, createRevision: 0 };
   for (;;) {
     const { images } = situation;
     const body = nodeObjectOf(description, situation.runtime(), situation.wallMs(), images ?? []);
-    const created = yield* api.call({ verb: 'create', resource: nodes, body }, { silenceMs: silenceMsOf(limits) });
+    const subject = { verb: 'create', resource: nodes, body, fence } as const;
+    const created = yield* api.call(subject, { silenceMs: silenceMsOf(limits) });
     if (created.type === 'done') {
       situation.node = created.object as Node;
       return;

@@ -197,7 +197,7 @@ function reasonNotCommitted(write: Write, added: readonly string[], results: rea
   const current = found.shift() ?? null;
   if (write.fence !== null) {
     const holder = found.shift() ?? null;
-    if (holder?.createRevision !== write.fence.createRevision) throw fenceError(write.fence);
+    if ((holder?.createRevision ?? 0) !== write.fence.createRevision) throw fenceError(write.fence);
   }
   const owned = current === null ? null : { ...current, value: ownBytes(current.value) };
   if ((current?.modRevision ?? 0) !== (write.previous?.revision ?? 0)) return { type: 'stale', current: owned };

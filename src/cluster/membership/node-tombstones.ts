@@ -1,0 +1,63 @@
+/**
+ * Marks removed nodes in the store. A kubelet's registration can still be on its way when its node is removed, for
+ * example in a paused master, and the store refuses it if the node has a tombstone.
+ */
+import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
+import { serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
+import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
+import { removedNodesPrefix } from '../../kubernetes/protocol/kubelet.ts';
+import type { StoreClient, StoreRequestOptions } from '../../store/client/store-client.ts';
+import { StoreRequestError } from '../../store/client/store-request-error.ts';
+import { prefixRange } from '../../store/mvcc/key-range.ts';
+import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
+import { retry } from '../../waiting/retry.ts';
+import type { NodeNumbers } from '../topology/core/node-list.ts';
+import { nodeIndex } from '../topology/names.ts';
+
+/** A write that has no reply by then is sent to another replica. */
+const attemptTimeoutMs = 2_000;
+const retryMs = 100;
+/** Deletions that are sent together share a write to the disk. */
+export const deletionsAtOnce = 50;
+
+export class NodeTombstones {
+  readonly #store: StoreClient;
+  readonly #clock: WaitClock;
+
+  constructor(store: StoreClient, clock: WaitClock) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** Rejects with StatusError, like the deletion of the Node object that follows it. */
+  async add(name: string): Promise<void> {
+    const put = (remainingMs: number): Promise<unknown> =>
+      this.#store.put(removedNodesPrefix + name, '', { timeoutMs: Math.min(remainingMs, attemptTimeoutMs) });
+    const isRetryable = (error: unknown): boolean => error instanceof StoreRequestError && error.code !== 'noSpace';
+    try {
+      await retry(new Deadline(this.#clock, requestTimeoutMs), put, { isRetryable, minMs: retryMs });
+    } catch (error) {
+      if (!(error instanceof StoreRequestError)) throw error;
+      // A full store still deletes, and refuses the registration, too.
+      if (error.code === 'noSpace') return;
+      const why = `${name} has been stopped, but still has its Node object. ${majorityAdvice}, and remove it again`;
+      throw serviceUnavailable(timedOutText(requestTimeoutMs, 'the store to record the removal of a node', why));
+    }
+  }
+
+  /** Lets a node with this name register again. */
+  async remove(name: string): Promise<void> {
+    await this.#store.delete(removedNodesPrefix + name);
+  }
+
+  /** Removes the tombstones of a machine when it starts, because no request of its last run is left. */
+  async clear({ first, end }: NodeNumbers, options: StoreRequestOptions): Promise<void> {
+    const { keyValues } = await this.#store.range(prefixRange(removedNodesPrefix), options);
+    const own = keyValues.filter(({ key }) => {
+      const index = nodeIndex(key.slice(removedNodesPrefix.length));
+      return index >= first && index < end;
+    });
+    while (own.length > 0)
+      await Promise.all(own.splice(0, deletionsAtOnce).map(({ key }) => this.#store.delete(key, options)));
+  }
+}
