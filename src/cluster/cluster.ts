@@ -577,10 +577,10 @@ export class Cluster implements AsyncDisposable {
     actor: string | URL | Pick<ActorDefinition, 'module'>,
     options: SpawnOptions = {},
   ): Promise<object> {
-    this.#running.queue.assertOpen('spawn');
     refuseInActorFile();
     const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
-    await this.#running.spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client));
+    const { queue, spawnedActors } = this.#running;
+    await queue.run('spawn', () => spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client)));
     return new SpawnedActor(this.#running, this.#client, name);
   }
 

@@ -1,4 +1,4 @@
-/** The scenarios of `npm run sim`. In all but `replicas`, a seed draws a trial of the lab. */
+/** The scenarios of `npm run sim`. In all but `replicas` and `lifecycle`, a seed draws a trial of the lab. */
 
 import { must } from '../../../src/base/assert.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -14,6 +14,7 @@ import { runTrial } from '../../../src/lab/engine/run-trial.ts';
 import type { FaultChoice } from '../../../src/lab/fuzz/core/draw-faults.ts';
 import { drawChoice, drawLasting, drawSteps, faultChoices } from '../../../src/lab/fuzz/core/draw-faults.ts';
 import { bareCluster, paced } from '../../../src/lab/stress/catalog.ts';
+import { lifecycleMarks, runLifecycle } from './lifecycle/run.ts';
 import { ClusterMarks } from './marks.ts';
 import { replicaMarks, runReplicas } from './replicas/run.ts';
 import type { Scenario, ScenarioResult, Trace } from './scenario.ts';
@@ -132,11 +133,23 @@ const replicasScenario: Scenario = {
   run: async (seed, trace) => runReplicas(seed, trace),
 };
 
+const lifecycleScenario: Scenario = {
+  name: 'lifecycle',
+  searchSeeds: 60,
+  expectedMarks: lifecycleMarks,
+  run: runLifecycle,
+};
+
 export const scenarios: ReadonlyMap<string, Scenario> = new Map(
-  [replicasScenario, storeScenario, clusterScenario, workloadsScenario, mastersScenario, actorsScenario].map((one) => [
-    one.name,
-    one,
-  ]),
+  [
+    replicasScenario,
+    storeScenario,
+    clusterScenario,
+    workloadsScenario,
+    mastersScenario,
+    actorsScenario,
+    lifecycleScenario,
+  ].map((one) => [one.name, one]),
 );
 
 function trialScenario(design: Design): TrialScenario {
