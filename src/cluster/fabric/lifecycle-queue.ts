@@ -56,16 +56,18 @@ export class LifecycleQueue implements WaitClock {
   /** Runs `work` at once. If it fails after `close`, the stop is the cause, so the refusal replaces its error. */
   async run<Result>(refusal: Refusal, work: () => Promise<Result>): Promise<Result> {
     this.assertOpen(refusal);
-    const running = work();
-    this.#calls.add(running);
     try {
-      return await running;
+      return await this.track(work());
     } catch (error) {
       this.assertOpen(refusal);
       throw error;
-    } finally {
-      this.#calls.delete(running);
     }
+  }
+
+  /** Lets `ended` wait for a call that a stopped cluster answers, too. */
+  track<Result>(call: Promise<Result>): Promise<Result> {
+    this.#calls.add(call);
+    return call.finally(() => this.#calls.delete(call));
   }
 
   monotonicMs(): number {

@@ -147,7 +147,10 @@ export const rows: Readonly<Record<string, Row>> = {
     fails('RecoveryError', 0, /nothing to recover/),
   )(({ cluster }) => cluster.recover(), { paused: fails('RecoveryError', 0, /Start or resume them/), ...alone }),
   'Cluster.addNode': local(({ cluster }) => cluster.addNode(), alone),
-  'Cluster.removeNode': api(30_000)(({ cluster }) => cluster.removeNode('node-0'), alone),
+  'Cluster.removeNode': row(fails('StatusError', 30_000, waitingFor('the store to record the removal')), apiStopped)(
+    ({ cluster }) => cluster.removeNode('node-0'),
+    alone,
+  ),
 
   'Cluster.kill': anyTime(({ cluster, member }) => cluster.kill(member.name), { inTurn: true }),
   'Cluster.restart': local(({ cluster, member }) => cluster.restart(member.name), { inTurn: true }),
