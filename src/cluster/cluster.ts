@@ -580,7 +580,9 @@ export class Cluster implements AsyncDisposable {
     refuseInActorFile();
     const module = typeof actor === 'object' && 'module' in actor ? actor : String(actor);
     const { queue, spawnedActors } = this.#running;
-    await queue.run('spawn', () => spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client)));
+    await queue.run('spawn', () =>
+      spawnedActors.spawn(name, module, options, messengerOf(this.#running, this.#client)),
+    );
     return new SpawnedActor(this.#running, this.#client, name);
   }
 
@@ -678,8 +680,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Stops everything that the cluster has started: client-facing servers first, the store last. If no actor terminates
-   * for a second, or if some are still running after three seconds, the remaining ones are killed. Observables
-   * complete. A second call waits for the first one.
+   * for a second, or if some are still running after three seconds, the remaining ones are killed. Pending
+   * life-cycle calls end, and Observables complete. A second call waits for the first one.
    * @example await cluster.stop();
    */
   stop(): Promise<void> {

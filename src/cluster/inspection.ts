@@ -173,7 +173,8 @@ export function inspectCluster<Cluster>(
     sockets: () => client.sockets(),
     isClientPaused: () => client.isPaused,
     fork: async (inspector) => wrap(await forkCluster(running, {}, inspector)),
-    announceShutdown: () => running.graceful.announce([...launcher.topology.threads.values()]),
+    // This fails only if a stop cuts the delay short.
+    announceShutdown: () => running.graceful.announce([...launcher.topology.threads.values()]).catch(() => {}),
     stopServing: () => launcher.killActors(balancerPath, [balancerPath]),
     restartApiServers: (serving) => running.services('a port').restartApiServers(running, serving),
     abort: () => fabric.close(),

@@ -41,3 +41,9 @@ test('founding and joining learners stay known as such after they serve', async 
   for (const isLearner of [true, false]) await roster.set(await roster.add({ isLearner }), 'member');
   expect(roster.members().filter((name) => roster.beganAsLearner(name))).toEqual(['master-2', 'master-3']);
 });
+
+test('writes that overlap keep the changes of each other', async () => {
+  const roster = new MemberList(firstMemberList(1), async () => {});
+  await Promise.all([roster.add(), roster.setVersion('master-0', '1.35')]);
+  expect(roster.record.masters).toMatchObject([{ emulatedVersion: '1.35' }, { name: 'master-1' }]);
+});

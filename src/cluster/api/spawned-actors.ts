@@ -140,16 +140,15 @@ export class SpawnedActors {
     return this.#remove(name);
   }
 
-  /** Prepares an explicit restart, also of an actor that has ended. Returns true if that has started it. */
-  async revive(name: string): Promise<boolean> {
+  /** Restarts an actor, also one that has ended. `restart` does so for one that still has its place on a thread. */
+  async restart(name: string, restart: () => Promise<void>): Promise<void> {
     const { fabric, launcher } = this.#parts;
     const removal = this.#removals.get(name);
     if (removal !== undefined) await fabric.drive(removal);
     const stopped = this.#stopped.get(name);
     launcher.retired.delete(name);
     this.#recentCrashes.delete(name);
-    if (stopped !== undefined) await this.#add(name, stopped);
-    return stopped !== undefined;
+    await (stopped === undefined ? restart() : this.#add(name, stopped));
   }
 
   take(thread: string, event: ThreadEvent): void {

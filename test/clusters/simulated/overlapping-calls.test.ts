@@ -1,7 +1,9 @@
 /** Life-cycle calls that overlap: a few seeds of the scenario `lifecycle`, and each sentence of the rule. */
+
 import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { echoActor } from '../scenarios/lifecycle/history.ts';
 import { runLifecycle } from '../scenarios/lifecycle/run.ts';
 
 const bare = { masters: 3, nodes: 0, controllers: [], scheduler: false } as const;
@@ -39,6 +41,13 @@ test.each([
   expect(new Set(parts.map((part) => part.state))).toEqual(new Set([state]));
 });
 
+test('the calls of a spawned actor take effect in their order, too', async () => {
+  await using cluster = await start();
+  const echo = await cluster.spawn('echo', echoActor, { args: { first: 'hello' } });
+  await Promise.all([echo.restart(), echo.kill()]);
+  await expect(echo.ask('heard', null, { timeoutMs: 100 })).rejects.toMatchObject({ name: 'AskFailedError' });
+});
+
 test('a restart does not wait for the change that needs its master', async () => {
   await using cluster = await start();
   for (const name of ['master-1', 'master-2']) await cluster.kill(name);
@@ -57,10 +66,7 @@ test('a change does not keep a recovery waiting for the majority that it has los
 
 test('a recovery leaves the actors on the old masters running', async () => {
   await using cluster = await start();
-  const echo = await cluster.spawn('echo', 'test/clusters/threads/echo-actor.ts', {
-    member: 'master-0',
-    args: { first: 'before' },
-  });
+  const echo = await cluster.spawn('echo', echoActor, { member: 'master-0', args: { first: 'before' } });
   echo.tell('say', 'kept');
   for (const name of ['master-1', 'master-2']) await cluster.kill(name);
   await cluster.recover();

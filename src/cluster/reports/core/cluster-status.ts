@@ -87,7 +87,7 @@ export interface ClusterStatus {
   readonly term: number;
   readonly commitIndex: number;
   readonly revision: number;
-  /** The masters and nodes of this machine. */
+  /** The masters and nodes of this machine. A joining or leaving master is listed only while its replica is stopped. */
   readonly masters: readonly MemberStatus[];
   readonly nodes: readonly MemberStatus[];
   /** True if a node of this machine simulates the pods that have no RuntimeClass. */

@@ -4,7 +4,7 @@ import type { Trace } from '../scenario.ts';
 import { Tally } from '../tally.ts';
 import { type Call, callText } from './calls.ts';
 
-const echoActor = 'test/clusters/threads/echo-actor.ts';
+export const echoActor = 'test/clusters/threads/echo-actor.ts';
 const refusals = /^(ClusterOptions|Membership|Recovery|FaultPlan|Status|StoreRequest|WaitTimeout|AskFailed)Error$/;
 /** The messages of InvariantError and ThreadEndedError, which the report of a plan has without their types. */
 const internalMessages = /no thread |thread \S+ has ended/;
