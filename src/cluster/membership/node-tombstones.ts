@@ -2,6 +2,7 @@
  * Marks removed nodes in the store. A kubelet's registration can still be on its way when its node is removed, for
  * example in a paused master, and the store refuses it if the node has a tombstone.
  */
+import { backoffMs } from '../../base/backoff.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
 import { serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { requestTimeoutMs } from '../../kubernetes/client/attempts.ts';
@@ -14,8 +15,8 @@ import { retry } from '../../waiting/retry.ts';
 import type { NodeNumbers } from '../topology/core/node-list.ts';
 import { nodeIndex } from '../topology/names.ts';
 
-/** A write that has no reply by then is sent to another replica. */
-const attemptTimeoutMs = 2_000;
+/** A write without a reply is sent again, with a longer limit, because the replica may be paused or its disk slow. */
+const firstTimeoutMs = 1_000;
 const retryMs = 100;
 /** Deletions that are sent together share a write to the disk. */
 export const deletionsAtOnce = 50;
@@ -31,8 +32,12 @@ export class NodeTombstones {
 
   /** Rejects with StatusError, like the deletion of the Node object that follows it. */
   async add(name: string): Promise<void> {
-    const put = (remainingMs: number): Promise<unknown> =>
-      this.#store.put(removedNodesPrefix + name, '', { timeoutMs: Math.min(remainingMs, attemptTimeoutMs) });
+    let attempts = 0;
+    const put = (remainingMs: number): Promise<unknown> => {
+      const timeoutMs = backoffMs(attempts, firstTimeoutMs, remainingMs, 4);
+      attempts += 1;
+      return this.#store.put(removedNodesPrefix + name, '', { timeoutMs });
+    };
     const isRetryable = (error: unknown): boolean => error instanceof StoreRequestError && error.code !== 'noSpace';
     try {
       await retry(new Deadline(this.#clock, requestTimeoutMs), put, { isRetryable, minMs: retryMs });
