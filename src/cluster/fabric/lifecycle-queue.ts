@@ -4,7 +4,7 @@
  * - A step starts, ends, pauses or resumes the actors of some members. The steps of a member run one at a time, in the
  *   order of their calls. A step waits only for threads, and never for the cluster to serve.
  * - A change adds or removes a member. It consists of steps, and of waits that have a deadline. The changes of the
- *   masters run one at a time, and so do those of each node. A fault is a step, so it can hit between those of a change.
+ *   masters run one at a time, and so do those of each node. A fault is a step, so it can hit in a change's waits.
  * - `close` refuses all later steps and changes, and interrupts the waits.
  */
 import type { Fabric, ScheduledTask } from '../../runtime/fabric/fabric.ts';

@@ -83,7 +83,7 @@ export async function runLifecycle(
   }
   const stopMs = cluster.nowMs();
   const stopped = cluster.stop();
-  for (let step = 0; stopsEarly && step < 3; step += 1) void next();
+  if (stopsEarly) for (let step = 0; step < 3; step += 1) void next();
   await stopped;
   const tookMs = Math.round(cluster.nowMs() - stopMs);
   if (tookMs > pace.stopMsMax) history.violations.add(`the stop takes ${tookMs} ms`);
