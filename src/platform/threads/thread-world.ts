@@ -342,7 +342,7 @@ export class ThreadWorld implements HostWorld {
     const state = this.#state;
     if (state === undefined || this.#slowProcessors.length === 0 || trueMs() < this.#runsUntilMs) return;
     for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
-      this.#clock.rests();
+      this.#clock.rests(trueMs() + ms);
       // A change of the state ends the wait early.
       const hasRested = Atomics.wait(state, 0, threadStates.running, ms) === 'timed-out';
       this.#standStill();

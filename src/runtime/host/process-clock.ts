@@ -107,10 +107,10 @@ export class ProcessClock {
     this.#note(column.dueMs, alarmMs);
   }
 
-  /** Notes that this thread does nothing on purpose, or has ended. */
-  rests(): void {
+  /** Notes that this thread does nothing on purpose, or has ended. If the rest has an end, it lags from then on. */
+  rests(untilMs: number | null = null): void {
     this.#note(column.dueMs, null);
-    this.#note(column.workMs, null);
+    this.#note(column.workMs, untilMs);
   }
 
   /** Stops the time of all threads until `goOn`. Call it when you stop the threads yourself. */

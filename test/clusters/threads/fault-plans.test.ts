@@ -58,16 +58,24 @@ test('a plan runs on threads, and the cluster is healthy afterwards', async () =
 });
 
 test('a leader whose threads run only for a part of the time still leads, and requests wait for it', async () => {
-  await using cluster = await Cluster.start({ masters: 3, nodes: 0 });
-  const steps = [{ slow: 'leader', run: '10ms', of: '200ms', for: '4s' }] as const;
+  // A leader stays while its silence is shorter than the election timeout, and a machine can prolong any silence.
+  // The default timeout has no room for that, so a simulation tests it.
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, timing: { electionTimeoutMs: 3_000 } });
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'slow' } });
+  const steps = [{ slow: 'leader', run: '10ms', of: '200ms', for: '2m', until: 'configmap/slow is deleted' }] as const;
   const { name } = await cluster.leader();
+  const { term } = await cluster.status();
   const running = cluster.faults.run({ steps });
   const waitMs = async () => (await cluster.status()).masters.find((master) => master.name === name)?.waitMs;
   // With an etcd, masters have too few timers to show it.
   if (noDisk === null) await expect.poll(waitMs).toBeGreaterThan(20);
+  // The fault outlasts the election timeout.
+  for (const endMs = cluster.nowMs() + 4_000; cluster.nowMs() < endMs; ) await cluster.store.put('key', 'value');
+  await cluster.api.delete('configmap/slow');
   expect((await running).faults).toMatchObject([{ targets: [name], prevented: null }]);
-  expect((await cluster.status()).leader).toBe(name);
   await cluster.ready();
+  // A status has no leader if that replies late. An election would show in the term for good.
+  await expect.poll(() => cluster.status()).toMatchObject({ leader: name, term });
 });
 
 test('a program that is paused for longer than its lease cannot write under its lock', async () => {

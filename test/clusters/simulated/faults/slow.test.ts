@@ -38,6 +38,19 @@ test('a slow leader stays leader, and the status distinguishes it from a dead on
   expect(await longestWriteMs(cluster)).toBeLessThan(50);
 });
 
+test.for([
+  { ofMs: 200, stays: true },
+  { ofMs: 2_000, stays: false },
+])('a leader that runs for 10 of $ofMs ms stays leader: $stays', async ({ ofMs, stays }) => {
+  for (let seed = 1; seed <= 5; seed += 1) {
+    await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed } });
+    const before = await cluster.status();
+    await cluster.faults.run({ steps: [{ slow: 'leader', run: '10ms', of: ofMs, for: '4s' }] });
+    const after = await cluster.status();
+    expect([after.leader === before.leader, after.term === before.term], `seed ${seed}`).toEqual([stays, stays]);
+  }
+});
+
 test('a stress run with a slow leader says which master was slow, and one without does not', async () => {
   const slow = { steps: [{ slow: 'leader', run: '10ms', of: '200ms', for: '3s' }] } as const;
   const run = { ...options, workloads: ['registers'], seconds: 3 } as const;
