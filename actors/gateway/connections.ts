@@ -26,7 +26,7 @@ import { sessionChunkBytesMax, sessionInputTimeoutMs } from '../../src/kubernete
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
-import { http, respond } from './listener-effects.ts';
+import { end, http, respond } from './listener-effects.ts';
 import { PassedUpgrades } from './passed-upgrades.ts';
 import { StreamSockets } from './stream-sockets.ts';
 
@@ -342,7 +342,7 @@ export class Connections {
     connection.isEnding = true;
     const { exchange, wire } = connection;
     const { failure = '' } = wire;
-    return [http(failure === '' ? { type: 'end', exchange } : { type: 'end', exchange, failure })];
+    return [end(exchange, failure === '' ? null : failure)];
   }
 }
 

@@ -14,3 +14,8 @@ export function respond(exchange: number, response: ApiResponse): Effect {
   const { status, bytes: body } = response;
   return http({ type: 'respond', exchange, status, headers: responseHeaders(response), body });
 }
+
+/** Ends a response. With a `failure`, its client sees that it is incomplete. */
+export function end(exchange: number, failure: string | null): Effect {
+  return http(failure === null ? { type: 'end', exchange } : { type: 'end', exchange, failure });
+}

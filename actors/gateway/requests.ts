@@ -16,13 +16,14 @@ import {
   type ApiServerRef,
   apiCallTimeoutMs,
   apiReadTimeoutMs,
+  breakOf,
   type ResourceRequest,
 } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { AskOutcome } from '../../src/runtime/actor/flow.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
-import { http, respond } from './listener-effects.ts';
+import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
@@ -74,7 +75,7 @@ export class Requests {
   endStreams(): readonly Effect[] {
     return [...this.#streams.values()].flatMap((id) => [
       { type: 'unsubscribe', id },
-      ...this.#exchanges.take({ type: 'ended', id, reason: 'completed' }),
+      ...this.#exchanges.take({ type: 'ended', id, reason: 'peerFailed' }),
     ]);
   }
 
@@ -102,9 +103,9 @@ export class Requests {
           { type: 'credit', id: subscribing.id, messages: 1 },
         ];
       },
-      ended: () => {
+      ended: (reason) => {
         this.#streams.delete(exchange);
-        return [hasBegun ? http({ type: 'end', exchange }) : respond(exchange, unanswered(true))];
+        return [hasBegun ? end(exchange, breakOf(request, reason)) : respond(exchange, unanswered(true))];
       },
     });
     this.#streams.set(exchange, subscribing.id);

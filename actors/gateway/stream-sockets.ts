@@ -4,11 +4,11 @@ import { ownBytes } from '../../src/base/bytes.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { StreamUpgrade } from '../../src/kubernetes/http/upgrade.ts';
-import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
+import { type ApiServerRef, type ApiStreamItem, breakOf, type ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import { subscription } from '../../src/runtime/actor/messages.ts';
-import { http, respond } from './listener-effects.ts';
+import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 const streamCredit = 16;
@@ -47,9 +47,9 @@ export class StreamSockets {
         const { status = 500, contentType = '', headers = {} } = head ?? {};
         return [respond(exchange, { status, contentType, headers, bytes: ownBytes(item.bytes), warnings: [] })];
       },
-      ended: () => {
+      ended: (reason) => {
         if (!this.#streams.delete(exchange)) return [];
-        if (head?.status === 200) return [http({ type: 'end', exchange })];
+        if (head?.status === 200) return [end(exchange, breakOf(request, reason))];
         return [respond(exchange, errorResponse(serviceUnavailable('the API server is not running', 1)))];
       },
     });
@@ -83,7 +83,7 @@ export class StreamSockets {
   endAll(): readonly Effect[] {
     return [...this.#streams.values()].flatMap(({ id }) => [
       { type: 'unsubscribe', id },
-      ...this.#exchanges.take({ type: 'ended', id, reason: 'completed' }),
+      ...this.#exchanges.take({ type: 'ended', id, reason: 'peerFailed' }),
     ]);
   }
 }

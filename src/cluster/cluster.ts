@@ -215,7 +215,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Resolves with the log of a container, as `kubectl logs` prints it. Rejects with StatusError if the pod does not
-   * exist, or if the container has not started yet or has no previous instance.
+   * exist, if the container has not started yet or has no previous instance, or if its kubelet does not respond for
+   * 5 s. `timeoutMs` replaces that limit.
    * @example console.log(await cluster.podLog('pod/shop', { tailLines: 20 }));
    */
   async podLog(pod: string, options: PodLogOptions = {}): Promise<string> {

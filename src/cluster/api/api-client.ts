@@ -6,6 +6,7 @@
 
 import {
   catchError,
+  concat,
   defer,
   EMPTY,
   firstValueFrom,
@@ -51,14 +52,16 @@ import {
 } from '../../kubernetes/client/operations.ts';
 import type { Change } from '../../kubernetes/informers/informer.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
-import type {
-  ApiRequest,
-  ApiResponse,
-  ApiServerRef,
-  ApiStreamItem,
-  ResourceRequest,
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type ApiServerRef,
+  type ApiStreamItem,
+  brokenLogText,
+  type ResourceRequest,
 } from '../../kubernetes/protocol/apiserver.ts';
 import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
+import type { StreamEndedError } from '../../runtime/actor/failure.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import { Deadline } from '../../waiting/deadline.ts';
@@ -346,17 +349,24 @@ export class ApiClient {
   }
 
   /**
-   * Opens one typed watch or log at one server and emits the items unchanged. Completes when the stream ends, for any
-   * reason. @internal
+   * Opens one typed watch or log at one server and emits the items unchanged. A watch completes when it ends, for any
+   * reason. A log that is incomplete fails with StatusError ServiceUnavailable. @internal
    */
   open(request: ResourceRequest): Observable<ApiStreamItem> {
     const items$ = defer(() => {
       const to = this.#server();
-      return to === undefined ? EMPTY : this.#bridge.stream(to, { type: 'open', request });
+      if (to !== undefined) return this.#bridge.stream(to, { type: 'open', request });
+      throw serviceUnavailable(noServerText);
     });
-    return this.#fabric.observable(
-      this.#gate.watch(request.resource, items$.pipe(catchError(() => EMPTY)), request.verb === 'watch'),
-    );
+    const end$ = (error?: StatusError | StreamEndedError): Observable<never> => {
+      if (request.verb === 'watch') return EMPTY;
+      // The streams of a bridge complete when it closes.
+      if (this.#bridge.isClosed) throw serviceUnavailable(stoppedText(`the log of pod/${request.name}`));
+      if (error === undefined) return EMPTY;
+      throw error instanceof StatusError ? error : serviceUnavailable(brokenLogText(error.reason));
+    };
+    const whole$ = concat(items$.pipe(catchError(end$)), defer(end$));
+    return this.#fabric.observable(this.#gate.watch(request.resource, whole$, request.verb === 'watch'));
   }
 
   /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */

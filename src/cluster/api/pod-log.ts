@@ -1,11 +1,13 @@
 /** Reads the log of a container, as `kubectl logs` does. */
-import { firstValueFrom, Observable, takeUntil, toArray } from 'rxjs';
+import { EMPTY, endWith, firstValueFrom, Observable, race, startWith, switchMap, toArray } from 'rxjs';
+import { assert } from '../../base/assert.ts';
 import { concatBytes, utf8Text } from '../../base/bytes.ts';
-import { timedOutText } from '../../base/wait-messages.ts';
+import { stoppedText, timedOutText } from '../../base/wait-messages.ts';
 import { badRequest, serviceUnavailable } from '../../kubernetes/api/status-errors.ts';
 import { isOutage, requestTimeoutMs, retryDelayMs } from '../../kubernetes/client/attempts.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { ResourceRequest } from '../../kubernetes/protocol/apiserver.ts';
+import { silentKubeletText } from '../../kubernetes/protocol/kubelet.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
@@ -25,6 +27,8 @@ export interface PodLogOptions extends Reference, CallOptions {
 export type LogClock = Pick<Fabric, 'after' | 'drive' | 'monotonicMs' | 'sleep'>;
 
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
+/** How long a kubelet may be down or silent, unless the caller says how long it can wait. That covers a restart. */
+const kubeletPatienceMs = 5_000;
 
 /** Rejects with StatusError, for example if the container has not started yet. */
 export async function readPodLog(
@@ -44,25 +48,43 @@ export async function readPodLog(
   const tail = tailLines === undefined ? {} : { tailLines: String(tailLines) };
   const parameters = { container, previous: String(previous), ...tail };
   const request = buildRequest('get', info, { namespace }, { name, subresource: 'log', parameters });
-  const policy = { isRetryable: isOutage, minMs: retryDelayMs, maxMs: 1_000 };
-  return clock.drive(retry(deadline, () => readOnce(api, clock, request, deadline), policy));
+  const patience = new Deadline(clock, options.timeoutMs ?? kubeletPatienceMs);
+  const isFinal = ({ message }: Error): boolean =>
+    message === stoppedText(`the log of pod/${name}`) || (patience.hasPassed && message.endsWith(silentKubeletText));
+  const isRetryable = (error: unknown): boolean => isOutage(error) && !isFinal(error as Error);
+  const attempt = () => readOnce(api, clock, request, deadline, patience.timeoutMs);
+  return clock.drive(retry(deadline, attempt, { isRetryable, minMs: retryDelayMs, maxMs: 1_000 }));
 }
 
 function mainContainerOf({ metadata, spec }: Pod): string {
   return metadata.annotations?.[defaultContainer] ?? spec.containers[0]?.name ?? '';
 }
 
+/** Rejects at the deadline, or if the API server has responded and nothing follows for `silenceMs`. */
 async function readOnce(
   api: ApiClient,
   clock: LogClock,
   request: ResourceRequest,
   deadline: Deadline,
+  silenceMs: number,
 ): Promise<string> {
-  const expiry$ = new Observable((subscriber) => clock.after(deadline.remainingMs, () => subscriber.next(null)));
-  const items = await firstValueFrom(api.open(request).pipe(takeUntil(expiry$), toArray()));
+  const log = `the log of pod/${request.name}`;
+  const expiry$ = (hasBegun: boolean) =>
+    new Observable<never>((subscriber) => {
+      const isSilence = hasBegun && silenceMs < deadline.remainingMs;
+      const limitMs = isSilence ? silenceMs : deadline.timeoutMs;
+      const text = hasBegun
+        ? timedOutText(limitMs, log, silentKubeletText)
+        : timedOutText(limitMs, `an API server to send ${log}`);
+      return clock.after(isSilence ? silenceMs : deadline.remainingMs, () => subscriber.error(serviceUnavailable(text)));
+    });
+  const items$ = api.open(request).pipe(
+    endWith(null),
+    switchMap((item) => (item === null ? EMPTY : expiry$(true).pipe(startWith(item)))),
+  );
+  const items = await firstValueFrom(race(items$, expiry$(false)).pipe(toArray()));
   const [head] = items;
-  if (head?.type !== 'head' || deadline.hasPassed)
-    throw serviceUnavailable(timedOutText(deadline.timeoutMs, `an API server to send the log of pod/${request.name}`));
+  assert(head?.type === 'head', 'a complete response has a head', { name: request.name });
   const bytes = concatBytes(items.flatMap((item) => (item.type === 'chunk' ? [item.bytes] : [])));
   if (head.status >= 400) objectIn({ ...head, warnings: [], bytes });
   return utf8Text(bytes);

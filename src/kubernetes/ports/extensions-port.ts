@@ -67,7 +67,8 @@ export type ExtensionFailure = {
 export type ExtensionStreamEvent =
   | (Omit<ExtensionResponse, 'type' | 'bytes'> & { readonly type: 'begun' })
   | { readonly type: 'piece'; readonly id: number; readonly bytes: Uint8Array }
-  | { readonly type: 'ended'; readonly id: number }
+  /** `isBroken`: the connection ended before the response did. */
+  | { readonly type: 'ended'; readonly id: number; readonly isBroken?: boolean }
   | (Omit<ExtensionFailure, 'type'> & { readonly type: 'unreached' });
 
 export type ExtensionEvent = ExtensionResponse | ExtensionFailure | ExtensionStreamEvent;

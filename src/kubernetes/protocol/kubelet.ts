@@ -13,6 +13,8 @@ import type { KubeletSessionItem, SessionInput, SessionInputOutcome, SessionRequ
  */
 export const removedNodesPrefix = '/threemaster/removed-nodes/';
 
+export const silentKubeletText = 'the kubelet of the pod does not respond';
+
 export interface KubeletLogsRequest {
   readonly namespace: string;
   readonly pod: string;

@@ -165,6 +165,19 @@ describe('logs', () => {
     expect(messages.map(utf8Text).join('')).toBe(`1970-01-01T00:00:00.000000000Z ${part}${part}\n`);
   });
 
+  test.for([
+    [1, 'gap'],
+    [2, 'completed'],
+  ] as const)('a reader that has %i of 2 messages when its container is removed ends with %s', ([credit, reason]) => {
+    const ring = new LogRing();
+    for (const letter of 'ab') ring.write({ atMs: at(0), text: letter.repeat(40_000) });
+    const views = new Map([['a', { ring, isRunning: true }]]);
+    const readers = new LogReaders((id) => views.get(id));
+    readers.open(1, 'a', { follow: true, tailLines: null, sinceMs: null, timestamps: false, limitBytes: null }, credit);
+    views.clear();
+    expect(readers.changed('a')).toEqual([{ type: 'end', stream: 1, reason }]);
+  });
+
   test('the oldest lines are dropped, and a slow reader continues with the lines that are left', () => {
     const ring = filled(logLinesMax + 10);
     const { bytes } = ring.read(0, false, 80);

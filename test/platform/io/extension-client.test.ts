@@ -111,6 +111,18 @@ test('a stream is read only on demand', async () => {
   expect(await client.next()).toMatchObject({ type: 'failed', id: 2 });
 });
 
+test.for([true, false])('the end of a stream says whether it broke off: %s', async (isBroken) => {
+  const port = await serve((_request, response) => {
+    response.write('a', () => (isBroken ? response.destroy() : response.end()));
+  });
+  const client = new Client();
+  client.ask(port, { isStreamed: true });
+  client.port.handle({ type: 'allow', id: 1, pieces: 10 });
+  let event = await client.next();
+  while (event.type === 'begun' || event.type === 'piece') event = await client.next();
+  expect(event).toEqual({ type: 'ended', id: 1, ...(isBroken && { isBroken }) });
+});
+
 test.each([
   ['is not trusted', {}, 'tls: failed to verify certificate: x509: certificate signed by unknown authority'],
   ['is slow', { authorities: identity.cert, timeoutMs: 50 }, 'context deadline exceeded'],

@@ -28,6 +28,8 @@ function serve(api: ApiClient, request: IncomingMessage, response: ServerRespons
     head: (status, headers) => response.writeHead(status, headers as OutgoingHttpHeaders).flushHeaders(),
     write: (bytes) => response.write(bytes),
     end: () => response.end(),
+    // The other end of the pair would not notice `destroy`.
+    fail: () => request.socket.end(),
   };
   const subscription = exchange(api, { ...query, body: request }, reply);
   response.on('close', () => subscription.unsubscribe());

@@ -65,6 +65,7 @@ function responseTo(handler: Undici7Handler | Undici8Handler, leave: () => void)
     head: (status, headers) => handler.onHeaders(status, rawHeaders(headers), () => {}, ''),
     write: (bytes) => handler.onData(bytes),
     end: () => handler.onComplete([]),
+    fail: (error) => handler.onError(error),
   };
 }
 
@@ -88,6 +89,7 @@ function responseTo8(handler: Undici8Handler, leave: () => void): ResponseSink {
     },
     write: (bytes) => handler.onResponseData(controller, bytes),
     end: () => handler.onResponseEnd(controller, {}),
+    fail: (error) => handler.onResponseError(controller, error),
   };
 }
 

@@ -1,6 +1,6 @@
 /** One HTTP request to a cluster and its response, without a socket. The request is translated as in a gateway. */
 
-import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap } from 'rxjs';
+import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap, throwError } from 'rxjs';
 import { concatBytes } from '../../../base/bytes.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';
@@ -21,6 +21,8 @@ export interface ResponseSink {
   readonly head: (status: number, headers: HttpHeaders) => void;
   readonly write: (bytes: Uint8Array) => void;
   readonly end: () => void;
+  /** Replaces the end if the body is incomplete. */
+  readonly fail: (error: Error) => void;
 }
 
 const certificate = { user: 'kubernetes-admin', groups: ['system:masters'] };
@@ -33,6 +35,7 @@ export function exchange(api: ApiClient, request: Query, response: ResponseSink)
       next: (item) =>
         item.type === 'head' ? response.head(item.status, responseHeaders(item)) : response.write(item.bytes),
       complete: response.end,
+      error: response.fail,
     });
 }
 
@@ -47,17 +50,15 @@ function responseTo(api: ApiClient, translation: Translation): Observable<ApiStr
   let hasBegun = false;
   // Without an API server that responds, the client gets the status that a load balancer would send.
   const unanswered = (error: unknown) =>
-    hasBegun
-      ? EMPTY
-      : itemsOf(errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1)));
+    itemsOf(errorResponse(error instanceof StatusError ? error : serviceUnavailable(String(error), 1)));
   const items$ =
     translation.type === 'open'
       ? api.open(translation.request)
       : from(api.send(translation.request)).pipe(concatMap(itemsOf));
-  const end$ = defer(() => unanswered('no API server is running'));
+  const end$ = defer(() => (hasBegun ? EMPTY : unanswered('no API server is running')));
   return concat(items$, end$).pipe(
     tap(() => (hasBegun = true)),
-    catchError(unanswered),
+    catchError((error) => (hasBegun ? throwError(() => error) : unanswered(error))),
   );
 }
 

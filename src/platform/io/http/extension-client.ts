@@ -96,8 +96,7 @@ class ExtensionExchange {
       if (this.#allowed <= 0) response.pause();
       if (!this.#isOver) this.#emit({ type: 'piece', id, bytes: new Uint8Array(chunk) });
     });
-    // The reader of a stream detects an incomplete one by its content.
-    response.on('error', () => this.#complete({ type: 'ended', id }));
+    response.on('error', () => this.#complete({ type: 'ended', id, isBroken: true }));
     response.on('end', () => this.#complete({ type: 'ended', id }));
     if (this.#allowed <= 0) response.pause();
     this.#emit({ type: 'begun', ...head });
@@ -105,7 +104,7 @@ class ExtensionExchange {
 
   #fail(message: string): void {
     const { id, isStreamed } = this.#command;
-    if (this.#response !== undefined) return this.#complete({ type: 'ended', id });
+    if (this.#response !== undefined) return this.#complete({ type: 'ended', id, isBroken: true });
     return this.#complete({ type: isStreamed ? 'unreached' : 'failed', id, message });
   }
 

@@ -78,10 +78,7 @@ class HttpsListener {
       case 'write':
         return this.#write(command.exchange, command.bytes);
       case 'end':
-        this.#upgrades.get(command.exchange)?.end();
-        this.#forwards.get(command.exchange)?.port.conclude(command.failure ?? '');
-        this.#exchanges.get(command.exchange)?.end();
-        return;
+        return this.#end(command);
       case 'switch':
         if (command.to === 'port') this.#forwards.get(command.exchange)?.forward(command);
         else {
@@ -299,6 +296,15 @@ class HttpsListener {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.destroyed || response.writableEnded) return;
     response.write(bytes, () => this.#emit({ type: 'written', exchange }));
+  }
+
+  #end({ exchange, failure }: Command<'end'>): void {
+    this.#upgrades.get(exchange)?.end(failure !== undefined);
+    this.#forwards.get(exchange)?.port.conclude(failure ?? '');
+    const response = this.#exchanges.get(exchange);
+    if (failure === undefined) response?.end();
+    // What was written still reaches the client. Without an error, HTTP/2 would reset the stream with NO_ERROR.
+    else response?.write(emptyBytes, () => response.destroy(new Error(failure)));
   }
 }
 

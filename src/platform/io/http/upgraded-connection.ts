@@ -90,10 +90,10 @@ export class UpgradedConnection {
     else this.#webSocket.send(bytes, { binary: !this.#isText }, written);
   }
 
-  end(): void {
+  end(hasFailed = false): void {
     if (this.#webSocket === null) this.#endSocket();
     else {
-      this.#webSocket.close(1000);
+      this.#webSocket.close(hasFailed ? 1011 : 1000);
       this.#destroyLater();
     }
   }

@@ -94,6 +94,10 @@ export class ExtensionStreams {
       case 'piece':
         return this.#piece(id, stream, event.bytes);
       case 'ended': {
+        if (event.isBroken === true && !stream.isWatch) {
+          this.#streams.delete(id);
+          return [{ type: 'end', stream: id, reason: 'peerFailed' }];
+        }
         // The rest is an incomplete line, or a Status, which has no line break.
         const rest = stream.cache === null && stream.rest.length > 0;
         return [...(rest ? [emit(id, { type: 'chunk', bytes: stream.rest })] : []), ...this.#end(id, stream)];

@@ -10,7 +10,7 @@ import { utf8Text } from '../../../../base/bytes.ts';
 import { StatusError, type StatusReason } from '../../../../kubernetes/api/status.ts';
 import { serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { KubeletLogsItem } from '../../../../kubernetes/protocol/kubelet.ts';
+import { type KubeletLogsItem, silentKubeletText } from '../../../../kubernetes/protocol/kubelet.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { Exchanges } from '../../../../runtime/actor/exchanges.ts';
 import type { StreamEndReason } from '../../../../runtime/actor/failure.ts';
@@ -85,7 +85,7 @@ export class Relays {
 
   #ended(relay: Relay, reason: StreamEndReason): readonly Effect[] {
     if (reason !== 'completed' && !relay.isHeadSent) {
-      return this.#refuse(relay, serviceUnavailable('the kubelet of the pod does not respond', 1));
+      return this.#refuse(relay, serviceUnavailable(silentKubeletText, 1));
     }
     const effects = this.#head(relay);
     this.#forget(relay, 200);

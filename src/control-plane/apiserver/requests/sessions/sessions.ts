@@ -7,6 +7,7 @@
 import { StatusError, type StatusReason } from '../../../../kubernetes/api/status.ts';
 import { badRequest, serviceUnavailable } from '../../../../kubernetes/api/status-errors.ts';
 import type { ApiResponse, ApiSessionItem, ApiSessionRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import { silentKubeletText } from '../../../../kubernetes/protocol/kubelet.ts';
 import type {
   KubeletSessionItem,
   SessionInput,
@@ -129,7 +130,7 @@ export class Sessions {
       ended: (reason) =>
         isAccepted
           ? [{ type: 'end', stream, reason }]
-          : refuse(stream, statusResponse(serviceUnavailable('the kubelet of the pod does not respond', 1).status)),
+          : refuse(stream, statusResponse(serviceUnavailable(silentKubeletText, 1).status)),
     };
   }
 }
