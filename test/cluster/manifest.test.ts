@@ -92,7 +92,7 @@ test('typed lists are expanded, and their items can omit the kind', () => {
   };
   expect(parseManifest(JSON.stringify(list))).toEqual([first, second]);
   expect(parseManifest(JSON.stringify({ ...list, items: [] }))).toEqual([]);
-  expect(parseManifest(JSON.stringify(list), ['Secret'])).toEqual([]);
+  expect(parseManifest(JSON.stringify(list), { kinds: ['Secret'] })).toEqual([]);
   const own = { apiVersion: 'example.com/v1', kind: 'Menu', metadata: { name: 'a' }, items: ['soup'] };
   expect(parseManifest(JSON.stringify(own))).toEqual([own]);
 });

@@ -68,7 +68,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { type RetryPolicy, retry } from '../../waiting/retry.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Environment } from '../options/environment.ts';
-import { describeObject, type Manifest } from '../options/manifest.ts';
+import { type Duplicates, describeObject, type Manifest } from '../options/manifest.ts';
 import { objectsToApply } from '../options/manifest-folders.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
@@ -295,9 +295,12 @@ export class ApiClient {
       quotaDeadline: () =>
         new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
-    for (const object of await objectsToApply(manifest, environment.os)) {
+    const repeats = new Map<unknown, Duplicates>();
+    const onDuplicates = (found: Duplicates): void => void repeats.set(found.object, found);
+    for (const object of await objectsToApply(manifest, environment.os, { onDuplicates })) {
+      const duplicates = repeats.get(object);
       const kind = this.#find(findKindOf, object, deadline);
-      const result = kind.then((info) => applyObject(object, { info, ...client }, options));
+      const result = kind.then((info) => applyObject(object, { info, duplicates, ...client }, options));
       applied.push(await result.catch((error) => Promise.reject(applyError(error, describeObject(object, manifest)))));
     }
     return applied;

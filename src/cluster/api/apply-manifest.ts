@@ -1,5 +1,6 @@
 /** Applies the objects of a manifest on the client's side, as `kubectl apply` does. */
 
+import { duplicateKeysText } from '../../kubernetes/api/body.ts';
 import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
@@ -9,6 +10,7 @@ import { applyMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
 import { threeWayPatch } from '../../kubernetes/api/patch/three-way-patch.ts';
 import { StatusError, statusErrorOf } from '../../kubernetes/api/status.ts';
 import { findKindOf } from '../../kubernetes/client/find-kind.ts';
+import { unusable } from '../../kubernetes/kinds/decoding/decode.ts';
 import { builtInSchemas } from '../../kubernetes/kinds/decoding/schema.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ResourceQuota } from '../../kubernetes/kinds/resourcequota/types.ts';
@@ -16,6 +18,7 @@ import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/api
 import type { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Environment } from '../options/environment.ts';
+import type { Duplicates } from '../options/manifest.ts';
 import { type CallOptions } from './api-options.ts';
 import { recordIn, withRecord } from './applied-record.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
@@ -24,8 +27,9 @@ export interface ApplyOptions extends CallOptions {
   /** The namespace for objects that do not specify one. Default: `default`. */
   readonly namespace?: string;
   /**
-   * What happens to unknown fields, as with `kubectl apply --validate`. `strict` rejects with a StatusError. `warn`
-   * drops them, and reports them in the result and as Node.js process warnings. `ignore` drops them. Default: `warn`.
+   * What happens to unknown fields and duplicate keys, as with `kubectl apply --validate`. `strict` rejects with a
+   * StatusError. `warn` drops them, and reports them in the result and as Node.js process warnings. `ignore` drops
+   * them. Of a duplicate key, the last value stays. Default: `warn`.
    */
   readonly validate?: 'strict' | 'warn' | 'ignore';
 }
@@ -40,6 +44,8 @@ export interface Applied {
 
 export interface ApplyTarget {
   readonly info: ResourceInfo;
+  /** The API server cannot find these, because it gets the object and not its text. */
+  readonly duplicates: Duplicates | undefined;
   readonly send: (request: ResourceRequest) => Promise<ApiResponse>;
   readonly environment: Environment;
   readonly newUid: () => string;
@@ -54,6 +60,12 @@ const quotaRefusal = /forbidden: (exceeded|status unknown for) quota: ([^,]+),/;
 
 /** Creates an object, or changes the fields that differ. Rejects with StatusError. */
 export async function applyObject(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
+  const { info, duplicates } = target;
+  if (duplicates !== undefined && options.validate === 'strict') {
+    const { encoding, messages } = duplicates;
+    const found = encoding === 'yaml' ? duplicateKeysText(messages) : messages.join(', ');
+    throw unusable(info, `strict decoding error: ${found}`);
+  }
   const deadline = target.quotaDeadline();
   let quota: string | undefined;
   const attempt = async (): Promise<Applied | null> => {
@@ -108,28 +120,34 @@ async function createOrPatch(object: AnyObject, target: ApplyTarget, options: Ap
   const shape = schema === undefined ? null : builtInSchemas.patchShape(schema);
   const wanted = withRecord(exactTree({ ...object, metadata }), shape);
   const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
+  const repeated = options.validate === 'ignore' ? [] : (target.duplicates?.messages ?? []);
   const found = await send('get', { name });
   if (found.status === 404) {
     // As a patch would, this leaves out the fields that are null. Like kubectl, it drops the version of an export.
     const body = applyMergePatch(applyMergePatch({}, wanted), { metadata: { resourceVersion: null } });
-    return applied(await send('create', { body, parameters, uid: target.newUid() }), null, target);
+    return applied(await send('create', { body, parameters, uid: target.newUid() }), null, repeated, target);
   }
   const current = objectIn(found);
   const live = exactTree(current);
   const body = threeWayPatch({ last: recordIn(live), wanted, live }, shape);
-  if (Object.keys(body).length === 0) return applied(found, current, target);
+  if (Object.keys(body).length === 0) return applied(found, current, repeated, target);
   const patch = shape === null ? 'merge' : 'strategic';
-  return applied(await send('patch', { name, body, patch, parameters }), current, target);
+  return applied(await send('patch', { name, body, patch, parameters }), current, repeated, target);
 }
 
 function exactTree(object: unknown): JsonObject {
   return readJson(textOfProgram(object)) as JsonObject;
 }
 
-function applied(response: ApiResponse, former: KubernetesObject | null, { environment }: ApplyTarget): Applied {
+function applied(
+  response: ApiResponse,
+  former: KubernetesObject | null,
+  repeated: readonly string[],
+  { environment }: ApplyTarget,
+): Applied {
   const object = objectIn(response);
-  const { warnings } = response;
-  for (const warning of warnings.filter((text) => text.startsWith('unknown field'))) {
+  const warnings = [...response.warnings, ...repeated];
+  for (const warning of warnings.filter((text) => text.startsWith('unknown field') || repeated.includes(text))) {
     environment.warn(`${object.kind} ${object.metadata.name}: ${warning}`, 'ManifestWarning');
   }
   const isSame = object.metadata.resourceVersion === former?.metadata.resourceVersion;

@@ -76,7 +76,9 @@ async function readOnce(
       const text = hasBegun
         ? timedOutText(limitMs, log, silentKubeletText)
         : timedOutText(limitMs, `an API server to send ${log}`);
-      return clock.after(isSilence ? silenceMs : deadline.remainingMs, () => subscriber.error(serviceUnavailable(text)));
+      return clock.after(isSilence ? silenceMs : deadline.remainingMs, () =>
+        subscriber.error(serviceUnavailable(text)),
+      );
     });
   const items$ = api.open(request).pipe(
     endWith(null),

@@ -54,7 +54,7 @@ export async function startCluster(
     const again = await platform.services?.rejoiningStart(options);
     if (again) return startCluster(platform, again.options, { ...variant, ...again.variant });
   }
-  const manifests = await readStartManifests(checked.apply, platform.os);
+  const manifests = await readStartManifests(checked.apply, platform);
   const bridge = new Bridge(bridgePath);
   let cluster: RunningCluster | undefined;
   const events: FabricEvents = {

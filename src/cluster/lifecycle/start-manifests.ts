@@ -2,8 +2,8 @@
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { StatusError } from '../../kubernetes/api/status.ts';
 import type { ApiClient } from '../api/api-client.ts';
-import type { OperatingSystem } from '../options/environment.ts';
-import { isFile, type Manifest } from '../options/manifest.ts';
+import type { Environment } from '../options/environment.ts';
+import { isFile, type Manifest, warnsOfDuplicates } from '../options/manifest.ts';
 import { objectsToApply } from '../options/manifest-folders.ts';
 import { ClusterOptionsError } from '../options/options-error.ts';
 
@@ -16,11 +16,13 @@ export interface StartManifest {
 /** Rejects with ClusterOptionsError. */
 export async function readStartManifests(
   manifests: readonly Manifest[],
-  os: OperatingSystem | null,
+  environment: Environment,
 ): Promise<readonly StartManifest[]> {
   const read: StartManifest[] = [];
+  // kubectl accepts duplicate keys, so rendered charts often have some.
+  const reading = warnsOfDuplicates(environment);
   for (const [index, manifest] of manifests.entries()) {
-    const objects = await objectsToApply(manifest, os).catch((cause: Error) => {
+    const objects = await objectsToApply(manifest, environment.os, reading).catch((cause: Error) => {
       throw new ClusterOptionsError(`apply: ${cause.message}`, { cause });
     });
     read.push({ name: isFile(manifest) ? String(manifest) : `apply[${index}]`, objects });

@@ -9,7 +9,7 @@ import type { NewObject, TypedObject } from '../../kubernetes/api/kubernetes-obj
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { objectOf } from '../../kubernetes/api/object-tree.ts';
 import { badRequest, isBadRequest } from '../../kubernetes/api/status-errors.ts';
-import type { OperatingSystem } from './environment.ts';
+import type { Environment, OperatingSystem } from './environment.ts';
 import { needed } from './environment.ts';
 import { manifestCharactersMax, readDocuments } from './yaml-file.ts';
 
@@ -17,6 +17,32 @@ import { manifestCharactersMax, readDocuments } from './yaml-file.ts';
 export type Manifest = string | URL | Uint8Array | ManifestObject | readonly ManifestObject[];
 /** An object of any kind, also with the types of @kubernetes/client-node. */
 type ManifestObject = NewObject | TypedObject;
+
+/** The keys that a document has twice, as when the `---` between two objects is missing. The last value counts. */
+export interface Duplicates {
+  readonly messages: readonly string[];
+  readonly encoding: 'json' | 'yaml';
+  /** The first object of the document. */
+  readonly object: AnyObject | undefined;
+  readonly file?: string;
+}
+
+export interface ManifestReading {
+  /** Only objects of these kinds are returned. Default: all. */
+  readonly kinds?: readonly string[];
+  readonly onDuplicates?: (duplicates: Duplicates) => void;
+}
+
+/** Returns a reading that emits a warning for each duplicate key. */
+export function warnsOfDuplicates({
+  warn,
+}: Pick<Environment, 'warn'>): Required<Pick<ManifestReading, 'onDuplicates'>> {
+  return {
+    onDuplicates: ({ messages, file = 'manifest' }) => {
+      for (const message of messages) warn(`${file}: ${message}`, 'ManifestWarning');
+    },
+  };
+}
 
 /** The file from which an object was read. It stays with the object while callers sort and filter them. */
 const files = new WeakMap<object, string>();
@@ -31,19 +57,20 @@ export function describeObject(object: AnyObject, manifest: Manifest): string {
 export async function readManifest(
   manifest: Manifest,
   os: OperatingSystem | null,
-  kinds: readonly string[] = [],
+  reading: ManifestReading = {},
 ): Promise<AnyObject[]> {
   const text = await manifestText(manifest, os);
-  if (isFile(manifest)) return parseManifestFile(text, String(manifest), kinds);
-  // Objects have become JSON, which is read quickly at any size.
+  if (isFile(manifest)) return parseManifestFile(text, String(manifest), reading);
+  // Objects have become JSON, which is read quickly at any size, and has no duplicate keys.
   const isText = typeof manifest === 'string' || manifest instanceof Uint8Array;
-  return parseManifest(text, kinds, isText ? manifestCharactersMax : Infinity);
+  return isText ? parseManifest(text, reading) : parseManifest(text, { kinds: reading.kinds ?? [] }, Infinity);
 }
 
 /** Does the same as `parseManifest`, but an error begins with the path. */
-export function parseManifestFile(text: string, path: string, kinds: readonly string[] = []): AnyObject[] {
+export function parseManifestFile(text: string, path: string, reading: ManifestReading): AnyObject[] {
+  const onDuplicates = (found: Duplicates): void => reading.onDuplicates?.({ ...found, file: path });
   try {
-    const objects = parseManifest(text, kinds);
+    const objects = parseManifest(text, { ...reading, onDuplicates });
     for (const object of objects) files.set(object, path);
     return objects;
   } catch (error: unknown) {
@@ -83,17 +110,22 @@ function textOfObjects(objects: ManifestObject | readonly ManifestObject[]): str
 }
 
 /**
- * Returns the objects of a manifest in order, as kubectl reads them. If `kinds` are given, returns only objects of
- * these kinds. Throws StatusError BadRequest with the position of the error if the text is malformed.
+ * Returns the objects of a manifest in order, as kubectl reads them. Throws StatusError BadRequest with the position
+ * of the error if the text is malformed.
  */
 export function parseManifest(
   text: string,
-  kinds: readonly string[] = [],
+  { kinds = [], onDuplicates }: ManifestReading = {},
   charactersMax = manifestCharactersMax,
 ): AnyObject[] {
   const documents = readDocuments(text, malformed, charactersMax);
   const isWanted = ({ kind }: Partial<AnyObject>): boolean => kinds.length === 0 || kinds.includes(kind ?? '');
-  return documents.flatMap((document) => unfold(document, isWanted));
+  return documents.flatMap(({ tree, encoding, duplicates }) => {
+    const objects = unfold(tree, isWanted);
+    const messages = onDuplicates === undefined ? [] : duplicates();
+    if (messages.length > 0) onDuplicates?.({ messages, encoding, object: objects[0] });
+    return objects;
+  });
 }
 
 function malformed(problem: string): Error {

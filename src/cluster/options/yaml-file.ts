@@ -1,7 +1,7 @@
 /** Reads the YAML or JSON that users write: config files, fault plans and manifests. */
 import type { Json } from '../../kubernetes/api/json/json.ts';
 import { readDocument, YamlError } from '../../kubernetes/api/yaml/read-document.ts';
-import { readStream } from '../../kubernetes/api/yaml/read-stream.ts';
+import { readStream, type StreamDocument } from '../../kubernetes/api/yaml/read-stream.ts';
 import { type SourceNode, sourceTreeOf, withoutSeparators } from '../../kubernetes/api/yaml/source-tree.ts';
 import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
 
@@ -13,14 +13,17 @@ export const documentCharactersMax = 8 * 1024 * 1024;
 type Refusal = (problem: string) => Error;
 
 /** Returns the documents that are not empty. */
-export function readDocuments(text: string, refusal: Refusal, charactersMax: number): readonly Json[] {
+export function readDocuments(text: string, refusal: Refusal, charactersMax: number): readonly StreamDocument[] {
   const mebibytes = (characters: number): string => `${Math.ceil(characters / 2 ** 20)} MiB`;
   if (text.length > charactersMax)
     throw refusal(
       `expected at most ${mebibytes(charactersMax)}, but got ${mebibytes(text.length)}; split or shorten it`,
     );
   const documents = explained(text, refusal, () => readStream(text));
-  const foreignSpace = foreignSpaceText(documents, text);
+  const foreignSpace = foreignSpaceText(
+    documents.map(({ tree }) => tree),
+    text,
+  );
   if (foreignSpace !== undefined) throw refusal(foreignSpace);
   return documents;
 }
@@ -39,7 +42,7 @@ export class SingleDocument {
     this.#text = text.replace(/^%YAML 1\.1\b.*/m, '').replace(/^--- (?=[^#\s])/m, '    ');
     this.#refusal = refusal;
     const documents = readDocuments(this.#text, refusal, documentCharactersMax);
-    this.value = documents[0];
+    this.value = documents[0]?.tree;
     this.#count = documents.length;
   }
 

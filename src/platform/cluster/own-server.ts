@@ -7,14 +7,20 @@ import { dirname, join } from 'node:path';
 import { must } from '../../base/assert.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
 import type { InstalledServer, InstallFiles, InstallOptions } from '../../cluster/options/install-options.ts';
-import { isFile, type Manifest, parseManifest, readManifest } from '../../cluster/options/manifest.ts';
+import {
+  isFile,
+  type Manifest,
+  parseManifest,
+  readManifest,
+  warnsOfDuplicates,
+} from '../../cluster/options/manifest.ts';
 import { manifestsIn } from '../../cluster/options/manifest-folders.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { listenHost } from '../../cluster/topology/names.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { signingAuthority } from './machines/signing-authority.ts';
-import { nodeSystem } from './node-system.ts';
+import { nodeEnvironment, nodeSystem } from './node-system.ts';
 
 /**
  * Chooses a port and writes a certificate for the host and `names` into `folder`, or into the folder that the options
@@ -47,12 +53,12 @@ export async function objectsIn(files: InstallFiles, kinds: readonly string[]): 
 
 async function objectsOf(file: Manifest | KubernetesObject, kinds: readonly string[]): Promise<AnyObject[]> {
   if (typeof file !== 'string' && !(file instanceof URL) && !(file instanceof Uint8Array)) {
-    return parseManifest(JSON.stringify(file), kinds);
+    return parseManifest(JSON.stringify(file), { kinds });
   }
   const isFolder = isFile(file) && nodeSystem.fileType(nodeSystem.pathOf(file)) === 'folder';
   const found: AnyObject[] = [];
   for (const each of isFolder ? manifestsIn(nodeSystem.pathOf(file), nodeSystem) : [file])
-    found.push(...(await readManifest(each, nodeSystem, kinds)));
+    found.push(...(await readManifest(each, nodeSystem, { kinds, ...warnsOfDuplicates(nodeEnvironment) })));
   return found;
 }
 

@@ -98,23 +98,25 @@ test.each([
 });
 
 describe('files with several documents', () => {
+  const treesOf = (text: string) => readStream(text).map(({ tree }) => tree);
+
   test('are separated by lines with dashes, which can have a comment', () => {
     const text = '# first\n---\n--- # a\na: |\n  ---\n...\n---\n\n--- \nb: 1\n---';
     for (const lineEnd of ['\n', '\r\n'])
-      expect(readStream(text.replaceAll('\n', lineEnd))).toEqual([{ a: '---\n' }, { b: 1 }]);
-    expect(readStream('a: |\n  b')).toEqual([{ a: 'b\n' }]);
+      expect(treesOf(text.replaceAll('\n', lineEnd))).toEqual([{ a: '---\n' }, { b: 1 }]);
+    expect(treesOf('a: |\n  b')).toEqual([{ a: 'b\n' }]);
   });
 
   test('can be JSON objects, one after another', () => {
     const braces = { a: '} "{\\' };
-    expect(readStream(`${JSON.stringify(braces)}\n{"b": 12345678901234567}{"c":\n1}\n`)).toEqual([
+    expect(treesOf(`${JSON.stringify(braces)}\n{"b": 12345678901234567}{"c":\n1}\n`)).toEqual([
       braces,
       { b: 12345678901234567n },
       { c: 1 },
     ]);
-    expect(readStream('{"a": 1}\n---\nb: 1\n')).toEqual([{ a: 1 }, { b: 1 }]);
-    expect(readStream('{a: 1}')).toEqual([{ a: 1 }]);
-    expect(readStream(' {"a": 1, }\n')).toEqual([{ a: 1 }]);
+    expect(treesOf('{"a": 1}\n---\nb: 1\n')).toEqual([{ a: 1 }, { b: 1 }]);
+    expect(treesOf('{a: 1}')).toEqual([{ a: 1 }]);
+    expect(treesOf(' {"a": 1, }\n')).toEqual([{ a: 1 }]);
   });
 
   test('have errors with the line in the whole file', () => {

@@ -22,7 +22,7 @@ test('the namespace comes from a binding, a sidecar is not the operator, and tes
 });
 
 test('among several workloads, the name of the program or the user decides', () => {
-  const both = [...shipped, ...parseManifest(text.replaceAll('sites', 'backups'), ['Deployment'])];
+  const both = [...shipped, ...parseManifest(text.replaceAll('sites', 'backups'), { kinds: ['Deployment'] })];
   expect(installationOf(both, './bin/backups').operator?.workload.metadata.name).toBe('backups');
   expect(installationOf(both, 'node', 'sites/proxy').operator?.container).toBe('proxy');
   expect(() => installationOf(both, 'node')).toThrow(
@@ -36,7 +36,7 @@ test('each workload that an API server calls needs a program', () => {
   const conversion = { webhook: { clientConfig: { service } } };
   const all = [
     ...shipped,
-    ...parseManifest(text.replaceAll('sites', 'backups'), ['Deployment']),
+    ...parseManifest(text.replaceAll('sites', 'backups'), { kinds: ['Deployment'] }),
     { apiVersion: 'v1', kind: 'APIService', metadata: { name: 'v1.example.com' }, spec: { service } },
     { apiVersion: 'v1', kind: 'CustomResourceDefinition', metadata: { name: 'a' }, spec: { conversion } },
   ];

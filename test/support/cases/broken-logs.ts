@@ -34,34 +34,37 @@ const faults = faultNames.filter((fault) => faultTable[fault].subject === undefi
 /** Defines a table of all faults, each on a node of its own. */
 export function testNodeFaults(parts: readonly (keyof typeof silencing)[], options: ClusterOptions): void {
   const cases = parts.flatMap((part) => ['before', 'during'].map((time) => [part, time] as const));
-  test.for(cases)('podLog gives the log or blames the kubelet after a fault of node%s %s the call', async ([part, time]) => {
-    await using cluster = await withPods(faults.length, options);
-    /** Resolves when the fault is in force or was refused. */
-    const inject = (step: FaultStep) =>
-      new Promise((onFault, reject) => {
-        const run = cluster.faults.run({ steps: [step] }, { onFault });
-        run.then(onFault, (error) => (error instanceof FaultPlanError ? onFault(null) : reject(error)));
+  test.for(cases)(
+    'podLog gives the log or blames the kubelet after a fault of node%s %s the call',
+    async ([part, time]) => {
+      await using cluster = await withPods(faults.length, options);
+      /** Resolves when the fault is in force or was refused. */
+      const inject = (step: FaultStep) =>
+        new Promise((onFault, reject) => {
+          const run = cluster.faults.run({ steps: [step] }, { onFault });
+          run.then(onFault, (error) => (error instanceof FaultPlanError ? onFault(null) : reject(error)));
+        });
+      const outcomes = faults.map(async (fault, index) => {
+        const node = `node-${index}`;
+        const [cell] = cellsOf(fault, { node: [node + part, 'master-0'] });
+        await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: node } });
+        if (time === 'before') await inject(cell.step('10m'));
+        else await inject({ pause: `${node}/runtime`, for: '10m', until: `configmap/${node} is deleted` });
+        // On threads, a busy machine must not make a kubelet look silent.
+        const isPatient = options.simulated === undefined && !silencing[part].includes(fault);
+        const reading = cluster.podLog(node, isPatient ? { timeoutMs: 60_000 } : {}).catch(String);
+        if (time === 'during') {
+          // By now, the API server has sent the head of its response.
+          await cluster.sleep(1_000);
+          await inject(cell.step('10m'));
+          await cluster.api.delete(`configmap/${node}`);
+        }
+        return [fault, await reading];
       });
-    const outcomes = faults.map(async (fault, index) => {
-      const node = `node-${index}`;
-      const [cell] = cellsOf(fault, { node: [node + part, 'master-0'] });
-      await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: node } });
-      if (time === 'before') await inject(cell.step('10m'));
-      else await inject({ pause: `${node}/runtime`, for: '10m', until: `configmap/${node} is deleted` });
-      // On threads, a busy machine must not make a kubelet look silent.
-      const isPatient = options.simulated === undefined && !silencing[part].includes(fault);
-      const reading = cluster.podLog(node, isPatient ? { timeoutMs: 60_000 } : {}).catch(String);
-      if (time === 'during') {
-        // By now, the API server has sent the head of its response.
-        await cluster.sleep(1_000);
-        await inject(cell.step('10m'));
-        await cluster.api.delete(`configmap/${node}`);
-      }
-      return [fault, await reading];
-    });
-    const beganMs = cluster.nowMs();
-    const expected = faults.map((fault) => [fault, silencing[part].includes(fault) ? silent : hello]);
-    expect(await Promise.all(outcomes)).toEqual(expected);
-    if (options.simulated !== undefined) expect(cluster.nowMs() - beganMs).toBeLessThan(8_000);
-  });
+      const beganMs = cluster.nowMs();
+      const expected = faults.map((fault) => [fault, silencing[part].includes(fault) ? silent : hello]);
+      expect(await Promise.all(outcomes)).toEqual(expected);
+      if (options.simulated !== undefined) expect(cluster.nowMs() - beganMs).toBeLessThan(8_000);
+    },
+  );
 }

@@ -15,6 +15,11 @@ const duplicatesMax = 100;
 /** Deeper texts are refused elsewhere. */
 const depthMax = 600;
 
+/** Returns the API server's message for each duplicate field of a JSON text. */
+export function duplicateFieldTexts(text: string): readonly string[] {
+  return scanJson(text).duplicates.map((path) => `duplicate field ${JSON.stringify(path)}`);
+}
+
 export function scanJson(text: string): JsonScan {
   const scanner = new Scanner(text);
   try {

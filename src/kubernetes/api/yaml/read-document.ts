@@ -40,7 +40,7 @@ export function readDocument(given: string): YamlTree {
   const text = given.includes('\r') ? given.replaceAll(/\r(?!\n)/g, '\n') : given;
   const lines = new LineCounter();
   const document = parsedDocument(text, lines);
-  if (document === undefined) return { tree: null, repeated: [] };
+  if (document === undefined) return { tree: null, repeated: [], rewritten: [] };
   try {
     return treeOf(document, lines, treeDepthMax);
   } catch (problem: unknown) {

@@ -3,28 +3,38 @@
  * one after another, as `jq -c` writes them. Models apimachinery pkg/util/yaml/decoder.go.
  */
 import type { Json } from '../json/json.ts';
+import { duplicateFieldTexts } from '../json/json-scan.ts';
 import { readJson } from '../json/json-text.ts';
 import { readDocument, YamlError } from './read-document.ts';
 
+export interface StreamDocument {
+  readonly tree: Json;
+  readonly encoding: 'json' | 'yaml';
+  /** Returns the API server's message for each key that an object has twice. Lines count in the whole text. */
+  readonly duplicates: () => readonly string[];
+}
+
 /** Returns the documents in order, without empty ones. Throws YamlError with the place in the whole text. */
-export function readStream(text: string): readonly Json[] {
+export function readStream(text: string): readonly StreamDocument[] {
   const { objects, rest } = leadingObjects(text);
   if (rest === text.length) return objects;
   // A string that begins with several JSON objects is JSON. After a single one, or none, the braces can be those of
   // YAML.
   if (objects.length > 1) throw new YamlError('what follows the JSON objects is not JSON', positionAt(text, rest));
-  return [...objects, ...documentsFrom(text, rest)].filter((document) => document !== null);
+  return [...objects, ...documentsFrom(text, rest)].filter(({ tree }) => tree !== null);
 }
 
 /** Returns the JSON objects at the beginning of a string, and the place behind them and the spaces that follow. */
-function leadingObjects(text: string): { readonly objects: readonly Json[]; readonly rest: number } {
-  const objects: Json[] = [];
+function leadingObjects(text: string): { readonly objects: readonly StreamDocument[]; readonly rest: number } {
+  const objects: StreamDocument[] = [];
   let index = skipSpaces(text, 0);
   while (text[index] === '{') {
     const end = endOfObject(text, index);
-    const object = end === null ? undefined : jsonIn(text.slice(index, end));
-    if (end === null || object === undefined) break;
-    objects.push(object);
+    if (end === null) break;
+    const json = text.slice(index, end);
+    const tree = jsonIn(json);
+    if (tree === undefined) break;
+    objects.push({ tree, encoding: 'json', duplicates: () => duplicateFieldTexts(json) });
     index = skipSpaces(text, end);
   }
   return { objects, rest: objects.length === 0 && index < text.length ? 0 : index };
@@ -58,8 +68,8 @@ function jsonIn(text: string): Json | undefined {
   }
 }
 
-function documentsFrom(text: string, start: number): readonly Json[] {
-  const documents: Json[] = [];
+function documentsFrom(text: string, start: number): readonly StreamDocument[] {
+  const documents: StreamDocument[] = [];
   let line = text.slice(0, start).split('\n').length;
   let lines: string[] = [];
   const end = (): void => {
@@ -81,9 +91,11 @@ function documentsFrom(text: string, start: number): readonly Json[] {
   return documents;
 }
 
-function documentIn(lines: readonly string[], linesBefore: number): Json {
+function documentIn(lines: readonly string[], linesBefore: number): StreamDocument {
   try {
-    return readDocument(`${lines.join('\n')}\n`).tree;
+    const { tree, rewritten } = readDocument(`${lines.join('\n')}\n`);
+    const moved = (message: string): string => message.replace(/\d+/, (line) => `${linesBefore + Number(line)}`);
+    return { tree, encoding: 'yaml', duplicates: () => rewritten.map(moved) };
   } catch (error: unknown) {
     if (!(error instanceof YamlError) || error.line === 0) throw error;
     throw new YamlError(error.message, { line: linesBefore + error.line, column: error.column }, error.code);

@@ -45,6 +45,8 @@ export class YamlTreeError extends Error {
 export interface YamlTree {
   readonly tree: Json;
   readonly repeated: readonly string[];
+  /** Those of `repeated` for keys that are written twice in one map. */
+  readonly rewritten: readonly string[];
   /** Describes the first value that has no effect. To override a merged key is no such case. */
   readonly ineffective?: string | undefined;
 }
@@ -55,7 +57,9 @@ export interface YamlTree {
  */
 export function treeOf(document: Document.Parsed, lines: LineCounter, depthMax: number): YamlTree {
   const converter = new Converter(anchoredNodes(document), lines, depthMax);
-  return { tree: converter.value(document.contents), repeated: converter.repeated, ineffective: converter.ineffective };
+  const tree = converter.value(document.contents);
+  const { repeated, rewritten, ineffective } = converter;
+  return { tree, repeated, rewritten: [...rewritten], ineffective };
 }
 
 /** Returns the node for which each alias stands: the last one before it that has the anchor. */
@@ -76,6 +80,7 @@ function anchoredNodes(document: Document.Parsed): ReadonlyMap<Node, Node> {
 
 class Converter {
   readonly repeated: string[] = [];
+  readonly rewritten = new Set<string>();
   ineffective: string | undefined;
   readonly #anchored: ReadonlyMap<Node, Node>;
   readonly #lines: LineCounter;
@@ -133,6 +138,7 @@ class Converter {
         const message = `line ${this.#lineOf(value ?? key)}: key ${shown} already set in map`;
         if (this.repeated.length < repeatedMax) this.repeated.push(message);
         if (written.has(name)) this.ineffective ??= message;
+        if (written.has(name) && this.rewritten.size < repeatedMax) this.rewritten.add(message);
       }
       written.set(name, content);
       keys.add(identity);

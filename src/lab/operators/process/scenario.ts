@@ -2,10 +2,11 @@
 
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { warnsOfDuplicates } from '../../../cluster/options/manifest.ts';
 import { readObjects } from '../../../cluster/options/manifest-folders.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
-import { nodeSystem } from '../../../platform/cluster/node-system.ts';
+import { nodeEnvironment, nodeSystem } from '../../../platform/cluster/node-system.ts';
 import type { ScenarioCommand, ScenarioFunction, ScenarioStep } from '../options.ts';
 
 export interface ReadStep {
@@ -42,7 +43,7 @@ async function readAction(step: Exclude<ScenarioStep, { readonly until: unknown 
   if (has(step, 'command')) return { command: checked(step.command) };
   const command = typeof step === 'string' ? await scriptCommand(step) : null;
   if (command !== null) return { command };
-  const objects = await readObjects(step, nodeSystem);
+  const objects = await readObjects(step, nodeSystem, warnsOfDuplicates(nodeEnvironment));
   if (objects.length === 0) throw new ClusterOptionsError(`a step of the scenario has no objects: ${String(step)}`);
   return objects;
 }

@@ -2,11 +2,11 @@
 
 import { availableParallelism, totalmem } from 'node:os';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
-import type { Manifest } from '../../../cluster/options/manifest.ts';
+import { type Manifest, warnsOfDuplicates } from '../../../cluster/options/manifest.ts';
 import { readObjects } from '../../../cluster/options/manifest-folders.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
-import { nodeSystem } from '../../../platform/cluster/node-system.ts';
+import { nodeEnvironment, nodeSystem } from '../../../platform/cluster/node-system.ts';
 import {
   type Installation,
   installationOf,
@@ -111,5 +111,9 @@ function defaultJobs({ prepare, check, scenario, replicas, cluster }: ProgramCra
 }
 
 async function readAll(manifests: readonly Manifest[]): Promise<readonly AnyObject[]> {
-  return (await Promise.all(manifests.map((manifest) => readObjects(manifest, nodeSystem)))).flat();
+  return (
+    await Promise.all(
+      manifests.map((manifest) => readObjects(manifest, nodeSystem, warnsOfDuplicates(nodeEnvironment))),
+    )
+  ).flat();
 }

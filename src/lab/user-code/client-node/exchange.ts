@@ -1,6 +1,17 @@
 /** One HTTP request to a cluster and its response, without a socket. The request is translated as in a gateway. */
 
-import { catchError, concat, concatMap, defer, EMPTY, from, type Observable, type Subscription, tap, throwError } from 'rxjs';
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  from,
+  type Observable,
+  type Subscription,
+  tap,
+  throwError,
+} from 'rxjs';
 import { concatBytes } from '../../../base/bytes.ts';
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';

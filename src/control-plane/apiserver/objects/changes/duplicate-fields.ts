@@ -7,7 +7,7 @@ import { utf8Text } from '../../../../base/bytes.ts';
 import { duplicateKeysText, parseYaml } from '../../../../kubernetes/api/body.ts';
 import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import type { Json } from '../../../../kubernetes/api/json/json.ts';
-import { scanJson } from '../../../../kubernetes/api/json/json-scan.ts';
+import { duplicateFieldTexts } from '../../../../kubernetes/api/json/json-scan.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 import type { FieldValidationMode, PatchType } from '../../../../kubernetes/api/request.ts';
 import { invalidObject } from '../../../../kubernetes/api/status-errors.ts';
@@ -42,7 +42,7 @@ export function duplicateFields(
   // Each field name is followed by a colon. String values may also contain colons, so a different count needs an exact
   // check.
   if ((text.match(/"\s*:/g)?.length ?? 0) === fieldsIn(tree)) return [];
-  return scanJson(text).duplicates.map((path) => `duplicate field ${JSON.stringify(path)}`);
+  return duplicateFieldTexts(text);
 }
 
 /**
