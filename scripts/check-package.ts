@@ -10,8 +10,9 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { blocksOf } from './manual/page.ts';
 
-const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
+const { devDependencies, exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly devDependencies: Readonly<Record<string, string>>;
+  readonly exports: object;
 };
 /** The TypeScript versions of users: the current one, and the last one that was written in TypeScript. */
 const compilers = [`typescript@${devDependencies['typescript']}`, 'typescript@5'];
@@ -39,7 +40,9 @@ try {
     { readonly filename: string; readonly size: number; readonly unpackedSize: number },
   ];
   say(`the archive has ${megabytes(packed.size)}, and ${megabytes(packed.unpackedSize)} when it is unpacked`);
-  await runDemo(await tryOut('archive', join(scratch, packed.filename), compilers));
+  const project = await tryOut('archive', join(scratch, packed.filename), compilers);
+  await runDemo(project);
+  await compileEntryPoints(project);
   if (process.env['SECOND_RUNS'] === 'yes') {
     const commit = (await run(root, 'git', 'rev-parse', 'HEAD')).trim();
     await tryOut('git', `git+file://${root}#${commit}`, compilers.slice(0, 1));
@@ -72,6 +75,21 @@ async function tryOut(name: string, source: string, typescripts: readonly string
   if (!help.includes('Usage: threemaster')) throw new Error(`threemaster without a command printed ${help}`);
   say(`${name}: the command runs`);
   return project;
+}
+
+/** Compiles the declarations of all entry points, with the oldest and the newest types of Node.js that users can have. */
+async function compileEntryPoints(project: string): Promise<void> {
+  const lines = Object.keys(exports).map(
+    (path, index) => `export * as entry${index} from 'threemaster${path.slice(1)}';`,
+  );
+  writeFileSync(join(project, 'entry-points.ts'), lines.join('\n'));
+  const tools = ['typescript', 'vitest'].map((name) => `${name}@${devDependencies[name]}`);
+  for (const types of ['@types/node@20.19', '@types/node@latest']) {
+    await run(project, 'npm', 'install', '--no-audit', '--no-fund', '--save-dev', ...tools, types);
+    const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'esnext', '--types', 'node'];
+    await run(project, process.execPath, 'node_modules/typescript/bin/tsc', ...options, 'entry-points.ts');
+    say(`all entry points pass the compiler with ${types}`);
+  }
 }
 
 async function runDemo(project: string): Promise<void> {

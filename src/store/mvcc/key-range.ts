@@ -48,7 +48,8 @@ export function overlaps(left: KeyRange, right: KeyRange): boolean {
 }
 
 /** Returns the keys of a range as ranges without exceptions, in ascending order. None of them is empty. */
-export function partsOf({ start, end, except = [] }: KeyRange): readonly KeyRange[] {
+export function partsOf(range: KeyRange): readonly KeyRange[] {
+  const { start, end, except = [] } = range;
   const parts: KeyRange[] = [];
   let from = start;
   for (const gap of except) {

@@ -140,7 +140,8 @@ function gapLines(gaps: FuzzGaps): readonly string[] {
   ];
 }
 
-export function timeoutNote({ longestFault }: FuzzGaps): readonly string[] {
+export function timeoutNote(gaps: FuzzGaps): readonly string[] {
+  const { longestFault } = gaps;
   if (longestFault === undefined) return [];
   const { ms, timeoutsMs } = longestFault;
   const longest = `The longest fault lasted ${Number((ms / 1_000).toFixed(1))} s.`;

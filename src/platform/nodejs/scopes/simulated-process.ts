@@ -8,7 +8,7 @@ export class SimulatedProcess {
   /** The globals that its code has added or replaced. */
   readonly globals: Record<PropertyKey, unknown> = Object.create(null);
   /** The listeners that its code has added to `process`. */
-  readonly events = new EventEmitter();
+  readonly events: EventEmitter = new EventEmitter();
   /** Its `process.env`, from the first use on. */
   env: NodeJS.ProcessEnv | undefined;
   /** Set once it has imported one of `sharedPackages`. Returns whether such a package is making the current call. */
