@@ -1,0 +1,64 @@
+/**
+ * Simulated pods pass the tests of Node.js that sample.txt lists with `pass`, and no others. NODE_TESTS names a copy of
+ * these tests. Some reach the real modules of Node.js, so run them in a network namespace that has only loopback.
+ */
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { copyTests, runTests } from './runner.ts';
+
+const source = process.env['NODE_TESTS'] ?? '';
+const lines = readFileSync(new URL('sample.txt', import.meta.url), 'utf8')
+  .trim()
+  .split('\n');
+const sample = lines.map((line) => ({ name: line.slice('pass '.length), passes: line.startsWith('pass ') }));
+const names = sample.map(({ name }) => name);
+
+describe.runIf(source !== '')('the tests of Node.js', () => {
+  let project = '';
+
+  beforeAll(() => {
+    project = realpathSync(mkdtempSync(join(tmpdir(), 'threemaster-nodejs-')));
+    expect(process.version, 'the results in sample.txt are those of Node.js 24').toMatch(/^v24\./);
+    copyTests(source, names, project);
+  });
+
+  afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+  test('a copy of another version is refused', () => {
+    expect(() => copyTests(project, names.slice(1), project)).toThrow('has another version of the tests');
+    expect(() => copyTests(join(project, 'missing'), names, project)).toThrow('has no common/index.js');
+  });
+
+  test('the manual has the figure of the sample', () => {
+    const figure = new RegExp(
+      `passes ${sample.filter(({ passes }) => passes).length} of (a sample of )?${names.length} `,
+    );
+    for (const page of ['README.md', 'docs/reference/simulated-pods.md'])
+      expect(readFileSync(page, 'utf8'), page).toMatch(figure);
+  });
+
+  test('only a test that meets all its checks passes', { timeout: 600_000 }, async () => {
+    const controls = {
+      'met.js': 'setTimeout(common.mustCall(), 10);',
+      'never-called.js': 'common.mustCall();',
+      'fails-at-exit.js': "process.on('exit', () => require('assert').fail());",
+      'skipped.js': "common.skip('on purpose');",
+      'endless.js': 'setInterval(() => {}, 1000);',
+    };
+    for (const [name, code] of Object.entries(controls))
+      writeFileSync(join(project, 'test', name), `const common = require('./common');\n${code}`);
+    const results = await runTests(project, Object.keys(controls));
+    expect(Object.keys(controls).filter((name) => results.get(name)?.hasPassed)).toEqual(['met.js']);
+  });
+
+  test('each test of the sample has its listed result', { timeout: 1_800_000 }, async () => {
+    const results = await runTests(project, names);
+    for (const { name, passes } of sample) {
+      const { hasPassed, output = '' } = results.get(name) ?? {};
+      const news = passes ? `fails: ${output.slice(0, 2_000)}` : 'passes now: correct sample.txt and the manual';
+      expect.soft(hasPassed, `${name} ${news}`).toBe(passes);
+    }
+  });
+});
