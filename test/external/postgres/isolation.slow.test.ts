@@ -2,12 +2,13 @@
  * PostgreSQL's own isolation specs pass in lockstep. ISOLATION_SPECS names the folder `src/test/isolation` in the sources
  * of the server's version. Their tester is a real program, so the cluster is on threads, with the same library.
  */
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
+import type { Installation } from '../../../src/platform/postgres/installation.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { deploy } from './database.mjs';
 
@@ -23,9 +24,28 @@ async function outputOf(tester: string, PGHOST: string, name: string): Promise<s
   return (await run.catch((failure) => failure)).stdout;
 }
 
-test.runIf(folder && installedPostgres)('all specs have their expected output', { timeout: 1_800_000 }, async () => {
-  const makefile = execFileSync(join(installedPostgres.folder, 'pg_config'), ['--pgxs'], { encoding: 'utf8' });
+/** Throws unless the specs belong to this major version. */
+function checkVersion(major: number): void {
+  const expected = `ISOLATION_SPECS must name src/test/isolation in the sources of PostgreSQL ${major}, but ${folder}`;
+  const file = join(folder, 'isolation_main.c');
+  // The folder has no version number, but each major version keeps the copyright year of its release.
+  const [, year] = /Copyright \(c\) 1996-(\d+)/.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
+  if (year === undefined) throw new Error(`${expected} has no isolation_main.c`);
+  const found = Number(year) - 2007;
+  if (found !== major) throw new Error(`${expected} is that of PostgreSQL ${found}`);
+}
+
+function findTester({ folder: programs, major }: Installation): string {
+  const makefile = spawnSync(join(programs, 'pg_config'), ['--pgxs'], { encoding: 'utf8' }).stdout ?? '';
   const tester = join(makefile.trim(), '../../test/isolation/isolationtester');
+  if (isAbsolute(tester) && existsSync(tester)) return tester;
+  throw new Error(`PostgreSQL in ${programs} has no isolationtester: run "apt-get install postgresql-client-${major}"`);
+}
+
+test.runIf(folder)('all specs have their expected output', { timeout: 1_800_000 }, async () => {
+  if (installedPostgres === null) throw new Error('the specs need PostgreSQL and a C compiler on Linux');
+  checkVersion(installedPostgres.major);
+  const tester = findTester(installedPostgres);
   const names = readFileSync(join(folder, 'isolation_schedule'), 'utf8').match(/(?<=^test: ).*/gm) ?? [];
   expect(names.length).toBeGreaterThan(100);
 
