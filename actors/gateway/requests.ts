@@ -5,6 +5,7 @@
 
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { responseHeaders } from '../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
+import { breakOf } from '../../src/control-plane/apiserver/requests/gateway/stream-end.ts';
 import { translateRequest } from '../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { serviceUnavailable, timeout } from '../../src/kubernetes/api/status-errors.ts';
 import { isRead } from '../../src/kubernetes/client/retry.ts';
@@ -16,7 +17,6 @@ import {
   type ApiServerRef,
   apiCallTimeoutMs,
   apiReadTimeoutMs,
-  breakOf,
   type ResourceRequest,
 } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

@@ -2,14 +2,10 @@
 
 import { ownBytes } from '../../src/base/bytes.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
+import { breakOf } from '../../src/control-plane/apiserver/requests/gateway/stream-end.ts';
 import { serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { StreamUpgrade } from '../../src/kubernetes/http/upgrade.ts';
-import {
-  type ApiServerRef,
-  type ApiStreamItem,
-  breakOf,
-  type ResourceRequest,
-} from '../../src/kubernetes/protocol/apiserver.ts';
+import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import { subscription } from '../../src/runtime/actor/messages.ts';

@@ -23,6 +23,7 @@ import {
 import { FailoverList } from '../../base/failover-list.ts';
 import type { Random } from '../../base/random.ts';
 import { stoppedText } from '../../base/wait-messages.ts';
+import { brokenLogText, isOpenEnded } from '../../control-plane/apiserver/requests/gateway/stream-end.ts';
 import type { ObjectChange } from '../../kubernetes/actor-api/actor-api.ts';
 import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
 import type { Json } from '../../kubernetes/api/json/json.ts';
@@ -52,13 +53,12 @@ import {
 } from '../../kubernetes/client/operations.ts';
 import type { Change } from '../../kubernetes/informers/informer.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
-import {
-  type ApiRequest,
-  type ApiResponse,
-  type ApiServerRef,
-  type ApiStreamItem,
-  brokenLogText,
-  type ResourceRequest,
+import type {
+  ApiRequest,
+  ApiResponse,
+  ApiServerRef,
+  ApiStreamItem,
+  ResourceRequest,
 } from '../../kubernetes/protocol/apiserver.ts';
 import { requestProblem } from '../../kubernetes/protocol/request-check.ts';
 import type { StreamEndedError } from '../../runtime/actor/failure.ts';
@@ -352,8 +352,8 @@ export class ApiClient {
   }
 
   /**
-   * Opens one typed watch or log at one server and emits the items unchanged. A watch completes when it ends, for any
-   * reason. A log that is incomplete fails with StatusError ServiceUnavailable. @internal
+   * Opens one typed watch or log at one server and emits the items unchanged. A watch or a followed log completes when
+   * it ends, for any reason. Another log that is incomplete fails with StatusError ServiceUnavailable. @internal
    */
   open(request: ResourceRequest): Observable<ApiStreamItem> {
     const items$ = defer(() => {
@@ -362,7 +362,7 @@ export class ApiClient {
       throw serviceUnavailable(noServerText);
     });
     const end$ = (error?: StatusError | StreamEndedError): Observable<never> => {
-      if (request.verb === 'watch') return EMPTY;
+      if (isOpenEnded(request)) return EMPTY;
       // The streams of a bridge complete when it closes.
       if (this.#bridge.isClosed) throw serviceUnavailable(stoppedText(`the log of pod/${request.name}`));
       if (error === undefined) return EMPTY;

@@ -3,7 +3,6 @@
  * them directly. Objects are JSON bytes, which are encoded once and passed on unchanged.
  */
 
-import type { StreamEndReason } from '../../runtime/actor/failure.ts';
 import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { Fence as StoreFence } from '../../store/replica/recipes/election.ts';
 import type {
@@ -194,18 +193,6 @@ export type ApiStreamItem =
       readonly warnings?: readonly string[];
     }
   | { readonly type: 'chunk'; readonly bytes: Uint8Array };
-
-/**
- * Returns why a stream is incomplete, or null if its client may see a normal end. The client of a watch resumes it
- * after any end, but that of a log would take the part that it has for the whole.
- */
-export function breakOf({ verb }: Pick<ResourceRequest, 'verb'>, reason: StreamEndReason): string | null {
-  return verb === 'watch' || reason === 'completed' ? null : brokenLogText(reason);
-}
-
-export function brokenLogText(reason: StreamEndReason): string {
-  return `the log broke off before its end (${reason})`;
-}
 
 /** Opens a session for exec, attach or a connection to a port, as `request` specifies. */
 export interface ApiSessionRequest {

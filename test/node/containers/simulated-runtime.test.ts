@@ -165,17 +165,18 @@ describe('logs', () => {
     expect(messages.map(utf8Text).join('')).toBe(`1970-01-01T00:00:00.000000000Z ${part}${part}\n`);
   });
 
-  test.for([
-    [1, 'gap'],
-    [2, 'completed'],
-  ] as const)('a reader that has %i of 2 messages when its container is removed ends with %s', ([credit, reason]) => {
+  test.for([true, false])('a slow reader gets the whole log of a container that was removed (follow: %s)', (follow) => {
     const ring = new LogRing();
     for (const letter of 'ab') ring.write({ atMs: at(0), text: letter.repeat(40_000) });
     const views = new Map([['a', { ring, isRunning: true }]]);
     const readers = new LogReaders((id) => views.get(id));
-    readers.open(1, 'a', { follow: true, tailLines: null, sinceMs: null, timestamps: false, limitBytes: null }, credit);
+    readers.open(1, 'a', { follow, tailLines: null, sinceMs: null, timestamps: false, limitBytes: null }, 1);
     views.clear();
-    expect(readers.changed('a')).toEqual([{ type: 'end', stream: 1, reason }]);
+    expect(readers.changed('a')).toEqual([]);
+    expect(readers.grant(1, 1)).toEqual([
+      { type: 'emit', stream: 1, body: { bytes: ring.read(1, false, Infinity).bytes } },
+      { type: 'end', stream: 1, reason: 'completed' },
+    ]);
   });
 
   test('the oldest lines are dropped, and a slow reader continues with the lines that are left', () => {

@@ -6,7 +6,6 @@
 import { assert } from '../../../base/assert.ts';
 import type { LogOptions } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
-import type { StreamEndReason } from '../../../runtime/actor/failure.ts';
 import type { StreamId } from '../../../runtime/actor/input.ts';
 import type { LogPosition, LogRing } from '../../kubelet/log-ring.ts';
 
@@ -90,13 +89,8 @@ export class LogReaders {
   #read(stream: StreamId): readonly Effect[] {
     const reader = this.#readers.get(stream);
     if (reader === undefined) return [];
-    const view = this.#viewOf(reader.containerId);
-    if (view === undefined) {
-      // The container was removed, possibly before a slow reader had all its lines.
-      const isWhole = reader.position >= Math.min(reader.ring.end, reader.endAt);
-      return this.#finish(stream, [], isWhole ? 'completed' : 'gap');
-    }
-    const { ring, isRunning } = view;
+    // A slow reader still gets the rest of the log of a container that was removed, as from an open file.
+    const { ring, isRunning } = this.#viewOf(reader.containerId) ?? { ring: reader.ring, isRunning: false };
     const effects: Effect[] = [];
     const end = Math.min(ring.end, reader.endAt);
     while (reader.credit > 0 && reader.position < end && reader.bytesLeft > 0) {
@@ -113,11 +107,11 @@ export class LogReaders {
       effects.push({ type: 'emit', stream, body: { bytes: allowed } });
     }
     const isDone = reader.bytesLeft <= 0 || (reader.position >= end && !(reader.options.follow && isRunning));
-    return isDone ? this.#finish(stream, effects, 'completed') : effects;
+    return isDone ? this.#finish(stream, effects) : effects;
   }
 
-  #finish(stream: StreamId, effects: readonly Effect[], reason: StreamEndReason): readonly Effect[] {
+  #finish(stream: StreamId, effects: readonly Effect[]): readonly Effect[] {
     this.close(stream);
-    return [...effects, { type: 'end', stream, reason }];
+    return [...effects, { type: 'end', stream, reason: 'completed' }];
   }
 }

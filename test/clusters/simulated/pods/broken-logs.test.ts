@@ -39,15 +39,18 @@ test('podLog rejects if the cluster stops meanwhile', async () => {
 test.for([
   [1, version1 as unknown as typeof version2],
   [2, version2],
-] as const)('client-node %i gets an error if a log breaks off', async ([, client]) => {
+] as const)('client-node %i gets an error if a log breaks off, unless it follows it', async ([, client]) => {
   await using cluster = await withPods(1, { simulated });
   const core = clientNodeConfig(cluster, client.KubeConfig).makeApiClient(client.CoreV1Api);
   const read = (follow: boolean) =>
     core.readNamespacedPodLog({ namespace: 'default', name: 'node-0', follow }).catch((error: unknown) => error);
-  const [whole, broken] = [read(false), read(true)];
+  const [whole, followed] = [read(false), read(true)];
+  await cluster.sleep(1_000);
+  await cluster.pause('node-0');
+  const broken = read(false);
   await cluster.sleep(1_000);
   await cluster.kill('node-0');
   await cluster.sleep(1_000);
-  expect(await whole).toBe(hello);
+  expect([await whole, await followed]).toEqual([hello, hello]);
   expect(await broken).toBeInstanceOf(Error);
 });
