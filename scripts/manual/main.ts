@@ -34,7 +34,7 @@ const pages = [
     readdirSync(`docs/${folder}`).flatMap((name) => (name.endsWith('.md') ? [`docs/${folder}/${name}`] : [])),
   ),
 ];
-/** first-hour.test.ts types the commands of this page and compares their output, if its user can read the checkout. */
+/** first-hour.slow.test.ts types the commands of this page and compares their output, if its user can read the checkout. */
 const walkedPage = 'docs/tutorials/first-cluster.md';
 /** Ends what the commands of a page have started, and names the command that failed. */
 const prelude = `set -eo pipefail

@@ -1,4 +1,4 @@
-/** The actors of actor-ends.test.ts. */
+/** The actors of actor-ends.slow.test.ts. */
 import { filter, firstValueFrom } from 'rxjs';
 import { type ActorRef, defineActor } from 'threemaster';
 

@@ -1,4 +1,4 @@
-/** An actor with a message for each promise of docs/reference/actors.md; see actor-semantics.test.ts. */
+/** An actor with a message for each promise of docs/reference/actors.md; see actor-semantics.slow.test.ts. */
 import { EMPTY, finalize, firstValueFrom, map, NEVER, timer } from 'rxjs';
 import { defineActor } from 'threemaster';
 

@@ -1,4 +1,4 @@
-/** Actors for the promises about order and stopping; see actor-stops.test.ts. */
+/** Actors for the promises about order and stopping; see actor-stops.slow.test.ts. */
 import { filter, firstValueFrom } from 'rxjs';
 import { type ActorContext, defineActor } from 'threemaster';
 

@@ -1,5 +1,5 @@
 /**
- * Cron schedules against the responses of Kubernetes 1.34 that test/external/controllers/cronjob.test.ts has recorded.
+ * Cron schedules against the responses of Kubernetes 1.34 that test/external/controllers/cronjob.slow.test.ts has recorded.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

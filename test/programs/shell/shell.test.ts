@@ -1,6 +1,6 @@
 /**
  * The language of the shell: the parsing of scripts, arithmetic, patterns.
- * test/platform/io/runtimes/runtime-worker.integration.test.ts tests running them.
+ * test/platform/io/runtimes/runtime-worker.integration.slow.test.ts tests running them.
  */
 import { describe, expect, test } from 'vitest';
 import { calculate } from '../../../src/programs/shell/arithmetic.ts';

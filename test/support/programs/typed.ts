@@ -1,7 +1,7 @@
 /**
  * A typical TypeScript program: it passes literals and its own types, and gets results of the types that it names. It
  * is compiled with the strictest options for an installed package (scripts/check-package.ts), and run by
- * test/clusters/threads/examples/programs.test.ts.
+ * test/clusters/threads/examples/programs.slow.test.ts.
  */
 import assert from 'node:assert/strict';
 import { of } from 'rxjs';

@@ -1,4 +1,4 @@
-/** The test of trace-calls.test.ts. It always fails, because its voter waits for a majority after a tie. */
+/** The test of trace-calls.slow.test.ts. It always fails, because its voter waits for a majority after a tie. */
 import assert from 'node:assert/strict';
 import { defineActor } from 'threemaster';
 

@@ -1,6 +1,6 @@
 /**
  * The scheduling of pods with volumes, with the real API server and kubelets in a simulated universe. The test replaces
- * the binder and the provisioner, so that it can delay them. test/clusters/simulated/controllers/volumes.test.ts uses the
+ * the binder and the provisioner, so that it can delay them. test/clusters/simulated/controllers/volumes.slow.test.ts uses the
  * real ones.
  */
 import { expect, test } from 'vitest';

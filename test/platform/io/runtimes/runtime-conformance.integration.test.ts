@@ -11,7 +11,7 @@ const patience = { timeout: 20_000 };
 const sleeps = ['sleep', '1000'];
 const speaks = ['sh', '-c', 'echo hello; exit 3'];
 
-/** Linux containers need images and root. test/external/containers/containers.test.ts has their tests. */
+/** Linux containers need images and root. test/external/containers/containers.slow.test.ts has their tests. */
 const handlers = runtimeHandlers.filter((handler) => handler !== 'containers');
 
 describe.each(handlers)('the runtime %s', (handler) => {

@@ -16,7 +16,7 @@ import { containerConfig, RuntimeHarness, written } from './runtime-harness.ts';
 const file = (path: string, text: string) => ({ path, bytes: utf8(text), mode: 0o644 });
 const streams = { stdin: false, stdout: true, stderr: true, tty: false };
 
-// These processes are scripts for the shell of the machine. portable-pods.test.ts has others.
+// These processes are scripts for the shell of the machine. portable-pods.integration.test.ts has others.
 describe.each(has('shell') ? (['worker', 'process'] as const) : (['worker'] as const))('the runtime %s', (handler) => {
   let node: RuntimeHarness;
 

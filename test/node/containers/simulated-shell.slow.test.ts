@@ -3,12 +3,12 @@
  * never end.
  */
 import { describe, expect, test } from 'vitest';
-import type { MonotonicMs, WallMs } from '../../../../src/base/brand.ts';
-import { concatBytes, utf8, utf8Text } from '../../../../src/base/bytes.ts';
-import { SimulatedShell } from '../../../../src/node/containers/fake/shell.ts';
-import { MemoryFiles } from '../../../../src/programs/shell/memory-files.ts';
-import { MemoryStore, memoryFolder } from '../../../../src/programs/shell/memory-tree.ts';
-import { rootUser } from '../../../../src/programs/shell/tool.ts';
+import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
+import { concatBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
+import { SimulatedShell } from '../../../src/node/containers/fake/shell.ts';
+import { MemoryFiles } from '../../../src/programs/shell/memory-files.ts';
+import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tree.ts';
+import { rootUser } from '../../../src/programs/shell/tool.ts';
 
 const outputMax = 1_000;
 

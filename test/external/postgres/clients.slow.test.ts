@@ -1,4 +1,4 @@
-/** Published clients work unmodified, and a seed repeats their run. PUBLISHED is as in ../published.test.ts. */
+/** Published clients work unmodified, and a seed repeats their run. PUBLISHED is as in ../published.slow.test.ts. */
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

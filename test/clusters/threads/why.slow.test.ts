@@ -1,6 +1,6 @@
 /**
  * Goal: `why` also names the cause in clusters on real threads. Method: the situations that
- * test/clusters/simulated/why.test.ts prepares, one after another in one cluster. They use the same names, so the cluster
+ * test/clusters/simulated/why.slow.test.ts prepares, one after another in one cluster. They use the same names, so the cluster
  * also remembers earlier objects with these names.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
