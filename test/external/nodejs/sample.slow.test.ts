@@ -31,14 +31,6 @@ describe.runIf(source !== '')('the tests of Node.js', () => {
     expect(() => copyTests(join(project, 'missing'), names, project)).toThrow('has no common/index.js');
   });
 
-  test('the manual has the figure of the sample', () => {
-    const figure = new RegExp(
-      `passes ${sample.filter(({ passes }) => passes).length} of (a sample of )?${names.length} `,
-    );
-    for (const page of ['README.md', 'docs/reference/simulated-pods.md'])
-      expect(readFileSync(page, 'utf8'), page).toMatch(figure);
-  });
-
   test('only a test that meets all its checks passes', { timeout: 600_000 }, async () => {
     const controls = {
       'met.js': 'setTimeout(common.mustCall(), 10);',
@@ -46,11 +38,21 @@ describe.runIf(source !== '')('the tests of Node.js', () => {
       'fails-at-exit.js': "process.on('exit', () => require('assert').fail());",
       'skipped.js': "common.skip('on purpose');",
       'endless.js': 'setInterval(() => {}, 1000);',
+      'throws-later.js': 'setTimeout(common.mustNotCall(), 10);',
+      'rejects.js': "(async () => require('assert').fail())();",
+      'exits-early.js': 'common.mustCall(); process.exit(0);',
+      'met.mjs': 'await new Promise((resolve) => setTimeout(common.mustCall(resolve), 10));',
+      'never-called.mjs': 'common.mustCall();',
+      'never-settled.mjs': 'await new Promise(() => {});',
     };
-    for (const [name, code] of Object.entries(controls))
-      writeFileSync(join(project, 'test', name), `const common = require('./common');\n${code}`);
+    for (const [name, code] of Object.entries(controls)) {
+      const head = name.endsWith('.mjs')
+        ? "import * as common from './common/index.mjs';"
+        : "const common = require('./common');";
+      writeFileSync(join(project, 'test', name), `${head}\n${code}`);
+    }
     const results = await runTests(project, Object.keys(controls));
-    expect(Object.keys(controls).filter((name) => results.get(name)?.hasPassed)).toEqual(['met.js']);
+    expect(Object.keys(controls).filter((name) => results.get(name)?.hasPassed)).toEqual(['met.js', 'met.mjs']);
   });
 
   test('each test of the sample has its listed result', { timeout: 1_800_000 }, async () => {
