@@ -160,6 +160,7 @@ stage_differential() {
 }
 
 stage_manual() {
+  need_commit
   need_programs
   use_node 24
   if [ "$part" = 1/2 ]; then
@@ -185,6 +186,7 @@ stage_versions() {
 
 stage_variants() {
   need_programs
+  export SECOND_RUNS=yes
   use_node 24
   step env VITEST_MAX_WORKERS="$(nproc)" $cpus 4 npm test
   KUBECTL_VERSIONS=oldest tests test/external/kubectl '(' -name 'commands.*' -o -name 'kubectl.*' ')'
@@ -202,6 +204,7 @@ stage_layouts() {
 }
 
 stage_imitations() {
+  need_commit
   step_with_network .ci/imitations/install "$scratch/windows"
   step_with_network .ci/imitations/check "$scratch/windows"
 }

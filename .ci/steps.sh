@@ -84,7 +84,7 @@ this_part() {
 
 # test_files FIND_ARGUMENT...: prints the test files that `find` selects.
 test_files() {
-  find "$@" -name '*.test.ts'
+  find "$@" -name '*.test.ts' -print
 }
 
 # tests FIND_ARGUMENT...: runs this part of those files. IMITATED_CPUS chooses the threads of their clusters.
@@ -107,11 +107,20 @@ run_stage() {
   [ "$code" = 0 ] || note "$start" FAILED 'the preparation of its steps'
 }
 
-# need_copy VARIABLE WHAT: ends the stage as not run, unless the variable names a folder.
-need_copy() {
-  if [ -d "${!1:-}" ]; then return; fi
-  note "$SECONDS" 'NOT RUN' "set $1 to a folder with $2"
+# not_run REMEDY: ends the stage.
+not_run() {
+  note "$SECONDS" 'NOT RUN' "$1"
   exit 0
+}
+
+# need_copy VARIABLE WHAT: the variable must name a folder.
+need_copy() {
+  [ -d "${!1:-}" ] || not_run "set $1 to a folder with $2"
+}
+
+# need_commit: for a stage that clones the repository, and so would not see other changes.
+need_commit() {
+  [ -z "$(git status --porcelain -- . ':!.ci/results.tsv')" ] || not_run 'commit your changes first'
 }
 
 install_packages() {

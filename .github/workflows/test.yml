@@ -1,4 +1,5 @@
-# Runs .ci/run on Linux, and the two commands of the README on each system. Started by hand, it continues the release check.
+# Runs .ci/run on Linux, and the two commands of the README on each system.
+# Started by hand, it continues the release check, except for the stages that need a copy of outside tests.
 name: test
 
 on:

@@ -32,12 +32,12 @@ export function kubectlBinaries(): Binary[] {
 }
 
 /**
- * The newest version of this machine; with `KUBECTL_VERSIONS=all` every one; with `oldest` only the oldest, if there are
- * several. None where there is no kubectl.
+ * The newest version of this machine; with `KUBECTL_VERSIONS=all` every one; with `oldest` only the oldest. None
+ * where there is no kubectl.
  */
 export function chosenBinaries(): Binary[] {
   const all = kubectlBinaries();
   const { KUBECTL_VERSIONS: asked } = process.env;
   if (asked === 'all') return all;
-  return asked === 'oldest' ? all.slice(0, -1).slice(0, 1) : all.slice(-1);
+  return asked === 'oldest' ? all.slice(0, 1) : all.slice(-1);
 }

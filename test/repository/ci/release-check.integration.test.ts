@@ -136,6 +136,15 @@ describe.runIf(has('linux'))('the release check', () => {
     expect(run(['all', '--minutes', '10'])).toMatchObject({ status: 1, ran: ['quick', 'long:2/2', 'judge'] });
   });
 
+  test('ends a stage at the limit, and goes on with the others in the next call', () => {
+    // A minute lasts five seconds here.
+    write('.ci/all', read('.ci/all').replace('* 60))', '* 5))'));
+    write('orders/quick', 'exec sleep 1000');
+    expect(run(['all', '--minutes', '1'])).toMatchObject({ status: 1, ran: ['quick'] });
+    expect(run(['all', '--minutes', '0']).states[0]).toBe('never run');
+    expect(run(['all', '--minutes', '1']).ran).not.toContain('quick');
+  });
+
   test('the quick run has only the stages of a commit, and records nothing', () => {
     expect(run([])).toMatchObject({ status: 0, ran: ['quick'] });
     write('orders/quick', 'exit 3');

@@ -11,7 +11,7 @@ function commandsOf(stages: string): string {
   const script = `set -euo pipefail
     source .ci/stages.sh
     source .ci/steps.sh
-    for each in need_programs need_peers need_copy need use_node; do eval "$each() { :; }"; done
+    for each in need_programs need_peers need_copy need_commit need use_node; do eval "$each() { :; }"; done
     step_with_network() { echo "$@"; }
     note() { echo "$stage: $*" >&2; exit 1; }
     seed=1 scratch=scratch
