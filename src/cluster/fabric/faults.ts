@@ -1,7 +1,7 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Fabric, FaultExpiry } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
@@ -66,6 +66,7 @@ export class Faults {
   readonly #hasReplicas: boolean;
   readonly #roster: FaultSources['roster'];
   readonly #hostFaults = new Set<Partial<HostFaults>>();
+  #shutdowns = 0;
 
   constructor(sources: FaultSources) {
     const { fabric, launcher, hasReplicas, roster } = sources;
@@ -99,8 +100,18 @@ export class Faults {
     return this.#unlessStopping('pause', name, () => this.#members.pause(name, options));
   }
 
-  async resume(name: string): Promise<void> {
-    await this.#unlessStopping('resume', name, () => this.#members.resume(name));
+  resume(name: string): Promise<void> {
+    return this.#resume(name, () => this.#members.resume(name));
+  }
+
+  /** Ends the pause or slowdown of a call whose `forMs` is over. */
+  expire(expiry: FaultExpiry): void {
+    // The member may have been removed since.
+    void this.#resume(expiry.member, () => this.#members.expire(expiry)).catch(() => {});
+  }
+
+  async #resume(name: string, work: () => Promise<void>): Promise<void> {
+    await this.#unlessStopping('resume', name, work);
     for (const path of this.#members.doubted()) await this.revive(path);
   }
 
@@ -117,10 +128,18 @@ export class Faults {
   async restart(name: string, options: RestartOptions = {}): Promise<void> {
     if (options.stop !== undefined && !this.children.isChild(name) && !this.pods.isPod(name)) {
       await this.#step('restart', name, () => this.#members.prepareRestart(name));
+      this.#shutdowns += 1;
       // This waits for the cluster, so it is no step.
-      await this.#queue.run('restart', options.stop);
+      await this.#queue.run('restart', options.stop).finally(() => {
+        this.#shutdowns -= 1;
+      });
     }
     await this.#step('restart', name, () => this.#members.restart(name, options));
+  }
+
+  /** True while a graceful restart waits for actors to end. */
+  get isShuttingDown(): boolean {
+    return this.#shutdowns > 0;
   }
 
   /** A cluster that stops leaves such a call nothing to do. */

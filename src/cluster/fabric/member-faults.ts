@@ -6,7 +6,7 @@
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
+import type { Fabric, FaultExpiry } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { SlownessOptions } from '../../runtime/fabric/slowdown.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
@@ -14,7 +14,7 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
-import { frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import type { Faults } from './faults.ts';
 import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
@@ -77,6 +77,9 @@ export class MemberFaults {
   readonly #doubted = new Set<string>();
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
+  /** For each name, the timer that will end its fault. A later fault of the same kind replaces it. */
+  readonly #timers = { pause: new Map<string, number>(), slow: new Map<string, number>() };
+  #lastTimer = 0;
 
   constructor(sources: MemberFaultSources, faults: Faults) {
     this.#sources = sources;
@@ -92,6 +95,9 @@ export class MemberFaults {
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
     for (const path of former.#doubted) this.#doubted.add(path);
     for (const pause of former.#podPauses) this.#podPauses.add(pause);
+    for (const fault of ['pause', 'slow'] as const)
+      for (const [name, timer] of former.#timers[fault]) this.#timers[fault].set(name, timer);
+    this.#lastTimer = former.#lastTimer;
   }
 
   /** Returns whether a pause by this name has not been resumed. */
@@ -137,7 +143,7 @@ export class MemberFaults {
       `the pause of ${name}`,
       this.#faults.pods.missesOf({ type: 'pause', of: this.#faults.nodesIn([name]) }),
     );
-    this.#resumeAfter(name, forMs);
+    this.#endAfter('pause', name, forMs);
   }
 
   async #pausePods(name: string): Promise<void> {
@@ -169,15 +175,32 @@ export class MemberFaults {
     this.#announce('paused', name);
   }
 
-  #resumeAfter(name: string, forMs: number | undefined): void {
+  #endAfter(fault: FaultExpiry['fault'], name: string, forMs: number | undefined): void {
+    this.#timers[fault].delete(name);
     if (forMs === undefined) return;
+    this.#lastTimer += 1;
+    this.#timers[fault].set(name, this.#lastTimer);
+    const expiry = { type: 'expireFault', fault, member: name, timer: this.#lastTimer } as const;
     // Forks do not get the task of a client, because the program stays with the original.
-    const task = this.#sources.clients.has(name) ? undefined : ({ type: 'resume', member: name } as const);
-    // The member may have been removed since.
-    this.#sources.queue.after(forMs, () => void this.#faults.resume(name).catch(() => {}), task);
+    const task = this.#sources.clients.has(name) ? undefined : expiry;
+    this.#sources.queue.after(forMs, () => this.#faults.expire(expiry), task);
+  }
+
+  /** Ends a fault, unless it has been ended or replaced since its call. */
+  async expire({ fault, member, timer }: FaultExpiry): Promise<void> {
+    if (this.#timers[fault].get(member) !== timer) return;
+    if (fault === 'pause') return this.#endPause(member);
+    await this.#endSlowness(member);
+    if (!this.#paused.has(member)) this.#announce('resumed', member);
   }
 
   async resume(name: string): Promise<void> {
+    for (const each of [...this.#faults.residentsOf(name), name]) await this.#endSlowness(each);
+    await this.#endPause(name);
+  }
+
+  async #endPause(name: string): Promise<void> {
+    this.#timers.pause.delete(name);
     if (name === wholeCluster) {
       this.#paused.delete(name);
       this.#fabric.resumeAll();
@@ -193,13 +216,14 @@ export class MemberFaults {
       return;
     }
     if (this.#faults.pods.isPod(name)) return this.#resumePods(name);
-    for (const actor of this.#faults.residentsOf(name)) await this.resume(actor);
-    const targets = this.#faults.children.isChild(name)
-      ? []
-      : [...(this.#paused.get(name) ?? []), this.#faults.target(name)];
+    const residents = this.#faults.residentsOf(name);
+    for (const actor of residents) await this.#endPause(actor);
+    // The actors of a removed member are still resumed by its name.
+    const isRemoved = residents.length > 0 && findTarget(this.#launcher.topology, name) === undefined;
+    const own = isRemoved || this.#faults.children.isChild(name) ? [] : [this.#faults.target(name)];
+    const targets = [...(this.#paused.get(name) ?? []), ...own];
     this.#paused.delete(name);
     await this.#faults.children.resume(name);
-    await this.#endSlowness(name);
     await resumeTargets(this.#fabric, this.#launcher, targets);
     await this.#resumePrograms(targets);
     this.#announce('resumed', name);
@@ -228,10 +252,11 @@ export class MemberFaults {
     if (nodes.length > 0) await this.#faults.pods.inspect();
     this.#faults.pods.warn(`the slowdown of ${name}`, this.#faults.pods.missesOf({ type: 'slow', of: nodes }));
     this.#announce('slowed', name);
-    this.#resumeAfter(name, forMs);
+    this.#endAfter('slow', name, forMs);
   }
 
   async #endSlowness(name: string): Promise<void> {
+    this.#timers.slow.delete(name);
     const faults = this.#slow.get(name);
     if (faults === undefined) return;
     this.#slow.delete(name);
@@ -242,7 +267,7 @@ export class MemberFaults {
     this.#paused.set(name, []);
     client.pause();
     this.#announce('paused', name);
-    this.#resumeAfter(name, forMs);
+    this.#endAfter('pause', name, forMs);
   }
 
   async #pauseAll(): Promise<void> {

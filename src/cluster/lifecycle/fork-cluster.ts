@@ -48,14 +48,16 @@ export async function forkCluster(
   });
 }
 
-function checkIsIdle({ queue, masters, faultPlans }: RunningCluster): void {
+function checkIsIdle({ queue, masters, nodes, faults, faultPlans }: RunningCluster): void {
   if (queue.isClosed) throw new ForkError('stopped', 'the cluster has been stopped: fork it before you call stop');
-  const busy = masters.isChanging
-    ? 'a master is joining or leaving'
-    : faultPlans.isChanging
-      ? 'a fault plan is injecting or healing a fault'
-      : null;
-  if (busy === null) return;
+  const activities = [
+    [masters.isChanging, 'a master is joining or leaving'],
+    [nodes.isChanging, 'a node is being added or removed'],
+    [faults.isShuttingDown, 'a member is shutting down for a restart'],
+    [faultPlans.isChanging, 'a fault plan is injecting or healing a fault'],
+  ] as const;
+  const busy = activities.find(([isActive]) => isActive)?.[1];
+  if (busy === undefined) return;
   throw new ForkError('busy', `the cluster cannot be forked while ${busy}: retry a moment later`);
 }
 

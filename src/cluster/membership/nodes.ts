@@ -114,6 +114,11 @@ export class Nodes {
     return [...this.#groupOf].map(([name, group]) => this.#sources.designNode(nodeIndex(name), group));
   }
 
+  /** True while a node is being added or removed. */
+  get isChanging(): boolean {
+    return this.#list.nodes.some(({ index }) => this.#sources.queue.isChanging(nodeName(index)));
+  }
+
   names(): string[] {
     return [...this.#groupOf.keys()];
   }

@@ -35,9 +35,17 @@ export interface LinkEnd {
   readonly paths: readonly string[];
 }
 
+/** The end of the `forMs` of a pause or slowdown. `timer` tells it from those of other calls. */
+export interface FaultExpiry {
+  readonly type: 'expireFault';
+  readonly fault: 'pause' | 'slow';
+  readonly member: string;
+  readonly timer: number;
+}
+
 /** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
 export type ScheduledTask =
-  | { readonly type: 'resume'; readonly member: string }
+  | FaultExpiry
   /** A spawned actor has escalated a crash of this incarnation. */
   | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
   /** A wait of a fault plan is over. */
