@@ -6,8 +6,23 @@ import { type Call, callText } from './calls.ts';
 
 export const echoActor = 'test/clusters/threads/echo-actor.ts';
 const refusals = /^(ClusterOptions|Membership|Recovery|FaultPlan|Status|StoreRequest|WaitTimeout|AskFailed)Error$/;
-/** The messages of InvariantError and ThreadEndedError, which the report of a plan has without their types. */
+/** The messages of InvariantError and ThreadEndedError, which other errors and the report of a plan can wrap. */
 const internalMessages = /no thread |thread \S+ has ended/;
+const statesAfter: Readonly<Record<string, readonly string[]>> = {
+  kill: ['down'],
+  pause: ['paused', 'down'],
+  restart: ['running'],
+};
+
+/** Returns whether a call can change the parts of a member. */
+function concerns(call: Call, member: string): boolean {
+  return ['recover', 'addMaster'].includes(call.method) || callText(call).includes(`"${member}`);
+}
+
+/** Returns whether a call has its effect in one turn, which is in the order of the calls. */
+function isOneStep({ method, args }: Call): boolean {
+  return method === 'restart' ? args.length === 1 : /^(kill|pause|resume|slow|isolate|spawn)$/.test(method);
+}
 
 export class History {
   readonly violations = new Set<string>();
@@ -28,6 +43,9 @@ export class History {
   hasHealError = false;
   readonly #cluster: Cluster;
   readonly #trace: Trace;
+  /** All calls, each with those that were pending at its start. */
+  readonly #begun = new Map<Call, readonly Call[]>();
+  readonly #resolved = new Set<Call>();
   #spawns = 0;
 
   constructor(cluster: Cluster, trace: Trace) {
@@ -52,16 +70,19 @@ export class History {
     if (call.hits !== undefined) this.hit.add(call.hits);
     if ([...this.pending].some(({ method }) => /^(add|remove)Master$/.test(method)) && call.hits !== undefined)
       this.marks.add('fault during a change');
+    this.#begun.set(call, [...this.pending]);
     this.pending.add(call);
     try {
       await this.#make(call);
+      this.#resolved.add(call);
       this.say(`${text} resolves`);
     } catch (error) {
       const { name, message } = error as Error;
       this.say(`${text} rejects with ${name}: ${message}`);
       this.marks.add(/stopp(ed|ing)/.test(message) ? 'refused by the stop' : name);
       if (call.method === 'removeNode' && name === 'StatusError') this.halfRemoved.add(String(call.args[0]));
-      if (!refusals.test(name)) this.violations.add(`${text} rejects with an internal error: ${name}: ${message}`);
+      if (!refusals.test(name) || internalMessages.test(message))
+        this.violations.add(`${text} rejects with an internal error: ${name}: ${message}`);
     } finally {
       this.pending.delete(call);
     }
@@ -87,6 +108,33 @@ export class History {
     for (const { name, parts } of status.masters)
       if (parts.length === 0) this.violations.add(`the status has no parts of ${name}`);
     return status;
+  }
+
+  /** Checks that each member is as its last kill, pause or restart has left it. */
+  async checkEffects(): Promise<void> {
+    // No part of a paused cluster reports its state.
+    if (this.#cluster.inspection.faults.isClusterPaused) return;
+    const members = [...this.#cluster.masters(), ...this.#cluster.nodes()];
+    const due = new Map(members.map((name) => [name, this.#statesOf(name)]));
+    const { masters, nodes } = await this.status();
+    for (const { name, parts } of [...masters, ...nodes]) {
+      const states = due.get(name);
+      if (states === undefined) continue;
+      this.marks.add('effect checked');
+      for (const { path, state } of parts)
+        if (!states.includes(state)) this.violations.add(`${path} is ${state}, although its last call has resolved`);
+    }
+  }
+
+  /** Returns the states that the parts of a member can have now, or undefined if the calls leave that open. */
+  #statesOf(member: string): readonly string[] | undefined {
+    const calls = [...this.#begun.keys()].filter((call) => concerns(call, member));
+    const last = calls.at(-1);
+    if (last?.args.length !== 1 || last.args[0] !== member || !this.#resolved.has(last)) return undefined;
+    if (!this.#begun.get(last)?.every((call) => !concerns(call, member) || isOneStep(call))) return undefined;
+    const resumesPart = ({ method, args }: Call): boolean =>
+      method === 'pause' && args[0] !== member && args.length > 1;
+    return last.method === 'pause' && calls.some(resumesPart) ? undefined : statesAfter[last.method];
   }
 
   async #make({ method, args }: Call): Promise<void> {

@@ -12,6 +12,7 @@ import { History } from './history.ts';
 export const lifecycleMarks = [
   'fault during a change',
   'stopped while joining or leaving',
+  'effect checked',
   'recovered',
   'refused by the stop',
   'MembershipError',
@@ -119,7 +120,7 @@ function observe(cluster: Cluster, history: History): void {
 
 async function settle(cluster: Cluster, history: History, faultsMs: number, quietMs: number): Promise<void> {
   const startMs = cluster.nowMs();
-  await history.status();
+  await history.checkEffects();
   while (history.pending.size > 0 && cluster.nowMs() - startMs < settleMs) {
     if (cluster.nowMs() - startMs >= faultsMs) await endFaults(cluster, history);
     await cluster.sleep(250);
