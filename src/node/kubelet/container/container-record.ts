@@ -209,6 +209,8 @@ export function observeInstance(
   if (isSame && record.instance?.state === 'exited') return;
   // A change that was sent again can arrive after a newer list or reply.
   if (isSame && record.instance?.state === 'running' && seen.state === 'created') return;
+  // This can come before the reply to the start, which is then lost or ignored.
+  if (seen.state !== 'created' && !(isSame && isRunning(record))) clearAfterStart(record);
   record.image = seen.config.image;
   record.imageId = seen.config.imageId;
   record.instance = instanceOf(seen, nowMs, wallMs);
@@ -236,6 +238,13 @@ export function forgetInstance(record: ContainerRecord): void {
   if (record.instance?.state === 'exited') record.lastExit = record.instance.exit;
   record.instance = null;
   clearAfterExit(record);
+}
+
+/** Forgets what has kept a container from starting. */
+export function clearAfterStart(record: ContainerRecord): void {
+  record.waiting = null;
+  record.isReplaced = false;
+  record.retryAtMs = 0;
 }
 
 function clearAfterExit(record: ContainerRecord): void {

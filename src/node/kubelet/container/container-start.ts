@@ -14,7 +14,7 @@ import { containerConfigOf, type FoundParts, formatPod, imageVolumesOf, settings
 import { runHook } from './container-hook.ts';
 import { awaitsPullSecrets, findImage, showPullBackoff } from './container-image.ts';
 import { begin, finish, retryLater } from './container-operation.ts';
-import { type ContainerRecord, fieldPathOf } from './container-record.ts';
+import { type ContainerRecord, clearAfterStart, fieldPathOf } from './container-record.ts';
 import { stopContainer } from './container-stop.ts';
 import { fileKeysOf, readEnvFiles } from './env-files.ts';
 import { gracePeriodMsOf } from './grace-period.ts';
@@ -152,9 +152,7 @@ function start(record: ContainerRecord, containerId: string, scope: PodScope, pa
       startFailed(record, containerId, reply.message, later);
       return;
     }
-    record.waiting = null;
-    record.isReplaced = false;
-    record.retryAtMs = 0;
+    clearAfterStart(record);
     record.instance = { state: 'running', id: containerId, startedAtMs: later.wallMs, sinceMs: later.nowMs };
     later.event('Normal', 'Started', `Started container ${record.spec.name}`, fieldPathOf(record));
     runPostStart(record, containerId, scope, later);
