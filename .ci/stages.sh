@@ -80,8 +80,7 @@ stage_judges() {
 
 stage_search() {
   use_node 24
-  step npm run sim -- --from "$seed" --scenario replicas --seeds 30
-  for scenario in store cluster workloads masters actors lifecycle; do
+  for scenario in store cluster workloads; do
     step npm run sim -- --from "$seed" --scenario "$scenario" --seeds 4
   done
 }

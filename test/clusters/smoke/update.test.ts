@@ -1,4 +1,4 @@
-/** The contract of `store.update`, case by case. ../simulated/updates.test.ts generates faults. */
+/** The contract of `store.update`, case by case. ../simulated/updates.slow.test.ts generates faults. */
 import { expect, test } from 'vitest';
 import { Cluster, isAbsent, type KeyValue, putKey, textOf } from '../../../src/index.ts';
 
