@@ -282,6 +282,24 @@ test('detects a binding to a node that has not recently been feasible', () => {
   expect(check([node({ taints: [{ key: 'own', effect: 'NoSchedule' }] }), ...bound])).toHaveLength(1);
 });
 
+test.each([
+  [9_000, null],
+  [35_000, { text: 'a must not run on node-1', node: '', effects: ['lag'], sinceMs: 1_000, isThroughout: true }],
+  [200_000, 'a must not run on node-1'],
+])(
+  'a binding %i ms after a cordon needs a fault that has lasted since then, if any can exempt it',
+  (laterMs, expected) => {
+    const history = new Objects('default/');
+    const check = historyChecks['a pod is bound only to a node that allows it'].begin({});
+    const take = ([key, object]: Change, atMs: number) => check(history.add(key, () => object, atMs));
+    const node = (spec: object): Change => ['/registry/nodes/node-1', { metadata: { name: 'node-1' }, spec }];
+    take(node({}), 0);
+    take(node({ unschedulable: true }), 1_000);
+    take(pod('a', ''), 1_000);
+    expect(take(pod('a', 'node-1'), 1_000 + laterMs)).toEqual(expected);
+  },
+);
+
 test('a kubelet that refuses a pod which fits exactly is detected', () => {
   const check = checkOf('a node accepts a pod that fits exactly');
   const refused = { phase: 'Failed', reason: 'OutOfcpu' };

@@ -106,6 +106,8 @@ export const historyChecks = {
 export const fillerPrefix = 'filler-';
 /** A binding can wait for a master for much longer than a cache lags. */
 const bindingMs = 10_000;
+/** A scheduler replaces each dead watch by itself, so it can learn of a pod before it learns of a much older taint. */
+const deadWatchMs = 120_000;
 /** The time in which a kubelet finds a working API server. */
 const failoverMs = 6_000;
 
@@ -124,22 +126,22 @@ function checkRoom(): HistoryCheck {
   });
 }
 
-/** The labels, the taints and the cordon of the node have allowed the pod at some time of late. */
+/** The labels, the taints and the cordon of the node have allowed the pod of late, or before a fault that still lasts. */
 function checkChoices(): HistoryCheck {
   const nodes = new Map<string, Recent<Node>>();
   return ({ resource, object, previous, atMs }) => {
     if (resource === 'nodes' && object !== null)
-      nodes.set(nameOf(object), (nodes.get(nameOf(object)) ?? new Recent(bindingMs)).add(atMs, object as Node));
+      nodes.set(nameOf(object), (nodes.get(nameOf(object)) ?? new Recent(deadWatchMs)).add(atMs, object as Node));
     if (resource !== 'pods' || object === null || previous === null || (previous as Pod).spec.nodeName) return null;
     const pod = object as Pod;
     const allows = (node: Node): boolean =>
       admits(node, pod) && (!node.spec?.unschedulable || controllerOf(pod)?.kind === 'DaemonSet');
-    const isAllowed =
-      nodes
-        .get(pod.spec.nodeName ?? '')
-        ?.at(atMs)
-        .some(allows) ?? true;
-    return isAllowed ? null : `${nameOf(pod)} must not run on ${pod.spec.nodeName}`;
+    const recent = nodes.get(pod.spec.nodeName ?? '');
+    if (recent === undefined) return null;
+    const text = `${nameOf(pod)} must not run on ${pod.spec.nodeName}`;
+    const sinceMs = recent.lastMs(atMs, allows);
+    if (sinceMs === null) return text;
+    return atMs - sinceMs <= bindingMs ? null : { text, node: '', effects: ['lag'], sinceMs, isThroughout: true };
   };
 }
 

@@ -143,6 +143,12 @@ export class Recent<Value> {
     while ((this.#values[1]?.atMs ?? atMs) < atMs - this.#staleMs) this.#values.shift();
     return this.#values.map(({ value }) => value);
   }
+
+  /** Returns until when the last of the recent values that match has stood, or null if none matches. */
+  lastMs(atMs: number, matches: (value: Value) => boolean): number | null {
+    const index = this.at(atMs).findLastIndex(matches);
+    return index < 0 ? null : (this.#values[index + 1]?.atMs ?? atMs);
+  }
 }
 
 /** Returns a violation that a fault exempts if it can have delayed a write from `sinceMs` until now. */
