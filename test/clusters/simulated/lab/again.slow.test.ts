@@ -190,7 +190,7 @@ test('a test with functions needs a module to be saved, and a simulated run', as
   const simulated = { seed: 1 };
   await expect(stress({ workloads, simulated, failureFile: file })).rejects.toThrow("module: './my-test.mjs'");
   await expect(stress({ workloads: ['locks'], failureFile: file })).rejects.toThrow('add simulated');
-  await expect(stress({ module: import.meta.url.replace('again.test', 'web'), simulated })).rejects.toThrow(
+  await expect(stress({ module: new URL('web.ts', import.meta.url).href, simulated })).rejects.toThrow(
     'it must export the options of a test',
   );
 });
