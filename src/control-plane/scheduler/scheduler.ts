@@ -124,12 +124,19 @@ export class Scheduler {
     const info = must(this.snapshot.node(nameOf(node)), 'a node that was set is known');
     const revision = revisionOf(node);
     for (const type of changes) this.happened({ type, node: info, revision }, nowMs);
+    if (changes.length > 0) this.#retryNominated(info.name, nowMs);
   }
 
   nodeDeleted(name: string, nowMs: MonotonicMs): void {
     const known = this.snapshot.node(name);
     this.snapshot.removeNode(name);
     if (known !== undefined) this.happened({ type: 'nodeGone', node: known }, nowMs);
+    this.#retryNominated(name, nowMs);
+  }
+
+  /** A pod waits for its victims only while their node can run it. On a node that is down, they never end. */
+  #retryNominated(nodeName: string, nowMs: MonotonicMs): void {
+    for (const uid of this.snapshot.nominations.on(nodeName).keys()) this.#queue.release(uid, nowMs);
   }
 
   /** Takes a new or changed pod. */

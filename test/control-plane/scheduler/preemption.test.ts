@@ -252,6 +252,19 @@ describe('nominations', () => {
     expect(summary(rejected(it, 5_000))).toBe('a: victim');
   });
 
+  test.each([
+    [
+      'is tainted',
+      (it) => it.nodeSet(node('a', { cpu: '2', taints: [{ key: 'down', effect: 'NoSchedule' }] }), at(5_000)),
+    ],
+    ['is deleted', (it) => it.nodeDeleted('a', at(5_000))],
+  ])('a pod is tried again if its nominated node %s', (_, change) => {
+    const it = full();
+    expect(it.next(at(5_000))).toBeFalsy();
+    change(it);
+    expect(it.next(at(5_000))).toMatchObject({ type: 'rejected', pod: { key: 'default/preemptor' } });
+  });
+
   test('a pod that fits elsewhere loses its nomination', () => {
     const it = full();
     it.nodeSet(node('b'), at(2_000));
