@@ -126,7 +126,7 @@ function checkRoom(): HistoryCheck {
   });
 }
 
-/** The labels, the taints and the cordon of the node have allowed the pod of late, or before a fault that still lasts. */
+/** The labels, taints and cordon of the node have allowed the pod of late, or before a fault that still lasts. */
 function checkChoices(): HistoryCheck {
   const nodes = new Map<string, Recent<Node>>();
   return ({ resource, object, previous, atMs }) => {
