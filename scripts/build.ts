@@ -148,7 +148,7 @@ async function writeEntryPoints(): Promise<void> {
     entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
   });
   // The machine of the user compiles it.
-  await copyFile('src/platform/postgres/lockstep.c', 'dist/lockstep.c');
+  await copyFile('src/simulated-pods/servers/postgres/lockstep.c', 'dist/lockstep.c');
   await writeFile('dist/descriptions.json.br', compressedDescriptions());
   // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
   // are instances of the class that the program imports.

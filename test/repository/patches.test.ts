@@ -1,4 +1,4 @@
-/** Only src/platform/nodejs changes Node.js or uses its private names. */
+/** Only src/platform/nodejs and src/simulated-pods/nodejs change Node.js or use its private names. */
 import { code, fileRule, matches } from './rule.ts';
 
 fileRule('patches are installed through patch.ts', {
@@ -7,8 +7,8 @@ fileRule('patches are installed through patch.ts', {
   bad: ['src/platform/nodejs/new.ts', 'Socket.prototype.connect = connect;', 'syncBuiltinESMExports();'],
 });
 
-fileRule('patches and private names stay in one folder', {
-  files: /^(?!src\/platform\/nodejs\/)(src|actors)\/.*\.ts$/,
+fileRule('patches and private names stay in the two folders of Node.js', {
+  files: /^(?!src\/(?:platform|simulated-pods)\/nodejs\/)(src|actors)\/.*\.ts$/,
   problems: ({ text }) => matches(code(text), /nodejs\/patch\.ts|\b_(?:handle|destroyed|onTimeout)\b/g),
   bad: ['src/platform/io/new.ts', "import { replace } from '../nodejs/patch.ts';", 'socket._handle.close();'],
 });

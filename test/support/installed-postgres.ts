@@ -1,7 +1,7 @@
 /** Finds what the image `postgres` needs of the machine. See installed.ts. */
 import { join } from 'node:path';
 import { machineVariables } from '../../src/platform/io/programs/environment.ts';
-import { findInstallation, type Installation } from '../../src/platform/postgres/installation.ts';
+import { findInstallation, type Installation } from '../../src/simulated-pods/servers/postgres/installation.ts';
 import { findPackaged } from './installed.ts';
 import { has } from './needs.ts';
 

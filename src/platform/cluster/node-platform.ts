@@ -14,7 +14,8 @@ import { openThreadBackend } from './thread-backend.ts';
 export const nodePlatform: Platform = {
   ...nodeEnvironment,
   loadRoles: async (bugs) => (await import('./load-simulated-roles.ts')).loadSimulatedRoles(bugs),
-  loadPods: async () => (await unscoped(() => import('../simulated-pods/simulated-pods.ts'))).openSimulatedPods,
+  loadPods: async () =>
+    (await unscoped(() => import('../../simulated-pods/cluster/simulated-pods.ts'))).openSimulatedPods,
   onSimulationEnd: writeSimulationCache,
   services: {
     openThreadBackend,

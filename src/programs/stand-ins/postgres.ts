@@ -3,10 +3,10 @@ import { randomInt } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { ContainerStartup } from '../../kubernetes/ports/container-thread.ts';
-import { type DataRecipe, runPostgres } from '../../platform/postgres/entry-point.ts';
-import { PostgresError } from '../../platform/postgres/errors.ts';
-import { type Folder, makeServerFolder } from '../../platform/postgres/folders.ts';
-import { checkReadiness } from '../../platform/postgres/is-ready.ts';
+import { type DataRecipe, runPostgres } from '../../simulated-pods/servers/postgres/entry-point.ts';
+import { PostgresError } from '../../simulated-pods/servers/postgres/errors.ts';
+import { type Folder, makeServerFolder } from '../../simulated-pods/servers/postgres/folders.ts';
+import { checkReadiness } from '../../simulated-pods/servers/postgres/is-ready.ts';
 import type { ContainerFiles } from '../container/container-files.ts';
 import type { AsyncTool } from './async-tool.ts';
 

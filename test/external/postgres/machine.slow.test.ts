@@ -7,15 +7,15 @@ import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { machineVariables } from '../../../src/platform/io/programs/environment.ts';
-import { BuildCache } from '../../../src/platform/postgres/cache.ts';
-import { TemporaryFolder } from '../../../src/platform/postgres/folders.ts';
-import { checkDeterminism } from '../../../src/platform/postgres/self-test.ts';
+import { BuildCache } from '../../../src/simulated-pods/servers/postgres/cache.ts';
+import { TemporaryFolder } from '../../../src/simulated-pods/servers/postgres/folders.ts';
+import { checkDeterminism } from '../../../src/simulated-pods/servers/postgres/self-test.ts';
 import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { has } from '../../support/needs.ts';
 import { database, deploy } from './database.mjs';
 
-const source = 'src/platform/postgres/lockstep.c';
+const source = 'src/simulated-pods/servers/postgres/lockstep.c';
 
 /** Returns the IDs of the server processes whose data is within a folder. */
 function serversIn(folder: string): readonly string[] {

@@ -1,0 +1,341 @@
+/**
+ * The Programs port of one node in simulation. It carries out the commands of the container runtime: it starts
+ * containers as simulated processes, and serves their volumes, probes and forwarded ports.
+ */
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { must } from '../../base/assert.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { Random } from '../../base/random.ts';
+import {
+  messageBytesMax,
+  type ProgramSpec,
+  type ProgramsCommand,
+  type ProgramsEvent,
+  type ProgramsSettings,
+} from '../../kubernetes/ports/programs-port.ts';
+import { ConnectionProgram } from '../../platform/io/programs/connection-program.ts';
+import { placeProject, startOfProject } from '../../platform/io/programs/image-project.ts';
+import { findImage, isPostgres } from '../../platform/io/programs/images.ts';
+import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
+import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
+import { type ContainerOptions, ContainerProcess } from '../nodejs/container-process.ts';
+import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
+import { ContainerFiles } from '../nodejs/files/container-files.ts';
+import { putFile } from '../nodejs/files/project-files.ts';
+import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
+import { notSimulated } from '../nodejs/not-simulated.ts';
+import { describeOperation } from '../os/disk/change.ts';
+import type { NetworkHost } from '../os/network/network.ts';
+import { NodeRoutes } from './node-routes.ts';
+import type { NoteHead } from './pod-tracer.ts';
+import type { Machine } from './pod-volumes.ts';
+import type { PodWorld } from './pod-world.ts';
+import { postgresCommandOf } from './postgres-pods.ts';
+
+type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
+
+type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'>;
+type Note = (type: NoteHead, text: string) => void;
+
+export interface NodeOptions {
+  readonly name: string;
+  readonly settings: ProgramsSettings;
+  readonly clock: LoopOptions['clock'];
+  readonly emit: (event: ProgramsEvent) => void;
+}
+
+export class NodePrograms {
+  readonly #world: PodWorld;
+  readonly #node: NodeOptions;
+  readonly #machine: Machine;
+  readonly #address: string;
+  readonly #routes: NodeRoutes;
+  /** The kubelet's side of probes and forwarded ports. */
+  readonly #kubelet: EventLoop;
+  /** By the uid of the pod. */
+  readonly #hosts = new Map<string, NetworkHost>();
+  readonly #roots = new Map<string, { readonly podUid: string; readonly files: ContainerFiles }>();
+  readonly #running = new Map<number, { readonly process: ContainerProcess; readonly spec: ProgramSpec }>();
+  readonly #connections = new Map<number, ConnectionProgram>();
+  #isClosed = false;
+
+  constructor(world: PodWorld, node: NodeOptions) {
+    this.#world = world;
+    this.#node = node;
+    this.#machine = { machine: node.name, wallMs: () => node.clock.now().wallMs };
+    this.#address = must(node.settings.hostAddress, 'a simulated node has an address');
+    this.#routes = new NodeRoutes(world.random, world.simulation.nowMs);
+    const options = this.#loopOptions({ address: this.#address, end: null, name: null });
+    this.#kubelet = new EventLoop({ ...options, router: (_, to, found) => found([to]) });
+  }
+
+  running(): readonly RealPod[] {
+    const pods = [...this.#running.values()].map(({ spec: { podUid: uid, pod, address } }): [string, RealPod] => {
+      const reach = { runtime: 'worker', networkBlocker: null, pauseBlocker: null, hasClockOfNode: true } as const;
+      return [uid, { uid, namespace: '', name: '', ...pod, node: this.#node.name, address, ...reach }];
+    });
+    return [...new Map(pods).values()];
+  }
+
+  applyPauses(): void {
+    const { paused } = this.#world.faults;
+    for (const { process, spec } of this.#running.values())
+      process.loop.setPaused(paused.includes(this.#node.name) || paused.includes(spec.podUid));
+  }
+
+  handle(command: ProgramsCommand): void {
+    try {
+      if (this.#change(command) && 'id' in command) this.#emit({ type: 'done', id: command.id });
+    } catch (error) {
+      const { message } = error as Error;
+      if ('id' in command) this.#emit({ type: 'failed', id: command.id, message });
+      else if (command.type === 'start') this.#emit({ type: 'startFailed', program: command.program, message });
+      else throw error;
+    }
+  }
+
+  /** Ends all programs. Unless that is orderly, the node has lost its power. */
+  close(isOrderly: boolean): void {
+    const { volumes, tracer, simulation } = this.#world;
+    this.#isClosed = true;
+    this.#kubelet.end();
+    for (const { process } of this.#running.values()) process.signal('SIGKILL');
+    for (const host of this.#hosts.values()) host.down ??= isOrderly ? 'removal' : 'powerLoss';
+    for (const { caller, text, isPossibleOnExt4 } of volumes.shutDown(this.#node.name, isOrderly))
+      simulation.defer(() =>
+        tracer.note(this.#hosts.get(caller.owner), isPossibleOnExt4 ? 'lost' : 'lostBeyondExt4', text),
+      );
+  }
+
+  /** Returns true if the command is done, and false if it has another event or none. */
+  #change(command: ProgramsCommand): boolean {
+    const { volumes } = this.#world;
+    if (command.type === 'setVolume') volumes.set(this.#machine, command.podUid, command.name, command.content);
+    else if (command.type === 'removeVolumes') volumes.remove(command.podUid);
+    else if (command.type === 'makeFolder')
+      this.#roots.set(command.container, { podUid: command.podUid, files: this.#filesOf(command) });
+    else if (command.type === 'removeFolder') this.#removeRoot(command.container);
+    else if (command.type !== 'makeSandbox' && command.type !== 'removeSandbox') {
+      this.#perform(command);
+      return false;
+    }
+    return true;
+  }
+
+  #perform(command: ProgramsCommand): void {
+    switch (command.type) {
+      case 'setRoutes':
+        if (command.changes.isLate !== true) this.#world.latestRoutes = this.#routes;
+        return this.#routes.apply(command.changes);
+      case 'findImage':
+        if (!isPostgres(command.image, this.#node.settings.images)) this.#moduleOf(command.image);
+        return this.#emit({ type: 'image', id: command.id, imageId: '', sizeBytes: 0, note: '' });
+      case 'readVolumeFile': {
+        const mounts = [{ volume: command.volume, containerPath: '/volume', subPath: '', isReadOnly: true }];
+        const text = this.#filesOf({ podUid: command.podUid, mounts, files: [] }).text(`/volume/${command.path}`);
+        return this.#emit({ type: 'text', id: command.id, text });
+      }
+      case 'checkContainers':
+        throw notSimulated('Linux containers');
+      case 'start':
+        return this.#start(command);
+      case 'measure':
+        return this.#emit({ type: 'measured', id: command.id, readings: [] });
+      case 'probe':
+        return this.#kubelet.post(async () => {
+          const { id, probe, address, timeoutMs } = command;
+          this.#emit({
+            type: 'probed',
+            id,
+            ...(await probeNetwork(probe, address, timeoutMs, address ?? this.#address)),
+          });
+        });
+      case 'signal':
+        this.#signal(command);
+        return this.#kubelet.post(() => this.#forward(command));
+      case 'taken':
+        return this.#running.has(command.program) ? undefined : this.#kubelet.post(() => this.#forward(command));
+      case 'connect':
+      case 'write':
+        return this.#kubelet.post(() => this.#forward(command));
+      default:
+        // A simulated process has no limits and no terminal.
+        return undefined;
+    }
+  }
+
+  #signal({ program, signal }: Command<'signal'>): void {
+    const running = this.#running.get(program);
+    if (running === undefined) return;
+    if (signal === 'SIGKILL') return running.process.signal(signal);
+    const { simulation, tracer } = this.#world;
+    const problem = running.process.sigtermProblem;
+    const text = problem === null ? signal : `${signal}, ${problem}`;
+    simulation.defer(() => tracer.note(this.#hosts.get(running.spec.podUid), 'signal', text));
+    running.process.terminate();
+  }
+
+  #hostOf({ podUid, pod, address: own }: ProgramSpec): NetworkHost {
+    const address = own ?? this.#address;
+    const known = this.#hosts.get(podUid);
+    if (known?.address === address && known.down === undefined) return known;
+    const name = `pod/${pod?.name}${pod?.namespace === 'default' ? '' : ` in ${pod?.namespace}`}`;
+    const host = { address, end: podEnd(this.#node.name, address), name };
+    this.#hosts.set(podUid, host);
+    this.#world.simulation.network.hosts.set(address, host);
+    return host;
+  }
+
+  /** The network of a pod ends with its last container, unless it is that of the node. */
+  #removeRoot(container: string): void {
+    const uid = this.#roots.get(container)?.podUid ?? '';
+    const host = this.#hosts.get(uid);
+    this.#roots.delete(container);
+    const isUsed = [...this.#roots.values()].some(({ podUid }) => podUid === uid);
+    if (host !== undefined && !isUsed && host.address !== this.#address) host.down = 'removal';
+  }
+
+  #filesOf({
+    podUid,
+    mounts,
+    files: extra,
+  }: Pick<Command<'makeFolder'>, 'podUid' | 'mounts' | 'files'>): ContainerFiles {
+    const { volumes, tracer, simulation } = this.#world;
+    const calls = volumes.callsOf({
+      owner: podUid,
+      defer: simulation.defer,
+      traceCall: ({ type, path }) => tracer.note(this.#hosts.get(podUid), type, path),
+      interrupted: (operation) =>
+        simulation.defer(() => tracer.note(this.#hosts.get(podUid), 'interrupted', describeOperation(operation))),
+      ...this.#machine,
+    });
+    const files = new ContainerFiles(calls, simulation.nowMs);
+    for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
+    for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
+      const volume = volumes.get(podUid, name);
+      if (volume === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
+      files.mount(containerPath, volume, subPath, isReadOnly);
+    }
+    return files;
+  }
+
+  #moduleOf(image: string | null): string {
+    if (image === null)
+      throw this.#refusal('exec', 'use httpGet or tcpSocket, list the container in notSimulated.exec');
+    const found = findImage(image, this.#node.settings.images);
+    if (found.type !== 'module')
+      throw this.#refusal(
+        `the image "${image}"`,
+        'map it to a JavaScript module with the option images, list its container in notSimulated.containers',
+      );
+    if (!existsSync(fileURLToPath(found.url))) throw new Error(`no module at ${found.url}`);
+    return found.url;
+  }
+
+  /** The status of the pod has the reason, but a test that waits for something else would not show it. */
+  #refusal(what: string, instead: string): Error {
+    const error = notSimulated(what, `${instead}, or leave out the option simulated`);
+    this.#world.simulation.onLeak({ type: 'timing', caller: what, text: error.message });
+    return error;
+  }
+
+  #start({ program, spec }: Command<'start'>): void {
+    const { tracer, simulation } = this.#world;
+    if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
+    const isExec = spec.image === null;
+    // The system calls of a root belong to one process, and `pg_isready` reads no file.
+    const { files } = isExec
+      ? { files: this.#filesOf({ podUid: spec.podUid, mounts: [], files: [] }) }
+      : must(this.#roots.get(spec.container), 'a container has a root');
+    const host = this.#hostOf(spec);
+    const note: Note = (type, text) => void (isExec || simulation.defer(() => tracer.note(host, type, text)));
+    const launch = this.#launchPostgres(spec, note) ?? this.#launchModule(spec, files);
+    files.isRootReadOnly = spec.isRootReadOnly;
+    const started = new ContainerProcess({
+      spec,
+      ...launch,
+      files,
+      ...this.#loopOptions(host),
+      output: (stream, bytes) => {
+        // A program of our own says itself what belongs into a trace.
+        if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());
+        this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });
+      },
+      exited: (exitCode) => {
+        const message = files.text(spec.messagePath).slice(0, messageBytesMax);
+        this.#running.delete(program);
+        if (!isExec) this.#world.postgres.ended(spec.container);
+        note('exit', `with code ${exitCode}`);
+        this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
+      },
+    });
+    this.#running.set(program, { process: started, spec });
+    this.applyPauses();
+    note('start', `on ${this.#node.name}`);
+    this.#emit({ type: 'started', program });
+  }
+
+  #launchModule(spec: ProgramSpec, files: ContainerFiles): Launch {
+    const url = this.#moduleOf(spec.image);
+    const place = placeProject(url, spec, files.mountPaths);
+    files.showProject(place);
+    const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
+    warnOfNodeFlags(start.flags);
+    return { start, place };
+  }
+
+  /** Returns null for another image, and for an exec that is not `pg_isready`. */
+  #launchPostgres(spec: ProgramSpec, note: Note): Launch | null {
+    const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
+    if (!isPostgres(spec.image ?? main?.image ?? null, this.#node.settings.images)) return null;
+    const command = postgresCommandOf(spec);
+    const { postgres, random, volumes } = this.#world;
+    const slowerByMs = (): number => volumes.conditionOf(this.#node.name, spec.podUid).slowerByMs;
+    if (command !== null) return postgres.launch({ ...command, spec, note, slowerByMs, seed: random.uint32() });
+    if (spec.image === null) return null;
+    throw this.#refusal(
+      `this command of the image "${spec.image}"`,
+      'run postgres or pg_isready, list its container in notSimulated.containers',
+    );
+  }
+
+  /** Serves a forwarded port. */
+  #forward(command: Command<'connect' | 'write' | 'taken' | 'signal'>): void {
+    const { program } = command;
+    const connection = this.#connections.get(program);
+    if (command.type === 'taken') return connection?.taken(command.bytes);
+    if (command.type === 'signal') return connection?.signal();
+    if (command.type === 'write') {
+      const { id } = command;
+      const done = (isTaken: boolean): void =>
+        this.#emit(isTaken ? { type: 'done', id } : { type: 'failed', id, message: 'the program takes no input' });
+      return connection === undefined ? done(false) : connection.write(command.bytes, command.isEnd, done);
+    }
+    const end = (event: ProgramsEvent): void => {
+      this.#connections.delete(program);
+      this.#emit(event);
+    };
+    const opened = new ConnectionProgram(command.host ?? this.#address, command.port, {
+      started: () => this.#emit({ type: 'started', program }),
+      startFailed: (message) => end({ type: 'startFailed', program, message }),
+      output: (stream, bytes) => this.#emit({ type: 'output', program, stream, bytes }),
+      exited: (exitCode) => end({ type: 'exited', program, exitCode, isOutOfMemory: false, message: '' }),
+    });
+    this.#connections.set(program, opened);
+  }
+
+  #loopOptions(host: NetworkHost): LoopOptions {
+    const { simulation, random } = this.#world;
+    const { clock, settings } = this.#node;
+    const router: LoopOptions['router'] = (protocol, to, found) =>
+      to.host === settings.apiService
+        ? found(this.#world.gatewaysFor(host))
+        : this.#routes.route(host.address, protocol, to, found);
+    return { simulation, clock, host, router, random: new Random(random.uint32(), host.address) };
+  }
+
+  #emit(event: ProgramsEvent): void {
+    this.#world.simulation.defer(() => this.#isClosed || this.#node.emit(event));
+  }
+}

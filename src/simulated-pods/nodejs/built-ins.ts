@@ -1,0 +1,224 @@
+/** The built-in modules of a simulated process. It shares none with others: see built-in-table.ts. */
+import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
+import { sep } from 'node:path';
+import { PassThrough } from 'node:stream';
+import type { ContainerModules } from '../../platform/io/user-modules/container/container-modules.ts';
+import type { SimulatedProcess } from '../../platform/nodejs/scopes/simulated-process.ts';
+import { broadcastChannelClass } from './broadcast-channel.ts';
+import { moduleTable } from './built-in-table.ts';
+import { simulatedContexts } from './contexts.ts';
+import { type ContainerFiles } from './files/container-files.ts';
+import { Descriptors, type FileListener } from './files/descriptors.ts';
+import { FsCalls } from './files/fs-calls.ts';
+import { type FsTiming, fsModule } from './files/fs-module.ts';
+import * as machine from './machine-values.ts';
+import { realModule, viewOf, watchingClasses } from './module-views.ts';
+import { datagramModule } from './net/datagrams.ts';
+import { dnsModule } from './net/names.ts';
+import type { ProcessNetwork } from './net/process-network.ts';
+import { inAnotherPod, notSimulated, refusals } from './not-simulated.ts';
+import { observedConnect, observerClass, ownChannels, ownHooks, ownPromiseHooks } from './observers.ts';
+import { processModule } from './process-module.ts';
+import { threadStreamClass } from './thread-stream.ts';
+import { ownDeprecate } from './warnings.ts';
+
+export interface ContainerParts extends FileListener, FsTiming {
+  readonly process: SimulatedProcess;
+  readonly hostname: string;
+  readonly address: string;
+  readonly argv: string[];
+  readonly execArgv: string[];
+  readonly modules: ContainerModules;
+  readonly files: ContainerFiles;
+  readonly network: ProcessNetwork;
+  readonly activeResources: () => string[];
+  /** Sends a signal to the process itself. */
+  readonly raise: (signal: string) => void;
+}
+
+type Create = (parts: ContainerParts) => object;
+
+const realProcess = process;
+const { mebibyte } = machine;
+const spawning = ['execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync', 'ChildProcess'];
+const replacedPackage = /\/node_modules\/(thread-stream|real-require)\/(?:src\/)?index\.js$/;
+
+const modules: Readonly<Record<string, Create>> = {
+  'node:process': (parts) => processModule(parts, (url) => builtInOf(parts, url)),
+  'node:module': (parts) => parts.modules.module.class,
+  'node:console'(parts) {
+    const { stdout, stderr } = ownProcess(parts);
+    return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
+  },
+  'node:fs': (parts) => watchingClasses(fsModule(new FsCalls(parts.files, new Descriptors(parts.files, parts)), parts)),
+  'node:fs/promises': (parts) => Reflect.get(builtInOf(parts, 'node:fs') ?? {}, 'promises'),
+  'node:dns': ({ network }) => dnsModule(network),
+  'node:dns/promises': (parts) => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'promises'),
+  'node:dgram': (parts) =>
+    watchingClasses(datagramModule(parts.network, () => Reflect.get(builtInOf(parts, 'node:dns') ?? {}, 'lookup'))),
+  'node:tty': () => ({ ...realProcess.getBuiltinModule('node:tty'), isatty: () => false }),
+  'node:child_process': childProcesses,
+  'node:cluster': () => refusing('node:cluster', ['fork'], 'child processes', 'give the Deployment more replicas'),
+  'node:sqlite': () =>
+    refusing('node:sqlite', ['DatabaseSync'], 'SQLite', 'use sql.js, or leave out the option simulated'),
+  'node:worker_threads': () => ({
+    ...refusing('node:worker_threads', ['Worker'], 'threads', inAnotherPod),
+    isMainThread: true,
+    threadId: 0,
+    parentPort: null,
+    workerData: null,
+    BroadcastChannel: broadcastChannelClass(),
+    ...environmentData(),
+  }),
+  'thread-stream': ({ modules: own, output }) =>
+    threadStreamClass({
+      importModule: (specifier) => own.import(specifier),
+      rescue: (text) => text !== '' && output('stderr', Buffer.from(text)),
+    }),
+  // With this package, pino loads several transports. Its `import` is hidden from compilers.
+  'real-require': ({ modules: own }) => ({
+    realImport: (specifier: string) => own.import(specifier),
+    realRequire: (specifier: string) => own.module.class._load(specifier, null),
+  }),
+};
+
+/** The members in which a container's view of a real module differs from it. */
+const members: Readonly<Record<string, Create>> = {
+  'node:async_hooks': (parts) => ownHooks(parts.process),
+  'node:diagnostics_channel': (parts) => ownChannels(parts.process),
+  'node:http': () => globalAgentOf('node:http'),
+  'node:https': () => globalAgentOf('node:https'),
+  'node:http2': (parts) => ({ connect: observedConnect(parts.process) }),
+  'node:inspector': () => refusals(['open'], 'the inspector'),
+  'node:inspector/promises': () => refusals(['open'], 'the inspector'),
+  'node:os': osOf,
+  'node:path': (parts) => submodules(parts, 'node:path', ['posix', 'win32']),
+  'node:perf_hooks': (parts) => ({
+    PerformanceObserver: observerClass(parts.process, ownProcess(parts).emitWarning),
+    eventLoopUtilization: machine.eventLoopUtilization,
+    monitorEventLoopDelay: machine.monitorEventLoopDelay,
+  }),
+  'node:readline': (parts) => submodules(parts, 'node:readline', ['promises']),
+  'node:timers': (parts) => submodules(parts, 'node:timers', ['promises']),
+  'node:trace_events': () => refusals(['createTracing'], 'trace events'),
+  'node:util': (parts) =>
+    Object.assign(submodules(parts, 'node:util', ['types']), { deprecate: ownDeprecate(() => ownProcess(parts)) }),
+  'node:v8': (parts) => ({
+    promiseHooks: ownPromiseHooks(parts.process),
+    setFlagsFromString: (flags: string) =>
+      ownProcess(parts).emitWarning(`a pod in simulation ignores the V8 flags ${flags}`),
+    ...machine.heapValues,
+    ...refusals(['getHeapSnapshot', 'writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit'], 'heap snapshots'),
+  }),
+  'node:vm': () => ({ ...simulatedContexts, ...refusals(['measureMemory'], 'vm.measureMemory') }),
+  'node:wasi': () => refusals(['WASI'], 'WASI, which has the files of the machine'),
+};
+
+/** Other names of a module. */
+const aliases: Readonly<Record<string, string>> = {
+  'node:sys': 'node:util',
+  [sep === '/' ? 'node:path/posix' : 'node:path/win32']: 'node:path',
+};
+
+/** Returns undefined for a file or a package that the container loads as it is. */
+export function builtInOf(parts: ContainerParts, url: string): object | undefined {
+  if (url.endsWith('.node')) return parts.modules.addOns.load(url);
+  if (url in aliases) return builtInOf(parts, aliases[url] as string);
+  const create = modules[replacedPackage.exec(url)?.[1] ?? url];
+  if (create !== undefined) return parts.network.singleton(url, () => create(parts));
+  const real = url.startsWith('node:') ? realModule(url) : undefined;
+  return real && parts.network.singleton(url, () => viewOf(real, (members[url] ?? byTable(url, real))?.(parts)));
+}
+
+function ownProcess(parts: ContainerParts): NodeJS.Process {
+  return builtInOf(parts, 'node:process') as NodeJS.Process;
+}
+
+/** Refuses all functions of a module that is refused as a whole, or is newer than the table. */
+function byTable(url: string, real: object): Create | undefined {
+  if ((moduleTable.get(url.slice('node:'.length)) ?? 'refused') !== 'refused') return undefined;
+  const functions = Object.keys(real).filter((name) => typeof Reflect.get(real, name) === 'function');
+  return () => refusals(functions, url);
+}
+
+function environmentData(): object {
+  const data = new Map<unknown, unknown>();
+  return {
+    getEnvironmentData: (key: unknown) => data.get(key),
+    setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
+  };
+}
+
+/** Node.js must see this assignment, so it goes to the real module. See net/http.ts. */
+function globalAgentOf(url: string): object {
+  const real = realModule(url) as { globalAgent: unknown };
+  return {
+    get globalAgent() {
+      return real.globalAgent;
+    },
+    set globalAgent(agent) {
+      real.globalAgent = agent;
+    },
+  };
+}
+
+function submodules(parts: ContainerParts, url: string, names: readonly string[]): object {
+  const own = {};
+  for (const name of names) {
+    const get = (): unknown => builtInOf(parts, `${url}/${name}`);
+    function set(this: object, value: unknown): void {
+      Object.defineProperty(this, name, { value, writable: true });
+    }
+    Object.defineProperty(own, name, { get, set, configurable: true, enumerable: true });
+  }
+  return own;
+}
+
+function refusing(url: string, names: readonly string[], what: string, instead: string): object {
+  const real = realProcess.getBuiltinModule(url) as object;
+  return Object.assign(Object.create(Object.getPrototypeOf(real)), real, refusals(names, what, instead));
+}
+
+/** A callback gets the refusal as it would get ENOENT, because many servers only look whether a tool is installed. */
+function childProcesses(): object {
+  function exec(...args: unknown[]): object {
+    const error = notSimulated('child processes', inAnotherPod);
+    const callback = args.at(-1);
+    if (typeof callback !== 'function') throw error;
+    setImmediate(() => callback(error, '', ''));
+    return Object.assign(new EventEmitter(), {
+      stdin: new PassThrough(),
+      stdout: new PassThrough(),
+      stderr: new PassThrough(),
+      kill: () => false,
+    });
+  }
+  return Object.assign(refusing('node:child_process', spawning, 'child processes', inAnotherPod), {
+    exec,
+    execFile: exec,
+  });
+}
+
+/** Returns members of `node:os` with constant values, so that a run does not depend on the machine. */
+function osOf({ hostname, address }: ContainerParts): object {
+  const card = (ip: string, internal: boolean): object[] => [
+    { address: ip, netmask: '255.255.255.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${ip}/24` },
+  ];
+  return {
+    hostname: () => hostname,
+    homedir: () => process.env['HOME'],
+    tmpdir: () => process.env['TMPDIR'] ?? '/tmp',
+    userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: '/root', shell: null }),
+    networkInterfaces: () => ({ lo: card('127.0.0.1', true), eth0: card(address, false) }),
+    release: () => '6.1.0',
+    version: () => '#1 SMP',
+    availableParallelism: () => 1,
+    cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+    getPriority: () => 0,
+    setPriority: () => {},
+    loadavg: () => [0, 0, 0],
+    totalmem: () => 4_096 * mebibyte,
+    freemem: () => 2_048 * mebibyte,
+  };
+}

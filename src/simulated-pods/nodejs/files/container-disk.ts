@@ -1,0 +1,36 @@
+/** The files of a simulated process, as its module loader needs them. */
+import { join } from 'node:path';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import { moduleAt } from '../../../platform/io/programs/image-project.ts';
+import type { ContainerDisk } from '../../../platform/io/user-modules/container/container-sources.ts';
+import { isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import type { ContainerFiles } from './container-files.ts';
+import { fsError } from './fs-values.ts';
+
+export function diskOf(files: ContainerFiles, place: ProjectPlace): ContainerDisk {
+  const read = (path: string): string | null => files.textIfFile(path);
+  /** A volume around the project does not hide it. */
+  const isHidden = (path: string): boolean =>
+    files.mountsAround(path).some((mount) => isWithin(mount, place.folder) && mount !== place.folder);
+  return {
+    workingDirectory: () => files.workingDirectory,
+    ownModuleAt(given) {
+      const path = withoutAlias(given, place);
+      // Most paths lead to installed packages, and looking at those would copy them into memory.
+      if (path.includes(join('/node_modules/')) && files.mountsAround(path).length === 0) return null;
+      const module = moduleAt(path, read);
+      const found = module === null ? null : files.find(module);
+      return found === null || files.isCopyOfHostFile(found.node) ? null : found.path;
+    },
+    machinePathOf(given) {
+      const path = withoutAlias(given, place);
+      return isHidden(path) ? null : path;
+    },
+    read(path) {
+      const text = read(path);
+      if (text === null) throw fsError('ENOENT', 'open', [path]);
+      return text;
+    },
+    reveal: (path, isInPackage) => files.reveal(path, isInPackage),
+  };
+}
