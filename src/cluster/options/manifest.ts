@@ -44,6 +44,13 @@ export function warnsOfDuplicates({
   };
 }
 
+export const composeProblem =
+  'this is a Compose file, which Threemaster does not read: convert it to manifests with "kompose convert"';
+
+function isComposeFile({ kind, services }: JsonObject): boolean {
+  return kind === undefined && isJsonObject(services);
+}
+
 /** The file from which an object was read. It stays with the object while callers sort and filter them. */
 const files = new WeakMap<object, string>();
 
@@ -146,6 +153,7 @@ function unfold(document: Json, isWanted: (object: Partial<AnyObject>) => boolea
   }
   const object = objectOf(document);
   if (!isWanted(object)) return [];
+  if (isComposeFile(document)) throw badRequest(composeProblem);
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') throw badRequest('apiVersion and kind must be set');
   if (!isJsonObject(document['metadata'])) throw badRequest(`${kind}: metadata must be set`);
   return [forPrograms(document) as AnyObject];

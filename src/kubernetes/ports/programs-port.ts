@@ -234,6 +234,8 @@ export type ProgramsCommand =
       readonly image: string;
       /** Credentials for the registry, tried in order. */
       readonly credentials: readonly { readonly username: string; readonly password: string }[];
+      /** Fails unless the option `images` has it. */
+      readonly onlyMapped?: boolean;
     }
   | {
       readonly type: 'setVolume';

@@ -292,7 +292,8 @@ export interface RuntimeProtocol extends Protocol {
     };
     /** `imageId` is null if the image is not on the node. `note` is a remark about the image for users, or empty. */
     readonly imageStatus: {
-      readonly request: { readonly image: string; readonly runtimeHandler: string };
+      /** With `neverPulls`, a mapped image is looked up now, because no pull will follow. */
+      readonly request: { readonly image: string; readonly runtimeHandler: string; readonly neverPulls?: boolean };
       readonly reply: RuntimeOutcome<{ readonly imageId: string | null; readonly note: string }>;
     };
     /**

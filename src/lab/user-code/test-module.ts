@@ -1,8 +1,10 @@
 /** Options of a test that a module exports by default, because they contain functions. */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { composeProblem } from '../../cluster/options/manifest.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { compileModule } from '../../platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../platform/io/user-modules/instantiate.ts';
@@ -38,6 +40,7 @@ export async function withModule<Options>(
 /** Resolves with the default export of a new instance of the module. Rejects with ClusterOptionsError. */
 export async function importOptions<Options>(module: string | URL, { needed, example }: ModuleForm): Promise<Options> {
   const path = pathOfModule(module);
+  if (/\.ya?ml$/.test(path)) throw new ClusterOptionsError(`${path}: ${yamlProblem(path, example)}`);
   let exported: { readonly default?: unknown };
   const release = containTests();
   // Shared packages keep the globals that they find, so these must be ready for a later simulation.
@@ -60,4 +63,11 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
     return options as Options;
   const problem = options === undefined ? 'has no default export' : 'has a default export that is not a test';
   throw new ClusterOptionsError(`${path} ${problem}: it must export the options of a test, such as ${example}`);
+}
+
+function yamlProblem(path: string, example: string): string {
+  const wanted = `a test is a JavaScript module that applies manifests in its setup, and exports options such as ${example}`;
+  return existsSync(path) && /^services:/m.test(readFileSync(path, 'utf8'))
+    ? `${composeProblem}. Besides, ${wanted}`
+    : wanted;
 }

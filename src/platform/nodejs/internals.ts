@@ -51,6 +51,13 @@ export interface HttpParser {
   close(): void;
 }
 
+type Http2Acknowledged = (isAcknowledged: boolean, durationMs: number, payload?: Uint8Array) => void;
+
+export interface Http2SessionHandle {
+  ping(payload: Uint8Array | undefined, done: Http2Acknowledged): boolean;
+  settings(done: Http2Acknowledged): boolean;
+}
+
 export interface Http2StreamHandle {
   destroy(): void;
 }

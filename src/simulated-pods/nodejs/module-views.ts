@@ -45,7 +45,7 @@ export function watchingClasses(module: object): object {
 }
 
 /** A getter stays lazy, because some load other modules or depend on the scope. */
-function memberOf(real: object, key: PropertyKey, view: object): PropertyDescriptor {
+export function memberOf(real: object, key: PropertyKey, view: object): PropertyDescriptor {
   const member = Object.getOwnPropertyDescriptor(real, key) as PropertyDescriptor;
   if (member.get === undefined) return member;
   const get = (): unknown => Reflect.get(real, key);

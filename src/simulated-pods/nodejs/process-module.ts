@@ -10,6 +10,7 @@ import type { ContainerFiles } from './files/container-files.ts';
 import { checkArguments } from './files/fs-checks.ts';
 import { type Mode, modeOf } from './files/fs-values.ts';
 import * as machine from './machine-values.ts';
+import { memberOf } from './module-views.ts';
 import { systemError } from './net/handles.ts';
 import { inAnotherPod, refusals } from './not-simulated.ts';
 import { warningEmitter } from './warnings.ts';
@@ -17,7 +18,7 @@ import { warningEmitter } from './warnings.ts';
 const realProcess = process;
 const machineBindings = /^(fs|fs_event_wrap|os|spawn_sync|(cares|pipe|process|tcp|udp)_wrap)$/;
 
-/** The result inherits the members that all simulated code has for itself, such as `env` and `on`. */
+/** The result takes the members that all simulated code has for itself, such as `env` and `on`, from the real object. */
 export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['builtIn']): object {
   const { argv, execArgv, files, output, raise } = parts;
   const startMs = performance.now();
@@ -77,6 +78,9 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
     },
     getBuiltinModule: (name: string) => builtIn(name.replace(/^(node:)?/, 'node:')),
   };
+  // Helpers such as TypeScript's `__importStar` see only own properties.
+  for (const key of Object.keys(realProcess))
+    if (!Object.hasOwn(own, key)) Object.defineProperty(own, key, memberOf(realProcess, key, own));
   return Object.setPrototypeOf(own, realProcess);
 }
 

@@ -21,9 +21,23 @@ export class ProgramImages {
     this.#calls = calls;
   }
 
-  status(type: ProgramType, image: string): ReplyOf<Asks['imageStatus']> {
+  /** A mapped image is on every node, as if it had been built there. */
+  status(
+    type: ProgramType,
+    { image, neverPulls }: RequestOf<Asks['imageStatus']>,
+    respond: (outcome: ReplyOf<Asks['imageStatus']>) => void,
+  ): readonly Effect[] {
     const { imageId = null, note = '' } = this.#known.get(keyOf(type, image)) ?? {};
-    return { type: 'done', imageId, note };
+    if (imageId !== null || neverPulls !== true || type !== 'worker') {
+      respond({ type: 'done', imageId, note });
+      return [];
+    }
+    const command = { type: 'findImage', program: type, image, credentials: [], onlyMapped: true } as const;
+    return [
+      this.#calls.call(command, (found) =>
+        respond({ type: 'done', imageId: found.type === 'image' ? imageIdOf(image) : null, note }),
+      ),
+    ];
   }
 
   /** Returns the images from a registry. Modules and programs of the host are available on every node. */

@@ -191,7 +191,11 @@ export class ProgramRuntime implements ContainerRuntime {
       case 'removePodSandbox':
         return this.#removeSandbox(request, ask.request.sandboxId);
       case 'imageStatus':
-        return this.#reply(request, this.#images.status(this.#typeOf(ask.request.runtimeHandler), ask.request.image));
+        return this.#push(
+          this.#images.status(this.#typeOf(ask.request.runtimeHandler), ask.request, (outcome) =>
+            this.#reply(request, outcome),
+          ),
+        );
       case 'listImages':
         return this.#reply(request, { type: 'done', images: this.images() });
       case 'pullImage':

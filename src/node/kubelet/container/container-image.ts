@@ -37,16 +37,20 @@ export function findImage(record: ContainerRecord, wanted: WantedImage, scope: P
   }
   const operation = begin(record, 'image');
   const { runtimeHandler } = scope.sandbox;
-  pass.call('imageStatus', { image, runtimeHandler }, (reply, later) => {
-    if (!finish(record, operation)) return;
-    if (reply.type !== 'done') retryLater(record, scope, later);
-    else if (reply.imageId !== null) {
-      const message = withNote(`Container image "${image}" already present on machine`, reply.note);
-      later.event('Normal', 'Pulled', message, fieldPathOf(record));
-      onFound(reply.imageId, later);
-    } else if (pullPolicy === 'Never') imageNeverPulled(record, image, later, scope);
-    else pull(record, wanted, scope, later);
-  });
+  pass.call(
+    'imageStatus',
+    { image, runtimeHandler, ...(pullPolicy === 'Never' && { neverPulls: true }) },
+    (reply, later) => {
+      if (!finish(record, operation)) return;
+      if (reply.type !== 'done') retryLater(record, scope, later);
+      else if (reply.imageId !== null) {
+        const message = withNote(`Container image "${image}" already present on machine`, reply.note);
+        later.event('Normal', 'Pulled', message, fieldPathOf(record));
+        onFound(reply.imageId, later);
+      } else if (pullPolicy === 'Never') imageNeverPulled(record, image, later, scope);
+      else pull(record, wanted, scope, later);
+    },
+  );
 }
 
 /** The pod is synced again when the Secrets are known. Until then, the runtime need not be asked for the image. */

@@ -20,7 +20,7 @@ import type { ProgramListener, RunningProgram } from './running-program.ts';
 import type { WorkerConnections } from './worker-connections.ts';
 import type { WorkerRoutes } from './worker-routes.ts';
 
-export type FindImage = Pick<Extract<ProgramsCommand, { type: 'findImage' }>, 'image' | 'credentials'>;
+export type FindImage = Pick<Extract<ProgramsCommand, { type: 'findImage' }>, 'image' | 'credentials' | 'onlyMapped'>;
 export type FoundImage = Omit<Extract<ProgramsEvent, { type: 'image' }>, 'type' | 'id'>;
 export type MakeFolder = Omit<Extract<ProgramsCommand, { type: 'makeFolder' }>, 'type' | 'id' | 'program'>;
 

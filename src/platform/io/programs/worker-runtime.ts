@@ -35,8 +35,9 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#images = node.images(null);
   }
 
-  async findImage({ image, credentials }: FindImage): Promise<FoundImage> {
+  async findImage({ image, credentials, onlyMapped }: FindImage): Promise<FoundImage> {
     const found = findImage(image, this.#node.settings.images);
+    if (onlyMapped && found.type !== 'module') throw new Error(`the image "${image}" is not mapped`);
     if (found.type === 'builtIn' || found.type === 'node') return { imageId: '', sizeBytes: 0, note: found.note };
     if (found.type === 'module') return { imageId: '', sizeBytes: sizeOfModule(found.url), note: found.note };
     const reference = parseReference(image);

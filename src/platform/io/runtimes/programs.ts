@@ -250,8 +250,8 @@ class Programs {
     return this.#guard;
   }
 
-  #findImage({ id, program, image, credentials }: Command<'findImage'>): void {
-    this.#runtimes[program].findImage({ image, credentials }).then(
+  #findImage({ id, program, ...asked }: Command<'findImage'>): void {
+    this.#runtimes[program].findImage(asked).then(
       (found) => this.#tell({ type: 'image', id, ...found }),
       (error: Error) => this.#tell({ type: 'failed', id, message: error.message }),
     );

@@ -4,6 +4,7 @@ import type { CompiledFile, Link, ModuleScript } from '../../../runtime/ports/mo
 import { resolveEntry } from './compile.ts';
 import { compileFile, compilePackageFile } from './compile-file.ts';
 import { type Transforming, transformAsync, transformSync } from './esbuild.ts';
+import { withGeneratedImports } from './generated-code.ts';
 import { pathOf } from './module-url.ts';
 import { resolveLink } from './resolve.ts';
 import { mapStackTraces } from './source-maps.ts';
@@ -30,7 +31,8 @@ export function filesOfModule(script: ModuleScript): ModuleFiles {
 export function functionOf(file: CompiledFile): FileFunction {
   const known = functions.get(file);
   if (known !== undefined) return known;
-  const { code, sourceMap, name: filename } = file;
+  const { sourceMap, name: filename } = file;
+  const code = withGeneratedImports(file.code);
   const created: FileFunction =
     sourceMap === ''
       ? runInThisContext(code, { filename, lineOffset: -1 })

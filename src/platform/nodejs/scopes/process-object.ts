@@ -1,4 +1,5 @@
 /** Gives each simulated process its own `process.exit`, environment and listeners, as a worker thread has them. */
+import { types } from 'node:util';
 import type { Restore } from '../patch.ts';
 import { currentSimulation, guardedMicrotask, ProcessExit, type Simulated } from './scope.ts';
 import { patch, route } from './scoped-patch.ts';
@@ -17,6 +18,9 @@ const listenerMethods = [
   'listenerCount',
 ] as const;
 
+/** The variables behind each `process.env` of a simulated process. */
+const environments = new WeakMap<object, NodeJS.ProcessEnv>();
+
 export function separateProcess(): readonly Restore[] {
   return [
     patch(process, 'exit', exit),
@@ -29,6 +33,15 @@ export function separateProcess(): readonly Restore[] {
         return result === own.events ? self : result;
       }),
     ),
+    patch(globalThis, 'structuredClone', (_, args, real) => {
+      try {
+        return real();
+      } catch (error) {
+        if ((error as Error | undefined)?.name !== 'DataCloneError') throw error;
+        args[0] = withPlainEnvironments(args[0], new Map());
+        return real();
+      }
+    }),
     patch(globalThis, 'queueMicrotask', (_, args, real) => {
       args[0] = guardedMicrotask(args[0]);
       return real();
@@ -84,5 +97,20 @@ export function asEnvironment(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
         : 'only accepts a configurable, writable, and enumerable data descriptor';
     throw Object.assign(new TypeError(`'process.env' ${rule}`), { code: 'ERR_INVALID_OBJECT_DEFINE_PROPERTY' });
   };
-  return new Proxy<NodeJS.ProcessEnv>({ ...variables }, { set, defineProperty });
+  const plain = { ...variables };
+  const environment = new Proxy<NodeJS.ProcessEnv>(plain, { set, defineProperty });
+  environments.set(environment, plain);
+  return environment;
+}
+
+/** The real `process.env` can be cloned, unlike a proxy. `copies` has the objects and arrays that were visited. */
+function withPlainEnvironments(value: unknown, copies: Map<object, object>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  const known = environments.get(value) ?? copies.get(value);
+  if (known !== undefined) return known;
+  if (types.isProxy(value) || !(Array.isArray(value) || value.constructor === Object)) return value;
+  const copy = Array.isArray(value) ? [] : {};
+  copies.set(value, copy);
+  for (const [key, member] of Object.entries(value)) Reflect.set(copy, key, withPlainEnvironments(member, copies));
+  return copy;
 }

@@ -6,6 +6,9 @@
  */
 import fs from 'node:fs';
 import { join, relative } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { callbackify } from 'node:util';
+import { globFunctions } from '../glob.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
@@ -16,7 +19,7 @@ type Call = (...args: unknown[]) => unknown;
 /** What a call does with each of its leading arguments. With `opens`, the flags decide. */
 type Use = 'reads' | 'writes' | 'opens' | 'none';
 
-const reading = 'access exists glob lstat opendir readdir readFile readlink realpath stat statfs openAsBlob';
+const reading = 'access exists lstat opendir readdir readFile readlink realpath stat statfs openAsBlob';
 const watching = 'watch watchFile unwatchFile';
 const writing = 'appendFile chmod chown lchown lutimes mkdir mkdtemp rm rmdir truncate unlink utimes writeFile';
 
@@ -51,14 +54,20 @@ export function mountVolumes(volumes: PodPaths): void {
     redirectMember(fs, name, name, 'callback');
     redirectMember(fs, `${name}Sync`, name, 'sync');
   }
+  if (!('glob' in fs)) return;
+  const { glob, globSync, iterate } = globFunctions(fs, setImmediate);
+  const replaceIn = (holder: object, key: string, call: unknown): unknown => replace(holder as Record<string, unknown>, key, call);
+  replaceIn(fs, 'glob', callbackify(glob));
+  replaceIn(fs, 'globSync', globSync);
+  replaceIn(fs.promises, 'glob', iterate);
 }
 
 type Style = 'sync' | 'callback' | 'promise';
 
 function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Call {
   return function (this: unknown, ...args): unknown {
-    // The target of a link and a pattern are not relative to the working directory.
-    const isVerbatim = (index: number): boolean => index === 0 && (name === 'symlink' || name === 'glob');
+    // The target of a link is not relative to the working directory.
+    const isVerbatim = (index: number): boolean => index === 0 && name === 'symlink';
     const found = (uses[name] ?? []).map((_, index) =>
       volumes.find(args[index], { call: name, access: accessOf(name, index, args), canBeRelative: !isVerbatim(index) }),
     );

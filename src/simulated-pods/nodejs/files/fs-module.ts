@@ -1,6 +1,7 @@
 /** `node:fs` of one simulated process, in all its styles. No function of the real module is left in it. */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
+import { globFunctions } from '../../../platform/nodejs/glob.ts';
 import type { Callback } from '../../../platform/nodejs/scopes/timer-functions.ts';
 import { notSimulated } from '../not-simulated.ts';
 import { Errno } from './container-files.ts';
@@ -75,6 +76,11 @@ export function fsModule(calls: FsCalls, timing: FsTiming): typeof fs {
   const { cp, cpSync } = copyFunctions(own, timing.wait);
   Object.assign(module, { cp: withCallback('cp', cp), cpSync, _toUnixTimestamp: secondsOf });
   promises['cp'] = async (...args: unknown[]) => cp(...args);
+  if ('glob' in fs) {
+    const { glob, globSync, iterate } = globFunctions(own, timing.wait);
+    Object.assign(module, { glob: withCallback('glob', glob as AsyncCall), globSync });
+    promises['glob'] = iterate;
+  }
   return Object.assign(own, { promises }, existence(calls), streamsOf(own), watchFunctions(own, beforeRemoval));
 }
 

@@ -1,11 +1,12 @@
 /** The network as one simulated process has it: a pod, or a client of a test. */
 
 import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
-import type { Http2StreamHandle } from '../../../platform/nodejs/internals.ts';
+import type { Http2SessionHandle, Http2StreamHandle } from '../../../platform/nodejs/internals.ts';
 import { inNextTurn } from '../../../platform/nodejs/scopes/real-work.ts';
 import type { SimulatedNetwork } from '../../../platform/nodejs/scopes/scope.ts';
 import type { PodNames } from '../../../programs/container/pod-names.ts';
 import type { BindError, BindRequest } from '../../os/network/port-table.ts';
+import { timePingsVirtually } from './http2-pings.ts';
 import { NativeObjects } from './native-objects.ts';
 import { NativeTimers } from './native-timers.ts';
 
@@ -64,6 +65,7 @@ export class ProcessNetwork implements SimulatedNetwork {
 
   adopt(type: string, resource: object): boolean {
     this.usesHttp2 ||= type === 'HTTP2SESSION';
+    if (type === 'HTTP2SESSION') timePingsVirtually(resource as Http2SessionHandle);
     if (type === 'HTTP2STREAM') this.natives.addStream(resource as Http2StreamHandle);
     // The library has real timers in the scope of a client, but none in that of a pod.
     const isOwn = type === 'Timeout' && (this.access.ports !== undefined || this.timers.isSocketTimer(resource));

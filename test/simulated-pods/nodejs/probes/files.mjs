@@ -187,6 +187,25 @@ export default {
     await directory.close();
     return [directory instanceof fs.Dir, names, await codeOf(() => directory.readSync())];
   },
+  async glob() {
+    if (fs.glob === undefined) return 'missing';
+    for (const name of ['a.js', 'b.ts', '.hidden.js', 'lib/c.js', 'lib/deep/d.js', '.git/e.js'])
+      file(`globbed/${name}`);
+    const cwd = at('globbed');
+    const find = (pattern, options) => fs.globSync(pattern, { cwd, ...options }).toSorted();
+    const patterns = ['*.js', '**/*.js', '**', './lib/**', '*/', '{a.js,lib/*.{js,ts}}', '.*', '[ab].+(j|t)s', 'no/*'];
+    return [
+      ...patterns.map((pattern) => find(pattern)),
+      find(['*.js', 'a.*', 'lib/../b.ts']),
+      find(join(cwd, 'lib/*.js')).map((path) => path === join(cwd, 'lib/c.js')),
+      find('**/*.js', { exclude: (path) => path.endsWith('deep') }),
+      find('**/*.js', { exclude: ['lib/deep/**'] }),
+      find('lib/*.js', { withFileTypes: true }).map((each) => [each.name, each.parentPath === join(cwd, 'lib')]),
+      await promisify(fs.glob)('*.ts', { cwd }),
+      await Array.fromAsync(promises.glob('*.ts', { cwd })),
+      await codeOf(() => fs.globSync(1)),
+    ];
+  },
   async 'aborted write'() {
     const abort = new AbortController();
     const written = promises.writeFile(at('aborted'), Buffer.alloc(4 << 20), { signal: abort.signal });

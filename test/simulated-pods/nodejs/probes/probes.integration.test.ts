@@ -78,6 +78,12 @@ test.each(programs.map((program) => [program]))('%j does the same in simulation,
   expect(warn.mock.calls.filter(([, type]) => type === 'SimulationWarning')).toEqual([]);
 });
 
+test('the pings of HTTP/2 carry the simulated time', async () => {
+  const [first, second] = [await inSimulation(['pings.mjs']), await inSimulation(['pings.mjs'])];
+  expect(first).toMatchObject({ exitCode: 0, lines: [expect.stringMatching(/^[\d.]+ [\da-f]{16}$/)] });
+  expect(second).toEqual(first);
+});
+
 describe('on threads', () => {
   let cluster: Cluster;
   beforeAll(async () => {

@@ -4,6 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { codeOf } from './tools.mjs';
 
 export default {
+  'own properties': () =>
+    ['env', 'platform', 'versions', 'nextTick', 'hrtime'].map((name) => Object.keys(imported).includes(name)),
+  'a clone of the environment': () =>
+    [structuredClone(process.env), structuredClone({ all: [process.env] }).all[0], { ...process }.env].map(
+      ({ FOLDER }) => FOLDER === process.env.FOLDER,
+    ),
+  'import() in generated code': async () => (await import('./generated.cjs')).default(),
   arguments: () => [process.argv[1].endsWith('main.mjs'), process.argv.slice(2)],
   environment: () => Object.assign(process.env, { NUMBER: 1 }).NUMBER,
   identity: () => [

@@ -7,6 +7,7 @@ import type { SimulatedProcess } from '../../../nodejs/scopes/simulated-process.
 import { compileModule } from '../compile.ts';
 import { FileInstance } from '../file-instance.ts';
 import type { Importer } from '../file-scope.ts';
+import { generatorsOf } from '../generated-code.ts';
 import { asNamespace, type Exports } from '../interop.ts';
 import { type FileFunction, filesOfModule, functionOf, type Parent, packageFiles } from '../module-files.ts';
 import { ModuleGraph } from '../module-graph.ts';
@@ -150,8 +151,8 @@ export class ContainerModules {
       module.exports = graph.requireInstance(new FileInstance(file, graph));
       return;
     }
-    const host = { meta: {}, timers: graph.timers, global: graph.global };
     const load = (specifier: unknown): Promise<Exports> => graph.import(String(specifier), file);
+    const host = { meta: {}, timers: graph.timers, global: graph.global, generators: () => generatorsOf(load) };
     const scope = [host, load, this.module.requireOf(module), module, resolve(path, '..'), path, module.exports];
     (functionOf(file)(host) as FileFunction).apply(module.exports, scope);
   }
