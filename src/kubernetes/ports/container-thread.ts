@@ -162,6 +162,7 @@ export type FromContainer =
   | { readonly type: 'child'; readonly pid: number; readonly isRunning: boolean }
   | { readonly type: 'thread'; readonly isRunning: boolean }
   | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
+  | { readonly type: 'threw'; readonly error: string }
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }
   /**

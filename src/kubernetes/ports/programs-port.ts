@@ -323,6 +323,8 @@ export type ProgramsEvent =
       readonly stream: 'stdout' | 'stderr';
       readonly bytes: Uint8Array;
     }
+  /** An exception or a rejection has reached the top of its event loop. `error` has the stack and the causes. */
+  | { readonly type: 'threw'; readonly program: number; readonly error: string }
   /** The last event of a program. `message` is the content of the file at `messagePath`. */
   | {
       readonly type: 'exited';

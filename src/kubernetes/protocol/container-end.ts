@@ -7,6 +7,7 @@ export type ContainerEnd = {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
+  readonly image: string;
   /**
    * `stopping` and `unhealthy` come when the kubelet begins to stop it, the latter after a failed probe. `stopped`
    * follows them, `killed` is the end of its whole pod, and `exited` is an end that nobody has asked for. With
@@ -19,4 +20,6 @@ export type ContainerEnd = {
   readonly uptimeMs: number;
   /** What it has written in its last second. */
   readonly log: string;
+  /** The uncaught exception or unhandled rejection that has ended it, if its runtime sees these. */
+  readonly exception?: string;
 };

@@ -16,6 +16,7 @@ import { networkOutcomeInLog } from '../common/network-errors.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import {
   eventSlackMs,
+  exceptionOf,
   isCrash,
   type JudgedCrash,
   judgeCrashes,
@@ -40,12 +41,16 @@ export interface PodCrash {
   readonly exitCode: number | null;
   /** What the container has logged in its last second. */
   readonly log: string;
+  /** The uncaught exception or unhandled rejection that has ended it, with its stack. Absent after any other end. */
+  readonly exception?: string;
 }
 
 type CrashClassifier = (crash: PodCrash) => 'expected' | 'violation' | undefined;
 
 /** The pods of built-in workloads have checks of their own, and some fail on purpose. */
 const builtInPod = /^stress-\d+-\d+/;
+
+const allowanceCharacters = 60;
 
 export class PodCrashes {
   readonly #cluster: Cluster;
@@ -121,7 +126,8 @@ export class PodCrashes {
       const pod = podName(end.namespace, end.pod);
       const since = explanation === whileServersStart ? 'never came up' : 'keeps crashing after the last fault';
       const how = `${isLooping ? `${since}, and ` : ''}${howOf(end)}`;
-      const text = [`${pod}, container ${end.container}, ${how}${head === undefined ? '' : `: ${head}`}`, ...stack];
+      const title = `${pod}, container ${end.container}, ${how}${head === undefined ? '' : `: ${head}`}`;
+      const text = [title, ...stack, ...allowanceOf(end, head)];
       const sight = { atMs: end.atMs, names: [pod, end.container], source: sourceOf({ stack: end.error }) };
       invariant.note(text.join('\n'), sight);
     }
@@ -139,15 +145,22 @@ export class PodCrashes {
   }
 
   #timed(reported: ContainerEnd): TimedEnd {
-    const error = reported.type === 'notStarted' ? reported.log : lastErrorIn(reported.log);
+    const exception = exceptionOf(reported);
+    const error = exception ?? (reported.type === 'notStarted' ? reported.log : lastErrorIn(reported.log));
     const atMs = this.#cluster.inspection.clock.trueMs();
-    const end = { ...reported, atMs, error, network: networkOutcomeInLog(error) };
-    return { ...end, ruling: isCrash(end) ? this.#rulingOn(reported) : undefined };
+    const end = {
+      ...reported,
+      ...(exception !== undefined && { exception }),
+      atMs,
+      error,
+      network: networkOutcomeInLog(error),
+    };
+    return { ...end, ruling: isCrash(end) ? this.#rulingOn(end) : undefined };
   }
 
-  #rulingOn({ namespace, pod, container, exitCode, log }: ContainerEnd): TimedEnd['ruling'] {
+  #rulingOn({ namespace, pod, container, exitCode, log, exception }: ContainerEnd): TimedEnd['ruling'] {
     try {
-      const ruling = this.#classify?.({ namespace, pod, container, exitCode, log });
+      const ruling = this.#classify?.({ namespace, pod, container, exitCode, log, ...(exception && { exception }) });
       if (ruling === undefined || ruling === 'expected' || ruling === 'violation') return ruling;
       throw new TypeError(`it must return 'expected', 'violation' or undefined, but returned ${String(ruling)}`);
     } catch (error) {
@@ -194,6 +207,23 @@ function howOf({ type, exitCode, isOutOfMemory }: TimedEnd): string {
   if (type === 'notStarted') return 'could not start';
   if (type === 'unhealthy') return 'failed its liveness or startup probe';
   return isOutOfMemory ? 'ran out of memory' : `exited with code ${exitCode}`;
+}
+
+/** Shows how a test allows an exception. */
+function allowanceOf({ container, exception, ruling }: TimedEnd, head = ''): readonly string[] {
+  if (exception === undefined || ruling !== undefined) return [];
+  const condition = `container === '${container}' && exception?.includes(${JSON.stringify(stablePartOf(head))})`;
+  return [
+    `Handle the error, or allow the crash with classifyCrash: ({ container, exception }) => ${condition} ? 'expected' : undefined`,
+  ];
+}
+
+/** Returns the beginning of an error's first line, without the values that differ between runs. */
+function stablePartOf(line: string): string {
+  return line
+    .slice(0, allowanceCharacters)
+    .replace(/(?<=.)(?:\d|<redacted>).*/, '')
+    .trim();
 }
 
 /** The last lines of a container that hangs say nothing about the cause. */

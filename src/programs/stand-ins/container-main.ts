@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
 import type { ContainerStartup, FromContainer, NodeStartup } from '../../kubernetes/ports/container-thread.ts';
+import { exceptionText } from '../../platform/nodejs/exception-text.ts';
 import { mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
@@ -62,6 +63,7 @@ async function start(
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
   } catch (error) {
+    if (how.type === 'module') port.postMessage({ type: 'threw', error: exceptionText(error) } satisfies FromContainer);
     container.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
     process.exit(1);
   }

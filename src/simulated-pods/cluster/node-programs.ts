@@ -262,6 +262,7 @@ export class NodePrograms {
         if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());
         this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });
       },
+      threw: (error) => this.#emit({ type: 'threw', program, error }),
       exited: (exitCode) => {
         const message = files.text(spec.messagePath).slice(0, messageBytesMax);
         this.#running.delete(program);

@@ -5,6 +5,7 @@ import type { ProjectPlace } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
 import type { ProjectStart } from '../../platform/io/programs/image-project.ts';
 import { ContainerModules } from '../../platform/io/user-modules/container/container-modules.ts';
+import { exceptionText } from '../../platform/nodejs/exception-text.ts';
 import { deliverSignal, isFatal, isUnhandledSigterm, mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { globalViewOf } from '../../platform/nodejs/scopes/process-globals.ts';
 import { asEnvironment } from '../../platform/nodejs/scopes/process-object.ts';
@@ -34,6 +35,8 @@ export interface ContainerOptions extends LoopOptions, FileListener {
   readonly place: ProjectPlace;
   readonly files: ContainerFiles;
   readonly exited: (exitCode: number) => void;
+  /** Takes each uncaught exception and unhandled rejection, even if the program has a handler for these. */
+  readonly threw: (error: string) => void;
   /** Loads what runs in place of the module of `start`. */
   readonly ownProgram?: () => Promise<OwnProgram>;
 }
@@ -184,6 +187,7 @@ export class ContainerProcess {
     const origin = rejected === undefined ? 'uncaughtException' : 'unhandledRejection';
     const { events, captureError } = this.#process;
     if (error instanceof ProcessExit) return;
+    if (this.loop.simulated.isAlive()) this.#options.threw(exceptionText(error));
     try {
       if (rejected !== undefined && events.emit(origin, error, rejected)) return;
       events.emit('uncaughtExceptionMonitor', error, origin);

@@ -1,9 +1,12 @@
-/** Decides which crashes of containers have an explanation: a fault, the start of the test, or another container. */
+/**
+ * Decides which crashes of containers have an explanation: a fault, the start of the test, or another container. No
+ * fault explains an uncaught exception.
+ */
 import type { ContainerEnd } from '../../../kubernetes/protocol/container-end.ts';
 
 export interface TimedEnd extends ContainerEnd {
   readonly atMs: number;
-  /** The error with its stack, or the last lines of the log if they have none. */
+  /** The exception. Without one, the last error of the log with its stack, or else the last lines. */
   readonly error: string;
   /** What the error says about a connection, if anything. */
   readonly network: 'refused' | 'unclear' | undefined;
@@ -42,6 +45,13 @@ const beforeError = /^(?!\s)[^\n]*?(?=\b\w*(?:Error|Exception)(?::| \[|\]|$))/gm
 const programmingError = /^[^\n]*?\b(?:Type|Reference|Range|Syntax|Assertion)Error\b/;
 const lastLinesMax = 3;
 const uncaughtExitCode = 1;
+/** Node.js prints its version as the last line after an uncaught exception. */
+const fatalTrailer = /\n+Node\.js v\d+\.\d+\.\d+\s*$/;
+
+/** Returns the exception that has ended a container. The runtimes that start processes only have their logs. */
+export function exceptionOf({ exception, log }: ContainerEnd): string | undefined {
+  return exception ?? (fatalTrailer.test(log) ? lastErrorIn(log.replace(fatalTrailer, '')) : undefined);
+}
 
 /** Returns the last error of a log with all that follows it, or else its last lines. */
 export function lastErrorIn(log: string): string {
@@ -50,8 +60,9 @@ export function lastErrorIn(log: string): string {
   return log.slice(prefix.index + prefix[0].length).trim();
 }
 
-/** A program may exit as it likes when it is told to stop, but not of a programming error. */
+/** A program may exit as it likes when it is told to stop, but not of an exception or a programming error. */
 export function isCrash(end: Omit<TimedEnd, 'ruling'>): boolean {
+  if (end.exception !== undefined) return true;
   if (end.type === 'stopped') return end.exitCode === uncaughtExitCode && isProgrammingError(end);
   return end.type === 'unhealthy' || end.type === 'notStarted' || (end.type === 'exited' && end.exitCode !== 0);
 }
@@ -77,12 +88,15 @@ function explanationOf(end: TimedEnd, outages: readonly TimedEnd[], history: Cra
   const { faultsMs, loadMs, recoveryMs } = history;
   const follows = (atMs: number, withinMs: number): boolean =>
     atMs - eventSlackMs <= end.atMs && end.atMs <= atMs + withinMs;
+  const isEarly = end.network === 'refused' && end.atMs <= loadMs + recoveryMs;
+  if (end.exception !== undefined)
+    return isEarly && !faultsMs.some((atMs) => follows(atMs, Infinity)) ? whileServersStart : null;
   const graceMs = isProgrammingError(end) ? reactionMs : recoveryMs;
   // A broken connection can take minutes to time out, but only a process that has met the fault can have one.
   const lifeMs = end.network === undefined ? 0 : end.uptimeMs;
   if (faultsMs.some((atMs) => follows(atMs, graceMs + lifeMs))) return 'during or after a fault';
   if (isProgrammingError(end)) return null;
-  if (end.network === 'refused' && end.atMs <= loadMs + recoveryMs) return whileServersStart;
+  if (isEarly) return whileServersStart;
   // A planned stop, as in a rollout, explains only a broken connection. Replicas do not explain each other's bugs.
   const harms = (other: TimedEnd): boolean =>
     end.network === undefined ? other.container !== end.container && isCrash(other) : keyOf(other) !== keyOf(end);

@@ -32,6 +32,10 @@ const fallbackCharactersMax = 2_048;
 const lastLogMs = 1_000;
 const lastLinesMax = 1_000;
 const lastCharactersMax = 65_536;
+/** A handler of uncaught exceptions may take this long to flush its logs and close its servers before it exits. */
+const shutdownMs = 30_000;
+/** A greater exit code stands for a signal. */
+const ownExitCodeMax = 128;
 
 export class ProgramContainer {
   readonly id: string;
@@ -51,6 +55,7 @@ export class ProgramContainer {
   #exitCode = 0;
   #reason = '';
   #message = '';
+  #thrown: { readonly error: string; readonly atMs: WallMs } | null = null;
 
   constructor(
     id: string,
@@ -136,12 +141,25 @@ export class ProgramContainer {
       namespace: sandbox?.namespace ?? '',
       pod: sandbox?.name ?? '',
       container: this.config.name,
+      image: this.config.image,
       type,
       exitCode: this.#state === 'exited' ? this.#exitCode : null,
       isOutOfMemory: this.#reason === 'OOMKilled',
       uptimeMs: wallMs - (this.#startedAtMs ?? wallMs),
       log: hasFailed ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
+      ...this.#fatalException(wallMs),
     };
+  }
+
+  threw(error: string, atMs: WallMs): void {
+    this.#thrown = { error: error.slice(0, lastCharactersMax), atMs };
+  }
+
+  /** A handler that logs an exception and then exits with an error has not recovered from it. */
+  #fatalException(wallMs: WallMs): Pick<ContainerEnd, 'exception'> {
+    const hasFailed = this.#exitCode !== 0 && this.#exitCode <= ownExitCodeMax;
+    const thrown = this.#thrown;
+    return hasFailed && thrown !== null && wallMs - thrown.atMs <= shutdownMs ? { exception: thrown.error } : {};
   }
 
   started(wallMs: WallMs): void {

@@ -383,6 +383,10 @@ export class ProgramContainers {
     this.#context.push(this.#context.logChanged(container.id));
   }
 
+  threw({ program, error }: Extract<ProgramsEvent, { type: 'threw' }>): void {
+    this.#byProgram.get(program)?.threw(error, this.#context.now().wallMs);
+  }
+
   /** Returns false if the program does not belong to a container. */
   exited(exit: ProgramExit): boolean {
     const container = this.#byProgram.get(exit.program);

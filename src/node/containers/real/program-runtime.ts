@@ -336,6 +336,8 @@ export class ProgramRuntime implements ContainerRuntime {
       case 'output':
         this.#containers.wrote(event);
         return this.#push(this.#execs.output(event));
+      case 'threw':
+        return this.#containers.threw(event);
       case 'exited':
         return this.#containers.exited(event) ? undefined : this.#push(this.#execs.exited(event));
       default:

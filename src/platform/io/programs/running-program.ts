@@ -9,6 +9,8 @@ export interface ProgramListener {
   started(): void;
   startFailed(message: string): void;
   output(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  /** Only for programs whose uncaught exceptions the runtime sees. */
+  threw?(error: string): void;
   exited(exitCode: number, isOutOfMemory: boolean): void;
 }
 

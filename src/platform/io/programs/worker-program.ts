@@ -240,6 +240,8 @@ export class WorkerProgram implements ForegroundProgram {
     switch (message.type) {
       case 'output':
         return this.#gather(message.stream, message.bytes);
+      case 'threw':
+        return this.#options.listener.threw?.(message.error);
       case 'inputTaken':
         this.#inputs.get(message.id)?.(true);
         this.#inputs.delete(message.id);

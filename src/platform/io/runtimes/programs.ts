@@ -274,6 +274,7 @@ class Programs {
         this.#tell({ type: 'startFailed', program, message });
       },
       output: (stream, bytes) => this.#tell({ type: 'output', program, stream, bytes }),
+      threw: (error) => this.#tell({ type: 'threw', program, error }),
       exited: (exitCode, isOutOfMemory) => {
         this.#running.delete(program);
         this.#faults.remove(program);

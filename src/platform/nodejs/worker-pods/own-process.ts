@@ -2,6 +2,7 @@
 import threads, { type MessagePort } from 'node:worker_threads';
 import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
 import { system } from '../../system/system.ts';
+import { exceptionText } from '../exception-text.ts';
 import { type InternalChildProcess, requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
 import { deliverSignal, isFatal, isUnhandledSigterm, signalName } from '../pod-process.ts';
@@ -18,9 +19,20 @@ export function becomeProcess({ mark, node }: ContainerStartup, port: MessagePor
     worker.once('exit', () => tell({ type: 'thread', isRunning: false }));
   });
   process.on('uncaughtExceptionMonitor', failUnlessHandled);
+  reportExceptions(tell);
   replace(threads, 'isMainThread', true);
   replace(threads, 'parentPort', null);
   replace(threads, 'workerData', null);
+}
+
+/** A listener for rejections would count as their handler, so this looks at the events themselves. */
+function reportExceptions(tell: Tell): void {
+  const emit = process.emit.bind(process) as (event: string, ...args: unknown[]) => boolean;
+  replace(process, 'emit', ((event: string, ...args: unknown[]) => {
+    const isThrown = event === 'uncaughtExceptionMonitor' || event === 'unhandledRejection';
+    if (isThrown) tell({ type: 'threw', error: exceptionText(args[0]) });
+    return emit(event, ...args);
+  }) as typeof process.emit);
 }
 
 /** Unlike a process, a thread would end with 0 after an error in an `exit` listener. */
