@@ -1,10 +1,6 @@
 /** Reads the signal by which an image wants to be stopped. Models moby/sys/signal ParseSignal for Linux. */
+import { signalNames } from '../../programs/shell/process.ts';
 
-/** The signals 1 to 31, in order. */
-const names =
-  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
-    ' ',
-  );
 const otherNames: Readonly<Record<string, number>> = { IOT: 6, CLD: 17, POLL: 29, UNUSED: 31 };
 /** The first two real-time signals belong to the C library. */
 const realtimeMin = 34;
@@ -20,7 +16,7 @@ export function signalNumber(text: string): number | null {
   const [, end, sign, distance = '0'] = /^RT(MIN|MAX)(?:([+-])(\d{1,2}))?$/.exec(name) ?? [];
   if (end === 'MIN' && sign !== '-') return inRange(realtimeMin + Number(distance), realtimeMin);
   if (end === 'MAX' && sign !== '+') return inRange(signalMax - Number(distance), realtimeMin);
-  const index = names.indexOf(name);
+  const index = signalNames.indexOf(name);
   if (index >= 0) return index + 1;
   return Object.hasOwn(otherNames, name) ? (otherNames[name] ?? null) : null;
 }

@@ -2,17 +2,15 @@
 
 import { attempt } from './files.ts';
 import { applyShellOptions } from './shell-options.ts';
+import { kill, setTrap, waitFor } from './signal-commands.ts';
 import { readText } from './streams.ts';
 import { ended, type Task } from './tasks.ts';
 import { Leave, openReader, type Shell } from './tool.ts';
-import { findTool } from './tools/index.ts';
+import { findCommand } from './tools/index.ts';
 import { declare, exportVariables, letBe, readLines, readVariables, setReadonly, unset } from './variable-commands.ts';
 
 type BuiltIn = (shell: Shell, args: readonly string[]) => Task<number>;
 
-/** The exit code that shells use for a wait that SIGTERM has ended. */
-const terminatedCode = 143;
-const notFoundCode = 127;
 /** Commands that `sh` does not have. */
 const ofBash: ReadonlySet<string> = new Set(['declare', 'typeset', 'mapfile', 'readarray']);
 
@@ -40,21 +38,21 @@ const builtInCommands: Readonly<Record<string, BuiltIn>> = {
     return ended(0);
   },
   eval: (shell, args) => shell.runText(args.join(' ')),
-  *exec(shell, args) {
-    throw new Leave('exit', yield* shell.runArgv(args));
-  },
+  exec: (shell, args) => shell.exec(args),
   command: describeOrRun,
   type: (shell, args) => describeOrRun(shell, ['-v', ...args]),
   read: readVariables,
   mapfile: readLines,
   readarray: readLines,
-  trap: (shell, args) => ended(setTrap(shell, args)),
+  trap: setTrap,
   wait: waitFor,
   kill,
   jobs: ({ state }) => {
-    state.backgrounds = state.backgrounds.filter(({ isOver }) => !isOver);
+    state.backgrounds = state.backgrounds.filter(({ job }) => !job.isOver);
     return ended(0);
   },
+  umask: () => ended(0),
+  ulimit: () => ended(0),
   '.': runFile,
   source: runFile,
 };
@@ -113,62 +111,7 @@ function* describeOrRun(shell: Shell, args: readonly string[]): Task<number> {
   const [flag, name = ''] = args;
   if (flag !== '-v' && flag !== '-V') return yield* shell.runArgv(args);
   const isKnown = builtInCommand(name, shell.state.isBash) !== undefined || shell.state.functions.has(name);
-  if (!isKnown && findTool(shell.machine, name) === undefined) return 1;
+  if (!isKnown && findCommand(shell.machine, name, shell.state.files, shell.state.get('PATH')) === undefined) return 1;
   yield* shell.streams.stdout.write(isKnown ? `${name}\n` : `/bin/${name}\n`);
   return 0;
-}
-
-function setTrap(shell: Shell, [action = '', ...signals]: readonly string[]): number {
-  for (const signal of signals) {
-    const script = action === '-' ? null : action;
-    if (signal === 'EXIT' || signal === '0') shell.state.atExit = script;
-    if (!/^(SIG)?TERM$|^15$/.test(signal)) continue;
-    shell.state.trapped = script;
-    shell.machine.onTerminate(script === null ? null : () => (shell.hasSignal = true));
-  }
-  return 0;
-}
-
-/** Waits for the jobs in its arguments, for all background jobs, or for a trapped signal. */
-function* waitFor(shell: Shell, args: readonly string[]): Task<number> {
-  const { state } = shell;
-  const numbers = new Set(args.map(numberOf));
-  const jobs = state.backgrounds.filter(({ number }) => args.length === 0 || numbers.has(number));
-  state.backgrounds = state.backgrounds.filter((job) => !jobs.includes(job));
-  const isDone = (): boolean => jobs.every(({ isOver }) => isOver);
-  while (!isDone() && !shell.hasSignal) yield { isOver: () => isDone() || shell.hasSignal };
-  if (!isDone()) return terminatedCode;
-  const last = jobs.at(-1);
-  if (last === undefined) return args.length === 0 ? 0 : notFoundCode;
-  return last.isCancelled ? terminatedCode : (last.result() ?? 0);
-}
-
-function numberOf(text: string): number {
-  return /^\d+$/.test(text) ? Number(text) : Number.NaN;
-}
-
-const signalNames = 'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM';
-
-/** Ends background jobs. Every signal ends a job, except for 0, which only checks whether it exists. */
-function* kill({ machine, streams }: Shell, args: readonly string[]): Task<number> {
-  const [first = '', second = ''] = args;
-  if (first === '-l') {
-    yield* streams.stdout.write(`${signalNames}\n`);
-    return 0;
-  }
-  const isNamed = first === '-s' || first === '-n';
-  const signal = isNamed ? second : first.startsWith('-') && first !== '--' ? first.slice(1) : 'TERM';
-  const rest = args.slice(isNamed ? 2 : first.startsWith('-') ? 1 : 0);
-  let code = 0;
-  for (const each of rest) {
-    const number = numberOf(each);
-    const job = machine.tasks.find(number);
-    if (signal === '0' && (number === 1 || job !== undefined)) continue;
-    if (job === undefined) {
-      const reason = number === 1 ? 'Operation not permitted' : 'No such process';
-      yield* streams.stderr.write(`kill: can't kill pid ${each}: ${reason}\n`);
-      code = 1;
-    } else job.cancel();
-  }
-  return code;
 }

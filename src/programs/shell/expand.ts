@@ -281,7 +281,7 @@ function variable(expander: Expander, name: string): string | undefined {
     case '#':
       return String(state.args.length);
     case '$':
-      return '1';
+      return String(state.pid);
     case '!':
       return state.lastJob === 0 ? '' : String(state.lastJob);
     case '0':

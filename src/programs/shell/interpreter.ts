@@ -7,37 +7,35 @@ import { assign } from './assignments.ts';
 import { builtInCommand } from './built-in-commands.ts';
 import { isMet } from './conditions.ts';
 import { type Expander, expandPattern, expandText, expandWords, sumOf } from './expand.ts';
-import { redirected } from './files.ts';
-import { capturedBytesMax, shellDepthMax } from './limits.ts';
+import { capturedBytesMax, shellDepthMax, tasksMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
-import { bothOutputs, parseScript } from './parser.ts';
+import { parseScript } from './parser.ts';
 import { matchesPattern } from './pattern.ts';
+import { withRedirect } from './redirects.ts';
 import { forbiddenCode, interpreterOf } from './script-file.ts';
 import type { ShellState } from './shell-state.ts';
-import { BrokenPipe, Held, Pipe, readerOf, type Streams, type Writer, writerTo } from './streams.ts';
+import { BrokenPipe, Held, Pipe, readerOf, type Streams, writerTo } from './streams.ts';
 import type { Command, Item, Pipeline, Redirect, Script, Word } from './syntax.ts';
 import { breath, ended, type Job, type Task } from './tasks.ts';
 import {
   Leave,
   type Machine,
-  openReader,
-  openWriter,
+  type Closing,
+  type Placement,
   passesThrough,
   type Shell,
   type ToolCall,
   UnsupportedError,
   UsageError,
 } from './tool.ts';
-import { findTool } from './tools/index.ts';
+import { findCommand, findTool } from './tools/index.ts';
+
+type Variables = Readonly<Record<string, string>>;
 
 const brokenPipeCode = 141;
 /** Commands whose exit code 1 has its own meaning. They return 2 if their arguments are invalid. */
 const troubledBy2 = new Set(['grep', 'egrep', 'fgrep', 'sort', 'ls', 'test', '[', 'sh']);
 const notFoundCode = 127;
-
-interface Closing {
-  close(): void;
-}
 
 export class Interpreter implements Expander, Shell {
   readonly state: ShellState;
@@ -46,8 +44,10 @@ export class Interpreter implements Expander, Shell {
   #streams: Streams;
   /** True while the exit code of a command is used as a condition, so that `set -e` does not apply. */
   #isTested = false;
-  /** True if the container was asked to stop and a trap has to handle this. */
-  hasSignal = false;
+  /** The command after which the shell has nothing left to do, so that it replaces the shell unless that has a trap. */
+  #last: Command | undefined;
+  /** Set by `exec` without a command. */
+  #keepsStreams = false;
 
   constructor(state: ShellState, machine: Machine, streams: Streams, depth = 0) {
     if (depth > shellDepthMax) throw new Error('nested too deeply');
@@ -62,9 +62,11 @@ export class Interpreter implements Expander, Shell {
   }
 
   /** Parses and runs a script. Returns its exit code. */
-  *runText(text: string): Task<number> {
+  *runText(text: string, execsLast = false): Task<number> {
     try {
-      return yield* this.run(parseScript(text, this.state.isBash));
+      const script = parseScript(text, this.state.isBash);
+      if (execsLast) this.#last = lastCommandOf(script, this.state.isBash);
+      return yield* this.run(script);
     } catch (error) {
       return yield* this.left(error);
     }
@@ -82,9 +84,9 @@ export class Interpreter implements Expander, Shell {
   *run(script: Script): Task<number> {
     for (const item of script) {
       yield* this.#runItem(item);
-      yield* this.#runTrap();
       // A loop without waits must let other tasks run regularly.
       yield breath;
+      yield* this.#runTraps();
     }
     return this.state.lastStatus;
   }
@@ -118,7 +120,10 @@ export class Interpreter implements Expander, Shell {
   }
 
   subshell(streams: Streams): Interpreter {
-    return new Interpreter(this.state.copy(), this.machine, streams, this.#depth + 1);
+    const state = Object.assign(this.state.copy(), { process: this.machine.tasks.fork() });
+    const copy = new Interpreter(state, this.machine, streams, this.#depth + 1);
+    copy.#isTested = this.#isTested;
+    return copy;
   }
 
   *runScript(script: Script): Task<number> {
@@ -133,20 +138,25 @@ export class Interpreter implements Expander, Shell {
     const { state, machine } = this;
     if (isBackground) {
       const copy = this.subshell({ ...this.#streams, stdin: readerOf(utf8('')) });
-      // Completed jobs are removed, because a script can start many jobs without waiting for them.
-      state.backgrounds = state.backgrounds.filter(({ isOver }) => !isOver);
-      const job = machine.tasks.start(copy.runScript([{ pipelines, isBackground: false }]));
-      state.backgrounds.push(job);
-      state.lastJob = job.number;
+      const { process } = copy.state;
+      const script = [{ pipelines, isBackground: false }];
+      copy.#last = lastCommandOf(script, false);
+      // Old jobs are removed, because a script can start many without waiting for them.
+      state.backgrounds = state.backgrounds.filter(({ job }, index, all) => !job.isOver || index >= all.length - tasksMax);
+      state.backgrounds.push({ pid: process.pid, job: machine.tasks.start(process.run(copy.runScript(script))) });
+      state.lastJob = process.pid;
+      // The job has started its program before the next command can signal it.
+      yield breath;
       state.lastStatus = 0;
       return;
     }
     for (const [index, { operator, pipeline }] of pipelines.entries()) {
       if (operator === '&&' && state.lastStatus !== 0) continue;
       if (operator === '||' && state.lastStatus === 0) continue;
-      state.lastStatus = yield* this.#runPipeline(pipeline);
-      const isLast = index === pipelines.length - 1;
-      const ends = isLast && !pipeline.isNegated && state.lastStatus !== 0 && state.options.has('e');
+      const isTested = index < pipelines.length - 1 || pipeline.isNegated;
+      state.lastStatus = yield* isTested ? this.#tested(this.#runPipeline(pipeline)) : this.#runPipeline(pipeline);
+      if (state.pendingSignals.size > 0) yield* this.#runTraps();
+      const ends = !isTested && state.lastStatus !== 0 && state.options.has('e');
       if (ends && !this.#isTested) throw new Leave('exit', state.lastStatus);
     }
   }
@@ -208,7 +218,7 @@ export class Interpreter implements Expander, Shell {
         return yield* this.run(command.body);
       case 'if':
         for (const { condition, body } of command.branches)
-          if ((yield* this.#test(condition)) === 0) return yield* this.run(body);
+          if ((yield* this.#tested(this.run(condition))) === 0) return yield* this.run(body);
         if (command.otherwise !== null) return yield* this.run(command.otherwise);
         this.state.lastStatus = 0;
         return 0;
@@ -255,14 +265,14 @@ export class Interpreter implements Expander, Shell {
   }
 
   *#goesOn({ condition, isUntil }: Extract<Command, { type: 'while' }>): Task<boolean> {
-    return ((yield* this.#test(condition)) === 0) !== isUntil;
+    return ((yield* this.#tested(this.run(condition))) === 0) !== isUntil;
   }
 
-  *#test(condition: Script): Task<number> {
+  *#tested(condition: Task<number>): Task<number> {
     const outer = this.#isTested;
     this.#isTested = true;
     try {
-      return yield* this.run(condition);
+      return yield* condition;
     } finally {
       this.#isTested = outer;
     }
@@ -296,7 +306,8 @@ export class Interpreter implements Expander, Shell {
     return 0;
   }
 
-  *#runSimple({ assignments, words, arrays, redirects }: Extract<Command, { type: 'simple' }>): Task<number> {
+  *#runSimple(command: Extract<Command, { type: 'simple' }>): Task<number> {
+    const { assignments, words, arrays, redirects } = command;
     const before = this.state.lastStatus;
     try {
       const argv = yield* expandWords(this, words);
@@ -304,7 +315,8 @@ export class Interpreter implements Expander, Shell {
       if (argv.length > 0) {
         const values: [string, string][] = [];
         for (const { name, value } of assignments) values.push([name, yield* expandText(this, value)]);
-        const code = yield* this.#redirected(redirects, () => this.runArgv(argv, Object.fromEntries(values)));
+        const isExec = command === this.#last && this.state.traps.size === 0;
+        const code = yield* this.#redirected(redirects, () => this.runArgv(argv, Object.fromEntries(values), isExec));
         for (const array of arrays) yield* assign(this, array);
         return code;
       }
@@ -319,30 +331,38 @@ export class Interpreter implements Expander, Shell {
     }
   }
 
-  /** Runs a command as the only one of this shell. Returns its exit code. */
+  /** Runs a command in place of this shell, as its only one. Returns its exit code. */
   *runAlone(argv: readonly string[]): Task<number> {
     try {
-      return yield* this.runArgv(argv);
+      return yield* this.runArgv(argv, {}, true);
     } catch (error) {
       return yield* this.left(error);
     }
   }
 
-  /** Runs a command: a function of the script, a command of the shell, or a tool. */
-  *runArgv(argv: readonly string[], extra: Readonly<Record<string, string>> = {}): Task<number> {
-    return yield* this.holding((memory) => this.#runHolding(argv, extra, memory));
+  *exec(argv: readonly string[]): Task<number> {
+    this.#keepsStreams = argv.length === 0;
+    if (this.#keepsStreams) return 0;
+    if (this.state.traps.has('SIGTERM')) this.machine.onTerminate(null);
+    this.state.traps.clear();
+    throw new Leave('exit', yield* this.runArgv(argv, {}, true));
   }
 
-  *#runHolding(argv: readonly string[], extra: Readonly<Record<string, string>>, memory: CommandMemory): Task<number> {
+  /** Runs a command: a function of the script, a command of the shell, or a tool. */
+  *runArgv(argv: readonly string[], extra: Variables = {}, isExec = false): Task<number> {
+    return yield* this.holding((memory) => this.#runHolding(argv, extra, isExec, memory));
+  }
+
+  *#runHolding(argv: readonly string[], extra: Variables, isExec: boolean, memory: CommandMemory): Task<number> {
     memory.take(argv.reduce((characters, word) => characters + word.length, 0));
     const [name = '', ...args] = argv;
     const own = this.state.functions.get(name);
-    if (own !== undefined) return yield* this.#callFunction(own, args);
+    if (own !== undefined) return yield* this.#withVariables(() => this.#callFunction(own, args), extra);
     const builtIn = builtInCommand(name, this.state.isBash);
-    if (builtIn !== undefined) return yield* this.#callBuiltIn(() => builtIn(this, args), extra);
+    if (builtIn !== undefined) return yield* this.#withVariables(() => builtIn(this, args), extra);
     const { machine, state } = this;
     const { stderr } = this.#streams;
-    const tool = findTool(machine, name);
+    const tool = findCommand(machine, name, state.files, extra['PATH'] ?? state.get('PATH'));
     if (tool === undefined) {
       const interpreter = yield* interpreterOf({ ...this.#streams, files: state.files, machine, memory }, name);
       if (interpreter?.type === 'forbidden') {
@@ -351,15 +371,18 @@ export class Interpreter implements Expander, Shell {
       }
       // Only tools can be interpreters. If scripts were allowed, they could call each other forever.
       if (interpreter !== null && findTool(machine, interpreter.words[0] ?? '') !== undefined)
-        return yield* this.runArgv([...interpreter.words, name, ...args], extra);
-      yield* stderr.write(`${state.name}: ${name}: not found\n`);
+        return yield* this.runArgv([...interpreter.words, name, ...args], extra, isExec);
+      yield* stderr.write(`${state.name}: ${machine.programs?.missing(name) ?? `${name}: not found`}\n`);
       return notFoundCode;
     }
     const env = { ...state.environment(), ...extra };
-    const run: ToolCall['run'] = (inner, streams, more = {}) => this.#runInner(inner, streams, more);
+    const process = isExec ? Object.assign(state.process, { handler: null, program: 'tool' }) : machine.tasks.fork();
+    const run: ToolCall['run'] = (inner, streams, more, placement) =>
+      this.#runInner(inner, streams, { ...extra, ...more }, placement);
     const newShell: ToolCall['newShell'] = (own, streams) => new Interpreter(own, machine, streams);
+    const { files } = state;
     try {
-      return yield* tool({ ...this.#streams, name, args, env, files: state.files, machine, memory, run, newShell });
+      return yield* tool({ ...this.#streams, name, args, env, files, machine, process, memory, run, newShell });
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
       const problem = `${name}: ${(error as Error).message}`;
@@ -370,14 +393,18 @@ export class Interpreter implements Expander, Shell {
   }
 
   /** `IFS=, read a b`: the variables only apply to this command. */
-  *#callBuiltIn(run: () => Task<number>, extra: Readonly<Record<string, string>>): Task<number> {
-    const { variables } = this.state;
-    const outer = Object.keys(extra).map((name) => [name, variables.get(name)] as const);
-    for (const [name, value] of Object.entries(extra)) variables.set(name, value);
+  *#withVariables(run: () => Task<number>, extra: Variables): Task<number> {
+    const { variables, exported } = this.state;
+    const outer = Object.keys(extra).map((name) => [name, variables.get(name), exported.has(name)] as const);
+    for (const [name, value] of Object.entries(extra)) {
+      variables.set(name, value);
+      exported.add(name);
+    }
     try {
       return yield* run();
     } finally {
-      for (const [name, value] of outer) {
+      for (const [name, value, wasExported] of outer) {
+        if (!wasExported) exported.delete(name);
         if (value === undefined) variables.delete(name);
         else variables.set(name, value);
       }
@@ -385,8 +412,10 @@ export class Interpreter implements Expander, Shell {
   }
 
   /** Runs a command that a tool has called. */
-  *#runInner(argv: readonly string[], streams: Streams, env: Readonly<Record<string, string | null>>): Task<number> {
+  *#runInner(argv: readonly string[], streams: Streams, env: Readonly<Record<string, string | null>>, { process, folder }: Placement = {}): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
+    if (process !== undefined) copy.state.process = process;
+    if (folder !== undefined) copy.state.files = copy.state.files.at(folder);
     for (const [key, value] of Object.entries(env)) {
       if (value === null) copy.state.variables.delete(key);
       else {
@@ -404,7 +433,9 @@ export class Interpreter implements Expander, Shell {
     const leave = this.state.enterFunction();
     this.state.args = args;
     try {
-      return yield* new Interpreter(this.state, this.machine, this.#streams, this.#depth + 1).runCommand(body);
+      const inner = new Interpreter(this.state, this.machine, this.#streams, this.#depth + 1);
+      inner.#isTested = this.#isTested;
+      return yield* inner.runCommand(body);
     } catch (error) {
       if (error instanceof Leave && error.what === 'return') return error.value;
       throw error;
@@ -417,49 +448,38 @@ export class Interpreter implements Expander, Shell {
   *#redirected(redirects: readonly Redirect[], work: () => Task<number>): Task<number> {
     if (redirects.length === 0) return yield* work();
     const outer = this.#streams;
+    this.#keepsStreams = false;
     const opened: Closing[] = [];
     try {
-      for (const redirect of redirects) this.#streams = yield* this.#redirect(redirect, opened);
+      for (const redirect of redirects) this.#streams = yield* withRedirect(this, redirect, opened);
       return yield* work();
     } finally {
-      this.#streams = outer;
-      for (const each of opened) each.close();
+      if (!this.#keepsStreams) this.#streams = outer;
+      if (!this.#keepsStreams) for (const each of opened) each.close();
+      this.#keepsStreams = false;
     }
   }
 
-  *#redirect({ descriptor, operator, target }: Redirect, opened: Closing[]): Task<Streams> {
-    const streams = this.#streams;
-    const context = { ...streams, files: this.state.files, machine: this.machine };
-    const name = yield* expandText(this, target);
-    if (operator === '<<') return { ...streams, stdin: readerOf(utf8(name)) };
-    if (operator === '<') {
-      const open = () => openReader(context, name);
-      const reader = this.state.isBash ? open() : redirected('open', name, open);
-      opened.push(reader);
-      return { ...streams, stdin: reader };
+  /** A trap leaves `$?` as it was. */
+  *#runTraps(): Task<void> {
+    const { state } = this;
+    for (const signal of state.pendingSignals) {
+      const { lastStatus } = state;
+      state.pendingSignals.delete(signal);
+      yield* this.run(parseScript(state.traps.get(signal) ?? '', state.isBash));
+      state.lastStatus = lastStatus;
     }
-    let writer: Writer;
-    if (operator === '>&' && /^[0-9-]$/.test(name))
-      writer = name === '1' ? streams.stdout : name === '2' ? streams.stderr : writerTo(() => {});
-    else {
-      const open = () => openWriter(context, name, operator === '>>' ? 'a' : 'w');
-      const file = this.state.isBash ? open() : redirected('create', name, open);
-      opened.push(file);
-      writer = file;
-    }
-    if (descriptor === bothOutputs) return { ...streams, stdout: writer, stderr: writer };
-    return descriptor === 2 ? { ...streams, stderr: writer } : { ...streams, stdout: writer };
-  }
-
-  /** Runs the trap for TERM after the signal has arrived. */
-  *#runTrap(): Task<void> {
-    const { trapped } = this.state;
-    if (trapped === null || !this.hasSignal) return;
-    this.hasSignal = false;
-    yield* this.run(parseScript(trapped, this.state.isBash));
   }
 
   *#reportError(error: unknown): Task<void> {
     yield* this.#streams.stderr.write(`${this.state.name}: ${(error as Error).message}\n`);
   }
+}
+
+/** Returns the simple command at the end of a script. Bash stays as the parent of one with a redirection. */
+function lastCommandOf(script: Script, isBash: boolean): Command | undefined {
+  const item = script.at(-1);
+  const pipeline = item?.isBackground === false ? item.pipelines.at(-1)?.pipeline : undefined;
+  const [only] = pipeline?.isNegated === false && pipeline.commands.length === 1 ? pipeline.commands : [];
+  return only?.type === 'simple' && !(isBash && only.redirects.length > 0) ? only : undefined;
 }

@@ -2,8 +2,9 @@
 import { interruptedExitCode } from '../../base/line-discipline.ts';
 import { openCommandCharactersMax } from './limits.ts';
 import { parseLines, parseScript } from './parser.ts';
+import { baseName } from './paths.ts';
 import { applyShellOptions } from './shell-options.ts';
-import { ShellState } from './shell-state.ts';
+import { type Dialect, ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
 import type { Job, Task } from './tasks.ts';
 import { Interrupted, Leave, openReader, type Shell, type ToolCall } from './tool.ts';
@@ -14,17 +15,28 @@ export function isBash(name: string): boolean {
 }
 
 /** Runs the shell. Returns its exit code. */
-export function* sh(call: ToolCall): Task<number> {
+export function sh(call: ToolCall): Task<number> {
+  return call.process.run(runShell(call));
+}
+
+function dialectOf({ name, machine }: ToolCall): Dialect {
+  if (isBash(name)) return 'bash';
+  const own = baseName(name);
+  return own === 'dash' ? own : own === 'ash' ? 'busybox' : (machine.programs?.dialect ?? 'busybox');
+}
+
+function* runShell(call: ToolCall): Task<number> {
   const { options, script, name, args, isFile } = shellArguments(call.name, call.args);
   const state = new ShellState(call.env, call.files, name, args);
-  state.isBash = isBash(call.name);
+  const { stdin, stdout, stderr, process } = call;
+  Object.assign(state, { dialect: dialectOf(call), process, pid: process.pid });
+  process.program = 'shell';
   for (const option of options) state.options.add(option);
-  const { stdin, stdout, stderr } = call;
   const shell = call.newShell(state, { stdin, stdout, stderr });
   const code = yield* runIn(shell, call, script, isFile);
-  if (state.atExit === null) return code;
-  const last = state.atExit;
-  state.atExit = null;
+  const last = state.traps.get('EXIT');
+  if (last === undefined) return code;
+  state.traps.delete('EXIT');
   state.lastStatus = code;
   try {
     yield* shell.run(parseScript(last, state.isBash));
@@ -45,7 +57,9 @@ export function exitCodeOf(job: Job<number>): number {
 }
 
 function* runIn(shell: Shell, call: ToolCall, script: string | null, isFile: boolean): Task<number> {
-  if (script !== null) return yield* shell.runText(isFile ? yield* textOf(call, script) : script);
+  if (script !== null && isFile) return yield* shell.runText(yield* textOf(call, script));
+  // Debian has removed this optimization from its dash.
+  if (script !== null) return yield* shell.runText(script, shell.state.dialect !== 'dash');
   return yield* call.machine.tty ? converse(shell, call) : follow(shell, call);
 }
 

@@ -1,6 +1,7 @@
 /** The state of a shell. A subshell gets a copy. */
 import type { Files } from './files.ts';
 import { variableCharactersMax } from './limits.ts';
+import { Process } from './process.ts';
 import type { Command } from './syntax.ts';
 import type { Job } from './tasks.ts';
 
@@ -40,6 +41,14 @@ interface Kept {
   readonly elements: readonly (readonly [key: string, value: string])[] | null;
 }
 
+export interface Background {
+  readonly pid: number;
+  readonly job: Job<number>;
+}
+
+/** Which real shell this one follows. `dash` is that of Debian. */
+export type Dialect = 'bash' | 'busybox' | 'dash';
+
 const elementName = /^(\w+)\[(.*)\]$/s;
 
 export class ShellState {
@@ -53,13 +62,17 @@ export class ShellState {
   lastStatus = 0;
   /** The options of `set -e`, `set -u`, `set -x`. */
   options: Set<string>;
-  trapped: string | null = null;
-  atExit: string | null = null;
-  backgrounds: Job<number>[] = [];
-  /** `$!`: the number of the last background job, or 0 if there was none. */
+  process = new Process(1);
+  /** `$$`, which a subshell inherits. */
+  pid = 1;
+  /** The scripts of `trap`, by the name of their signal or EXIT. */
+  readonly traps = new Map<string, string>();
+  /** The signals whose traps run after the current command. */
+  readonly pendingSignals = new Set<string>();
+  backgrounds: Background[] = [];
+  /** `$!`: the id of the last background job, or 0 if there was none. */
   lastJob = 0;
-  /** True if the shell was started as `bash`. It then supports arrays, braces, and arithmetic commands. */
-  isBash = false;
+  dialect: Dialect = 'busybox';
   #arrays = new Map<string, ShellArray>();
   /** The previous values of the variables that are local to the current function. Null outside of functions. */
   #shadowed: Map<string, Kept> | null = null;
@@ -74,6 +87,11 @@ export class ShellState {
     this.args = args;
   }
 
+  /** Bash supports arrays, braces, and arithmetic commands. */
+  get isBash(): boolean {
+    return this.dialect === 'bash';
+  }
+
   copy(): ShellState {
     const copy = new ShellState({}, this.files, this.name, this.args);
     for (const [key, value] of this.variables) copy.variables.set(key, value);
@@ -83,7 +101,8 @@ export class ShellState {
     copy.options = new Set(this.options);
     copy.lastStatus = this.lastStatus;
     copy.lastJob = this.lastJob;
-    copy.isBash = this.isBash;
+    copy.dialect = this.dialect;
+    copy.pid = this.pid;
     return copy;
   }
 

@@ -4,6 +4,7 @@
  */
 import { breathBytesMax, moveBytes, tasksMax } from './limits.ts';
 import { cannotFork, ShellMemory } from './memory.ts';
+import { Process } from './process.ts';
 
 /** A task continues when `isOver` returns true or when `atMs` is reached. */
 export interface Wait {
@@ -43,20 +44,13 @@ type Outcome<Result> =
 
 /** A running or completed task. */
 export class Job<Result> {
-  /** The value of `$!`. The number 1 belongs to the program of the container. */
-  readonly number: number;
   readonly #task: Task<Result>;
   #wait: Wait = breath;
   #outcome: Outcome<Result> | null = null;
   #isCancelled = false;
 
-  constructor(task: Task<Result>, number: number) {
+  constructor(task: Task<Result>) {
     this.#task = task;
-    this.number = number;
-  }
-
-  get isCancelled(): boolean {
-    return this.#isCancelled;
   }
 
   get isOver(): boolean {
@@ -111,8 +105,11 @@ export class Job<Result> {
 export class Tasks {
   /** The memory account of all tasks. */
   readonly memory = new ShellMemory();
+  /** The processes that a signal can reach, by their ids. */
+  readonly processes = new Map<number, Process>();
   readonly #jobs = new Set<Job<unknown>>();
-  #lastNumber = 1;
+  /** The number 1 belongs to the program of the container. */
+  #lastPid = 1;
   #nowMs: number;
 
   constructor(nowMs: number) {
@@ -134,8 +131,7 @@ export class Tasks {
   /** Starts a task. Throws if there are too many. */
   start<Result>(task: Task<Result>): Job<Result> {
     if (this.#jobs.size >= tasksMax) throw new Error(cannotFork);
-    this.#lastNumber += 1;
-    const job = new Job(task, this.#lastNumber);
+    const job = new Job(task);
     this.#jobs.add(job as Job<unknown>);
     return job;
   }
@@ -161,10 +157,9 @@ export class Tasks {
     return false;
   }
 
-  /** Returns a running job by its number, or undefined. */
-  find(number: number): Job<unknown> | undefined {
-    for (const job of this.#jobs) if (job.number === number && !job.isOver) return job;
-    return undefined;
+  fork(): Process {
+    this.#lastPid += 1;
+    return new Process(this.#lastPid, this.processes);
   }
 
   /** Ends all tasks. */

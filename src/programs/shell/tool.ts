@@ -6,7 +6,8 @@ import type { WallMs } from '../../base/brand.ts';
 import type { Files } from './files.ts';
 import { readBytesMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
-import type { ShellState } from './shell-state.ts';
+import type { Process } from './process.ts';
+import type { Dialect, ShellState } from './shell-state.ts';
 import { BrokenPipe, type Reader, type Streams, sourceOf, type Writer, writerTo } from './streams.ts';
 import type { Script } from './syntax.ts';
 import type { Task, Tasks } from './tasks.ts';
@@ -41,6 +42,26 @@ export interface Machine {
   unsupported(problem: string): void;
   /** Sets the handler for the request to stop the container. With null, the container ends. */
   onTerminate(handler: (() => void) | null): void;
+  /** Only in a container whose shell starts other programs than its tools. */
+  readonly programs?: Programs;
+}
+
+export interface Programs {
+  /** What `sh` is in the image. */
+  readonly dialect: Dialect;
+  /** The first process of the container, for a shell that is not a part of its command. */
+  readonly init?: Pick<Process, 'signal'>;
+  /** Finds a program of the image, which takes precedence over a tool. */
+  find(name: string, files: Files, path: string): Tool | undefined;
+  /** Is told of a command that does not exist. Returns what to say about it. */
+  missing(name: string): string;
+}
+
+/** Where a command runs that a tool has called. */
+export interface Placement {
+  /** Default: a new one. With that of the tool, the command replaces it. */
+  readonly process?: Process;
+  readonly folder?: string;
 }
 
 export interface ToolCall extends Streams {
@@ -50,10 +71,11 @@ export interface ToolCall extends Streams {
   /** Relative paths begin at the current folder of the shell. */
   readonly files: Files;
   readonly machine: Machine;
+  readonly process: Process;
   /** Its memory account, which is closed when it ends. */
   readonly memory: CommandMemory;
   /** Runs another command in the same environment. `env` contains changed variables; null removes a variable. */
-  run(argv: readonly string[], streams: Streams, env?: Readonly<Record<string, string | null>>): Task<number>;
+  run(argv: readonly string[], streams: Streams, env?: Readonly<Record<string, string | null>>, placement?: Placement): Task<number>;
   /** Creates a shell that is independent of the one that has called the tool. */
   newShell(state: ShellState, streams: Streams): Shell;
 }
@@ -63,11 +85,11 @@ export interface Shell {
   readonly state: ShellState;
   readonly machine: Machine;
   readonly streams: Streams;
-  /** True if the container was asked to stop and a trap has to handle this. */
-  hasSignal: boolean;
   run(script: Script): Task<number>;
-  /** Parses and runs a script. Returns its exit code. */
-  runText(text: string): Task<number>;
+  /** Parses and runs a script. Returns its exit code. With `execsLast`, its last command replaces the shell. */
+  runText(text: string, execsLast?: boolean): Task<number>;
+  /** Runs a command in place of this shell. Without one, the redirections of the current command stay. */
+  exec(argv: readonly string[]): Task<number>;
   /** Runs a command: a function of the script, a command of the shell, or a tool. */
   runArgv(argv: readonly string[]): Task<number>;
   /** Returns the exit code for an exception. Throws it again if it does not belong to this shell. */
@@ -110,7 +132,7 @@ export function passesThrough(error: unknown): boolean {
   return error instanceof BrokenPipe || error instanceof Interrupted;
 }
 
-interface Closing {
+export interface Closing {
   close(): void;
 }
 

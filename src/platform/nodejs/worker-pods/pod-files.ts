@@ -56,7 +56,8 @@ export function mountVolumes(volumes: PodPaths): void {
   }
   if (!('glob' in fs)) return;
   const { glob, globSync, iterate } = globFunctions(fs, setImmediate);
-  const replaceIn = (holder: object, key: string, call: unknown): unknown => replace(holder as Record<string, unknown>, key, call);
+  const replaceIn = (holder: object, key: string, call: unknown): unknown =>
+    replace(holder as Record<string, unknown>, key, call);
   replaceIn(fs, 'glob', callbackify(glob));
   replaceIn(fs, 'globSync', globSync);
   replaceIn(fs.promises, 'glob', iterate);

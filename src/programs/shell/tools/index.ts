@@ -1,4 +1,5 @@
 /** The standard tools of the shell, by name. */
+import type { Files } from '../files.ts';
 import { sh } from '../sh.ts';
 import type { Task } from '../tasks.ts';
 import type { Machine, Tool, ToolCall } from '../tool.ts';
@@ -43,6 +44,7 @@ const common: Readonly<Record<string, Tool>> = {
   sh,
   ash: sh,
   bash: sh,
+  dash: sh,
   which,
 };
 
@@ -55,10 +57,15 @@ export function findTool(machine: Pick<Machine, 'tool'>, name: string): Tool | u
   return Object.hasOwn(common, bare) ? common[bare] : machine.tool(bare);
 }
 
-function* which({ args, stdout, machine }: ToolCall): Task<number> {
+/** Finds a program of the image, or a tool. `folders` is the value of PATH. */
+export function findCommand(machine: Machine, name: string, files: Files, folders = ''): Tool | undefined {
+  return machine.programs?.find(name, files, folders) ?? findTool(machine, name);
+}
+
+function* which({ args, stdout, machine, files, env }: ToolCall): Task<number> {
   let code = 0;
   for (const name of args) {
-    if (findTool(machine, name) === undefined) code = 1;
+    if (findCommand(machine, name, files, env['PATH']) === undefined) code = 1;
     else yield* stdout.write(`/bin/${name}\n`);
   }
   return code;

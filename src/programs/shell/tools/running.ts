@@ -105,7 +105,7 @@ function* time(call: ToolCall): Task<number> {
 /** Runs the command after the options. Priorities, sessions and hang-ups do not exist here. */
 const passOn: Tool = (call) => {
   const start = call.args.findIndex((arg, at) => !arg.startsWith('-') && !/^-n$/.test(call.args[at - 1] ?? ''));
-  return call.run(start < 0 ? ['true'] : call.args.slice(start), call);
+  return call.run(start < 0 ? ['true'] : call.args.slice(start), call, {}, call);
 };
 
 const usageOptions = optionTable('a,all s,summarize h,human-readable k m c,total d,max-depth= b,bytes x');

@@ -3,14 +3,13 @@ import { formatDate, parseDate } from '../dates.ts';
 import { durationMs } from '../durations.ts';
 import { fieldWidthMax } from '../limits.ts';
 import { optionTable, readOptions } from '../options.ts';
+import { exitCodeAfter, signalNamed } from '../process.ts';
 import { readLine, readText } from '../streams.ts';
 import { breath, ended, type Task } from '../tasks.ts';
 import { openReader, type Tool, type ToolCall, UnsupportedError, UsageError } from '../tool.ts';
 import { unescaped } from './text.ts';
 
 const timedOutCode = 124;
-const terminatedCode = 143;
-const killedCode = 137;
 
 function* sleep({ args, machine }: ToolCall): Task<number> {
   if (args.length === 0) throw new UsageError('missing operand');
@@ -68,7 +67,7 @@ function* env(call: ToolCall): Task<number> {
   const removals = Object.keys(call.env).flatMap((name) => (name in variables ? [] : [[name, null] as const]));
   const folder = options.value('C');
   if (folder !== undefined) throw new UnsupportedError('a command cannot be run in another folder');
-  return yield* call.run(command, call, { ...Object.fromEntries(removals), ...variables });
+  return yield* call.run(command, call, { ...Object.fromEntries(removals), ...variables }, call);
 }
 
 const printOptions = optionTable('0,null');
@@ -156,11 +155,13 @@ function* timeout(call: ToolCall): Task<number> {
   const limitMs = durationMs(limit);
   // 0 means no limit.
   const endMs = limitMs === 0 ? Number.POSITIVE_INFINITY : tasks.nowMs + limitMs;
-  const job = tasks.start(call.run(command, call));
+  const process = tasks.fork();
+  const job = tasks.start(call.run(command, call, {}, { process }));
   try {
     while (!job.isOver && tasks.nowMs < endMs) yield { isOver: () => job.isOver, atMs: endMs };
-    const signal = /^(SIG)?KILL$|^9$/.test(options.value('s') ?? '') ? killedCode : terminatedCode;
-    return job.result() ?? (options.has('p') ? signal : timedOutCode);
+    const signal = signalNamed(options.value('s') ?? '') ?? 'SIGTERM';
+    if (!job.isOver) process.signal(signal);
+    return job.result() ?? (options.has('p') ? exitCodeAfter(signal) : timedOutCode);
   } finally {
     job.cancel();
   }

@@ -1,0 +1,74 @@
+/** The processes of a shell, as far as signals are concerned. Models signal(7) and pid_namespaces(7). */
+import type { Task, Wait } from './tasks.ts';
+
+/** What a signal has done to the process that it has reached in the end. */
+export type SignalEffect = 'handled' | 'ends' | 'ignoredByInit' | 'endsShell' | 'ignoredByShell';
+
+/** The signals 1 to 31 of Linux, in order. */
+export const signalNames: readonly string[] =
+  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
+    ' ',
+  );
+const harmless = /^SIG(?:CHLD|CONT|URG|WINCH)$/;
+
+/** Returns a name such as SIGTERM for `TERM`, `sigterm` or `15`, or null. */
+export function signalNamed(text: string): string | null {
+  const name = /^\d+$/.test(text) ? signalNames[Number(text) - 1] : text.toUpperCase().replace(/^SIG/, '');
+  return name !== undefined && signalNames.includes(name) ? `SIG${name}` : null;
+}
+
+/** Returns the exit code that shells use for a program that a signal has ended. */
+export function exitCodeAfter(signal: string): number {
+  return 129 + signalNames.indexOf(signal.slice('SIG'.length));
+}
+
+export class Process {
+  readonly pid: number;
+  /** The first process of a PID namespace gets only the signals for which it has a handler. */
+  readonly isInit: boolean;
+  /** The handler of its current program. It returns null for a signal that has its default effect. */
+  handler: ((signal: string) => SignalEffect | null) | null = null;
+  program: 'shell' | 'tool' | 'external' = 'tool';
+  readonly #table: Map<number, Process>;
+  #endedBy: string | null = null;
+
+  /** While it runs, it is in `table`. */
+  constructor(pid: number, table: Map<number, Process> = new Map(), isInit = false) {
+    this.pid = pid;
+    this.isInit = isInit;
+    this.#table = table;
+  }
+
+  /** Only takes note, so it can be called at any time. The process ends when its task continues. */
+  signal(name: string): SignalEffect {
+    const effect = this.handler?.(name) ?? null;
+    if (effect !== null) return effect;
+    if (harmless.test(name)) return 'handled';
+    if (this.isInit) return this.program === 'shell' ? 'ignoredByShell' : 'ignoredByInit';
+    this.#endedBy ??= name;
+    return this.program === 'shell' ? 'endsShell' : 'ends';
+  }
+
+  /** Runs a task as this process, until it returns or a signal ends it. */
+  *run(task: Task<number>): Task<number> {
+    const isOutermost = !this.#table.has(this.pid);
+    this.#table.set(this.pid, this);
+    try {
+      let resume = (): IteratorResult<Wait, number> => task.next();
+      while (this.#endedBy === null) {
+        const { done, value } = resume();
+        if (done === true) return value;
+        try {
+          yield { ...value, isOver: () => this.#endedBy !== null || value.isOver() };
+          resume = () => task.next();
+        } catch (error) {
+          resume = () => task.throw(error);
+        }
+      }
+      return exitCodeAfter(this.#endedBy);
+    } finally {
+      if (isOutermost) this.#table.delete(this.pid);
+      task.return(0);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** The commands of the shell for signals and background jobs. */
+import { exitCodeAfter, signalNamed, signalNames } from './process.ts';
+import type { Background } from './shell-state.ts';
+import { breath, type Task } from './tasks.ts';
+import type { Shell } from './tool.ts';
+
+const notFoundCode = 127;
+
+export function* setTrap({ state, machine, streams }: Shell, args: readonly string[]): Task<number> {
+  const [action = '', ...signals] = args[0] === '--' ? args.slice(1) : args;
+  const script = action === '-' ? null : action;
+  const handle = (signal: string): 'handled' | null => {
+    const trap = state.traps.get(signal);
+    if (trap) state.pendingSignals.add(signal);
+    return trap === undefined ? null : 'handled';
+  };
+  for (const given of signals) {
+    if (state.dialect === 'dash' && /^SIG/i.test(given)) {
+      yield* streams.stderr.write(`trap: ${given}: bad trap\n`);
+      return 1;
+    }
+    const signal = /^(?:EXIT|0)$/.test(given) ? 'EXIT' : signalNamed(given);
+    if (signal === null || signal === 'SIGKILL') continue;
+    if (script === null) state.traps.delete(signal);
+    else state.traps.set(signal, script);
+    if (signal === 'SIGTERM') machine.onTerminate(script === null ? null : () => void handle(signal));
+  }
+  state.process.handler = handle;
+  return 0;
+}
+
+/** Waits for the jobs in its arguments, for all background jobs, or for a trapped signal. With `-n`, one is enough. */
+export function* waitFor({ state }: Shell, args: readonly string[]): Task<number> {
+  const isForAny = args[0] === '-n';
+  const pids = args.slice(isForAny ? 1 : 0);
+  const wanted = state.backgrounds.filter(({ pid }) => pids.length === 0 || pids.includes(String(pid)));
+  const isOver = ({ job }: Background): boolean => job.isOver;
+  const isDone = (): boolean => wanted.every(isOver) || (isForAny && wanted.some(isOver));
+  const goesOn = (): boolean => isDone() || state.pendingSignals.size > 0;
+  while (!goesOn()) yield { isOver: goesOn };
+  const [signal] = state.pendingSignals;
+  if (signal !== undefined && !isDone()) return exitCodeAfter(signal);
+  const ended = isForAny ? wanted.filter(isOver).slice(0, 1) : wanted;
+  if (pids.length === 0) state.backgrounds = state.backgrounds.filter((each) => !ended.includes(each));
+  if (args.length === 0) return 0;
+  return ended.at(-1)?.job.result() ?? notFoundCode;
+}
+
+/** The signal 0 only checks whether a process exists. The process 0 stands for all of them. */
+export function* kill({ machine, streams }: Shell, args: readonly string[]): Task<number> {
+  const [first = '', second = ''] = args;
+  if (first === '-l') {
+    yield* streams.stdout.write(`${signalNames.join(' ')}\n`);
+    return 0;
+  }
+  const isNamed = first === '-s' || first === '-n';
+  const given = isNamed ? second : first.startsWith('-') && first !== '--' ? first.slice(1) : 'TERM';
+  const signal = signalNamed(given);
+  if (signal === null && given !== '0') {
+    yield* streams.stderr.write(`kill: bad signal name '${given}'\n`);
+    return 1;
+  }
+  const { processes } = machine.tasks;
+  let code = 0;
+  for (const pid of args.slice(isNamed ? 2 : first.startsWith('-') ? 1 : 0)) {
+    const one = processes.get(Number(pid)) ?? (pid === '1' ? machine.programs?.init : undefined);
+    const targets = pid === '0' ? [...processes.values()] : one === undefined ? [] : [one];
+    if (signal !== null) for (const target of targets) target.signal(signal);
+    if (targets.length > 0 || (pid === '1' && signal === null)) continue;
+    const reason = pid === '1' ? 'Operation not permitted' : 'No such process';
+    yield* streams.stderr.write(`kill: can't kill pid ${pid}: ${reason}\n`);
+    code = 1;
+  }
+  yield breath;
+  return code;
+}
