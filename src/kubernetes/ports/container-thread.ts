@@ -18,15 +18,76 @@ export interface ProjectPlace {
   readonly folder: string;
   /** A second path of that folder, such as the `workingDir` /app. */
   readonly alias: string | null;
+  /** The paths that the Dockerfile fills with other files of the folder than the alias does. The longest come first. */
+  readonly copies?: readonly { readonly path: string; readonly source: string }[];
   readonly workingDirectory: string;
   /** The working directory of the test. A relative path that only exists there leads there, as it did up to 0.6. */
   readonly formerDirectory: string | null;
 }
 
+/** The project of a mapped image, as one container has it. */
+export interface ContainerProject {
+  readonly place: ProjectPlace;
+  /** The URL of the mapped file. Null if the image is mapped to a folder. */
+  readonly main: string | null;
+  /** The paths of the container's volumes. */
+  readonly mounts: readonly string[];
+  /** The files that the Dockerfile copies, but the project lacks. */
+  readonly unbuilt: readonly string[];
+  /** What `sh` is. Null if the base image has no shell. */
+  readonly dialect: 'bash' | 'busybox' | 'dash' | null;
+}
+
+/** A file for Node.js. */
+export interface ModuleProgram {
+  readonly type: 'module';
+  readonly path: string;
+  readonly execArgv: readonly string[];
+  /** Says what runs, if the manifest can mean something else. */
+  readonly warning?: string;
+}
+
+/** A process of a container that is no part of its shell. */
+export interface ChildRequest {
+  readonly program: ModuleProgram | { readonly type: 'server'; readonly name: string };
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly workingDirectory: string;
+  readonly pid: number;
+  /** PID 1 of its own namespace ignores a signal for which it has no handler. */
+  readonly isInit: boolean;
+  /** The stream of the container to which each of its own leads. With null, the shell takes the output. */
+  readonly inherits: Readonly<Record<'stdout' | 'stderr', 'stdout' | 'stderr' | null>>;
+}
+
+export interface ChildEvents {
+  output(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  /** The reply is one call of `input`. */
+  wantsInput(): void;
+  exited(exitCode: number): void;
+}
+
+export interface ChildProcess {
+  signal(name: string): 'handled' | 'ends' | 'ignoredByInit';
+  /** Null ends the input. */
+  input(bytes: Uint8Array | null): void;
+}
+
+/** How the shell runs the command of a mapped image. */
+export interface ShellStartup {
+  readonly project: ContainerProject;
+  readonly env: Readonly<Record<string, string>>;
+  readonly stopSignal: string;
+  /** `init` and `shared` say whether it has its own PID namespace. With `gentle`, the stop signal always reaches Node.js. */
+  readonly signals: 'init' | 'shared' | 'gentle';
+}
+
 /** How Node.js starts a module. */
 export interface NodeStartup {
-  /** Default: `delivered`. */
-  readonly sigterm?: SigtermEffect;
+  /** See `ChildRequest`. Default: false. */
+  readonly isInit?: boolean;
+  /** True if a shell has started it, and passes it input on request. */
+  readonly isChild?: boolean;
   readonly execArgv: readonly string[];
   /** The options that the thread itself gets, and `--expose-gc`. */
   readonly flags: readonly string[];
@@ -37,7 +98,7 @@ export interface NodeStartup {
   readonly variable: string | undefined;
   /** Whether the default export of the module can be a function for the container. */
   readonly callsMain: boolean;
-  /** Null unless the image is mapped to a file. */
+  /** Null unless the image is mapped. */
   readonly project: ProjectPlace | null;
 }
 
@@ -61,7 +122,8 @@ export interface ContainerStartup {
   readonly start:
     | { readonly type: 'builtIn'; readonly name: string }
     | { readonly type: 'module'; readonly url: string }
-    | { readonly type: 'tool' };
+    | { readonly type: 'tool' }
+    | ({ readonly type: 'shell' } & ShellStartup);
   /** Only for a module. */
   readonly node?: NodeStartup;
   /** Only for the image `postgres`. */
@@ -136,7 +198,10 @@ export type ToContainer =
   | { readonly type: 'endpoints'; readonly id: number; readonly endpoints: readonly SocketAddress[] }
   /** In a terminal, empty `bytes` stand for Ctrl-D: one read returns the end of the input. */
   | { readonly type: 'input'; readonly id: number; readonly bytes: Uint8Array; readonly isEnd: boolean }
-  | { readonly type: 'signal'; readonly signal: 'SIGTERM' | 'SIGKILL' }
+  | { readonly type: 'signal'; readonly signal: string }
+  | { readonly type: 'childOutput'; readonly pid: number; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
+  | { readonly type: 'childWantsInput'; readonly pid: number }
+  | { readonly type: 'childExited'; readonly pid: number; readonly exitCode: number }
   /** Ctrl-C was typed in the terminal. */
   | { readonly type: 'interrupt' }
   /** Asks for the memory use of the thread. The reply is `holds`. */
@@ -145,7 +210,15 @@ export type ToContainer =
   /** Null if the key is used for memory of another size. */
   | { readonly type: 'memory'; readonly id: number; readonly buffer: SharedArrayBuffer | null };
 
+/** What the shell of a mapped image asks for its children, and what these ask of it. */
+export type ProcessMessage =
+  | { readonly type: 'startChild'; readonly request: ChildRequest }
+  | { readonly type: 'signalChild'; readonly pid: number; readonly signal: string }
+  | { readonly type: 'childInput'; readonly pid: number; readonly bytes: Uint8Array | null }
+  | { readonly type: 'wantInput' };
+
 export type FromContainer =
+  | { readonly type: 'process'; readonly message: ProcessMessage }
   /**
    * Asks for the endpoints of a route with the name from `routeKey`. All containers and commands of a pod count as one
    * client.
@@ -175,12 +248,3 @@ export type FromContainer =
   | { readonly type: 'holds'; readonly memoryBytes: number }
   /** The program does not exist, and the thread ends. */
   | { readonly type: 'notFound'; readonly message: string };
-
-/**
- * What the SIGTERM for a container does to its program.
- * - `delivered`: its handlers run, and without one it ends.
- * - `needsHandler`: the program is PID 1, so it goes on without one.
- * - `ignoredByShell`: a shell is PID 1, and does not pass the signal on.
- * - `endsShell`: it ends the shell that has started the program, and with it the container. No handler runs.
- */
-export type SigtermEffect = 'delivered' | 'needsHandler' | 'ignoredByShell' | 'endsShell';

@@ -1,11 +1,12 @@
 /**
- * Decides what the container of a mapped image starts. Such an image is a project on the official image of Node.js,
- * with the mapped file as its default command.
+ * Decides what the commands of a mapped image start. Such an image is a project on an image of Node.js. If it is mapped
+ * to a file, that is its default command.
  */
+import type { ModuleProgram } from '../../kubernetes/ports/container-thread.ts';
+import { joinPath } from '../../programs/shell/paths.ts';
+import { findTool } from '../../programs/shell/tools/index.ts';
 import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
-import { type Refusal, refused, splitNodeArguments, type Variables } from './node-options.ts';
-import type { Ancestor } from './sigterm.ts';
-import { simpleCommandOf } from './simple-command.ts';
+import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
 export interface PackageManifest {
   readonly name?: unknown;
@@ -13,74 +14,153 @@ export interface PackageManifest {
   readonly scripts?: Readonly<Record<string, unknown>>;
 }
 
-/** The files of a container. Relative paths begin at its working directory. */
+/** The files of a container. Relative paths begin at the working directory of a process. */
 export interface ProjectView {
-  /** The path of the mapped file. */
-  readonly main: string;
+  /** The path of the mapped file. Null if the image is mapped to a folder. */
+  readonly main: string | null;
+  /** The files that the Dockerfile copies, but the project lacks. */
+  readonly unbuilt: readonly string[];
+  readonly hasShell: boolean;
   /** Whether the mapped file can read its command. */
   readsArguments(): boolean;
   /** Returns the file that `node PATH` runs in the folder of the project, or null. */
   moduleInProject(path: string): string | null;
   /** Returns the file that `node PATH` runs, or null. */
   moduleAt(path: string): string | null;
+  /** Returns where the container has a file from, or null if it has none at that path. */
+  originOf(path: string): 'project' | 'volume' | null;
   /** Returns the file of a package's bin, or null. */
   binNamed(name: string): string | null;
   firstLineOf(file: string): string;
-  /** Returns the package.json whose scripts npm runs. */
-  manifest(): PackageManifest | null;
+  /** Returns the package.json whose scripts npm runs, and its folder. */
+  package(): { readonly folder: string; readonly manifest: PackageManifest } | null;
 }
 
-export interface ProjectLaunch {
-  readonly type: 'module';
-  readonly path: string;
-  readonly args: readonly string[];
-  readonly execArgv: readonly string[];
-  readonly env: Variables;
-  /** The processes between the runtime and the module, the first one of the container first. */
-  readonly ancestors: readonly Ancestor[];
-  /** Says what runs, if the manifest can mean something else. */
-  readonly warning?: string;
-}
+export type ProjectLaunch =
+  | (ModuleProgram & { readonly args: readonly string[] })
+  /** The shell runs it: a script, a tool, or a launcher such as npm. */
+  | { readonly type: 'command'; readonly argv: readonly string[] };
 
-type Found = Pick<ProjectLaunch, 'path' | 'warning'>;
+/** A file of the container that can be run. */
+export type ProjectProgram =
+  | ModuleProgram
+  | { readonly type: 'script'; readonly argv: readonly string[]; readonly isOfVolume: boolean }
+  | Refusal;
 
-interface Context {
-  readonly view: ProjectView;
-  readonly env: Variables;
-  /** The scripts that have led to the current command. */
-  readonly scripts: readonly string[];
-  readonly ancestors: readonly Ancestor[];
-}
+type Found = Pick<ModuleProgram, 'path' | 'warning'>;
+
+/** The programs that start others, and that the shell has in place of the real ones. */
+export const launcherNames = [
+  'node',
+  'nodejs',
+  'tsx',
+  'npm',
+  'npx',
+  'yarn',
+  'pnpm',
+  'cross-env',
+  'tini',
+  'tini-static',
+  'dumb-init',
+  'gosu',
+  'su-exec',
+  'docker-entrypoint.sh',
+] as const;
+
+/** The tools for the network that a container has in simulation, too. */
+export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'getent', 'pg_isready', 'redis-cli'];
 
 const modulePath = /\.[cm]?[jt]sx?$/;
-/** These only run the rest of their command line, after assignments. */
-const wrappers = new Set(['docker-entrypoint.sh', 'dumb-init', 'tini', 'env', 'cross-env', 'npx']);
-const shells = /^(?:ba|a|da|z)?sh$/;
-/** These stay as the parent of their program, and pass SIGTERM on. */
-const forwarders = new Set(['dumb-init', 'tini', 'cross-env', 'npm', 'npx', 'tsx']);
-/** Debian's dash stays as the parent of its only command. The other shells exec it. */
-const waitingShells = /^(?:da)?sh$/;
+const binPath = /(?:^|\/)node_modules\/\.bin\/[^/]+$/;
+const shells = /^(?:ba|a|da)?sh$/;
 /** Other programs that images often have. No module expects these as its first argument. */
 const otherPrograms =
-  /^(?:yarn|pnpm|pnpx|corepack|bun|bunx|deno|ts-node|nodemon|pm2(?:-runtime)?|python[\d.]*|ruby|perl|php|java|nginx|psql|mysql|redis-cli|curl|wget|busybox)$/;
+  /^(?:zsh|pnpx|corepack|bun|bunx|deno|ts-node|nodemon|pm2(?:-runtime)?|python[\d.]*|ruby|perl|php|java|nginx|psql|mysql|redis-cli|curl|wget|busybox)$/;
 /** As an argument, each of these can also be a word for the module. */
 const tools = /^(?:sleep|echo|true|false|cat|tail|ls|cp|mv|rm|mkdir|touch|chmod|chown|nc|git|make|go)$/;
-const supported = 'use "node FILE", the bin of an installed package, "npm start" or "npm run NAME"';
 
-/** A message names at most the program and its file, because the other words can have the value of a Secret. */
-export function planProjectLaunch(asked: LaunchRequest, env: Variables, view: ProjectView): ProjectLaunch | Refusal {
+/**
+ * Plans the command of an image that is mapped to a file. `folders` is the value of PATH. A message names at most the
+ * program and its file, because the other words can have the value of a Secret.
+ */
+export function planMappedLaunch(asked: LaunchRequest, main: string, view: ProjectView, folders: string): ProjectLaunch | Refusal {
   const args = [...asked.command, ...asked.args];
-  const mapped: ProjectLaunch = { type: 'module', path: view.main, args, execArgv: [], env, ancestors: [] };
+  const mapped: ProjectLaunch = { type: 'module', path: main, args, execArgv: [] };
   const [name] = args;
   if (name === undefined) return mapped;
-  const passed = `so ${baseName(view.main)} runs with it as an argument`;
+  const passed = `so ${baseName(main)} runs with it as an argument`;
   if (asked.command.length > 0 && isPlainWord(name, view) && view.readsArguments())
     return { ...mapped, warning: `the command "${name}" is no bin of the project, ${passed}: move it to args` };
-  if (asked.command.length > 0 || isCommandLine(args, view))
-    return launch(args, { view, env, scripts: [], ancestors: [] });
+  if (asked.command.length > 0 || isCommandLine(args, view)) return planCommand(args, view, folders);
   const isProgram = name.endsWith('.sh') || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
   const warning = `"${name}" is in args, ${passed}: to run it instead, move it to command`;
   return isProgram ? { ...mapped, warning } : mapped;
+}
+
+/** Plans the first process of a container or of an exec. A module that nothing else starts needs no shell. */
+export function planCommand(argv: readonly string[], view: ProjectView, folders: string): ProjectLaunch | Refusal {
+  const [name, ...args] = argv;
+  if (name === undefined) return refused('the image names no program: add a CMD to its Dockerfile, or set command');
+  const found = findProgram(name, view, folders);
+  if (found?.type === 'refused') return found;
+  if (found?.type === 'module') return { ...found, args };
+  if (!view.hasShell && (found !== null || shells.test(baseName(name))))
+    return refused(`"${name}" needs a shell, which the base image lacks: use the exec form, such as ["server.js"]`);
+  if (found !== null) return { type: 'command', argv };
+  if (isNode(name)) return planNode(args, view);
+  if (baseName(name) === 'docker-entrypoint.sh') return planCommand(afterEntryPoint(args, view), view, folders);
+  return isBuiltIn(name) ? { type: 'command', argv } : refused(missingProgram(name, view));
+}
+
+/** The entry point of the official image runs its arguments, after `node` if they begin with an option or a module. */
+export function afterEntryPoint(args: readonly string[], view: ProjectView): readonly string[] {
+  const [first = ''] = args;
+  const isForNode = first.startsWith('-') || (modulePath.test(first) && !binPath.test(first));
+  return isForNode || (first === '.' && view.moduleAt(first) !== null) ? ['node', ...args] : args;
+}
+
+export function planNode(words: readonly string[], view: ProjectView): Exclude<ProjectLaunch, { type: 'command' }> | Refusal {
+  const split = splitNodeArguments(words);
+  if (split.type === 'refused') return split;
+  const found = fileOf(split.path, view);
+  if (found !== null) return { ...split, ...found };
+  return refused(`cannot find module '${split.path}' in the container: ${buildAdvice(view)}`);
+}
+
+/** Finds a file by its path or in `folders`, or the bin of a package. Returns null for a tool or a launcher. */
+export function findProgram(name: string, view: ProjectView, folders: string): ProjectProgram | null {
+  const searched = folders.split(':').map((folder) => joinPath(folder, name));
+  const isPath = name.includes('/') || modulePath.test(name);
+  const own = (isPath ? [name] : searched).find((path) => !binPath.test(path) && view.originOf(path) !== null);
+  if (own === undefined && isBuiltIn(name)) return null;
+  const found = own !== undefined || isPath ? fileOf(own ?? name, view) : foundAt(binOf(name, view));
+  if (found === null) return null;
+  const line = view.firstLineOf(found.path);
+  if (line.startsWith('#!') ? launchOfScript(line, found.path, [])?.type === 'module' : modulePath.test(found.path))
+    return { type: 'module', execArgv: [], ...found };
+  const interpreter = line.startsWith('#!') ? line.slice(2).trim().split(/\s+/) : line.includes('\0') ? [] : ['sh'];
+  if (!interpreter.some((word) => shells.test(baseName(word))))
+    return refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
+  return { type: 'script', argv: [...interpreter, own ?? found.path], isOfVolume: view.originOf(own ?? '') === 'volume' };
+}
+
+/** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
+export function missingProgram(name: string, view: ProjectView | null): string {
+  if (view === null) return `"${name}" is no tool of the built-in shell`;
+  if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
+  return `"${name}" is no bin of the project, and no tool of the built-in shell: install its package in the project, or set a command that does without it`;
+}
+
+/** Returns whether the shell has a tool or a launcher of this name. */
+export function isBuiltIn(name: string): boolean {
+  const own = baseName(name);
+  const isKnown = (names: readonly string[]): boolean => names.includes(own);
+  return isKnown(launcherNames) || isKnown(networkCommands) || findTool({ tool: () => undefined }, name) !== undefined;
+}
+
+function buildAdvice({ unbuilt }: ProjectView): string {
+  if (unbuilt.length === 0) return 'check the path, or build the project';
+  return `the project lacks ${unbuilt.join(', ')}, and the RUN steps of its Dockerfile are not executed, so install and build it first`;
 }
 
 function binOf(name: string, view: ProjectView): string | null {
@@ -94,104 +174,32 @@ function isPlainWord(name: string, view: ProjectView): boolean {
 }
 
 function startsPrograms(name: string): boolean {
-  const isWrapper = wrappers.has(name) && name !== 'env';
-  return name === 'npm' || name === 'tsx' || isWrapper || shells.test(name) || otherPrograms.test(name);
+  return (launcherNames as readonly string[]).includes(name) || shells.test(name) || otherPrograms.test(name);
 }
 
 /** The entry point of the official image runs its arguments. All others belong to the mapped file. */
 function isCommandLine([name = '', ...rest]: readonly string[], view: ProjectView): boolean {
   const program = name.replace(/^(?:\/usr(?:\/local)?)?\/bin\//, '');
-  if (program !== 'node') return startsPrograms(program) && rest.length > 0;
+  if (!isNode(program)) return startsPrograms(program) && rest.length > 0;
   return rest.some((word) => /^-e$|\//.test(word) || modulePath.test(word) || view.moduleAt(word));
-}
-
-function launch([name, ...args]: readonly string[], outer: Context): ProjectLaunch | Refusal {
-  if (name === undefined) return refused(`the command names no program: ${supported}`);
-  const program = baseName(name);
-  const context = forwarders.has(program) ? below('forwarder', outer) : outer;
-  if (isNode(name) || program === 'tsx') return launchNode(args, context);
-  if (program === 'npm') return launchNpm(args, context);
-  if (wrappers.has(program)) return launchWrapped(args, program === 'npx' ? below('shell', context) : context);
-  if (shells.test(program) && /^-[eulx]*c$/.test(args[0] ?? '')) return launchLine(program, args[1] ?? '', [], context);
-  const { view, env, ancestors } = context;
-  const isPath = name.includes('/') || modulePath.test(name);
-  const found = isPath ? fileOf(name, view) : foundAt(view.binNamed(name));
-  if (found === null)
-    return refused(`"${name}" is ${isPath ? 'no file of the container' : 'no bin of the project'}: ${supported}`);
-  const { path } = found;
-  const line = view.firstLineOf(path);
-  if (line.startsWith('#!') ? launchOfScript(line, path, args)?.type !== 'module' : !modulePath.test(path))
-    return refused(`"${name}" is no program of Node.js: ${supported}`);
-  return { type: 'module', ...found, args, execArgv: [], env, ancestors };
-}
-
-function below(ancestor: Ancestor, context: Context): Context {
-  return { ...context, ancestors: [...context.ancestors, ancestor] };
-}
-
-function launchNode(words: readonly string[], { view, env, ancestors }: Context): ProjectLaunch | Refusal {
-  const split = splitNodeArguments(words);
-  if (split.type === 'refused') return split;
-  const found = fileOf(split.path, view);
-  if (found !== null) return { ...split, ...found, env, ancestors };
-  return refused(`cannot find module '${split.path}' in the container: check the path, or build the project`);
 }
 
 function fileOf(path: string, view: ProjectView): Found | null {
   // Windows and pnpm have scripts of their own in `.bin`.
-  if (/(?:^|\/)node_modules\/\.bin\/[^/]+$/.test(path)) return foundAt(view.binNamed(baseName(path)));
-  return foundAt(view.moduleAt(path)) ?? substituteFor(path, view);
+  if (binPath.test(path)) return foundAt(view.binNamed(baseName(path)));
+  return foundAt(view.moduleAt(path)) ?? (view.main === null ? null : substituteFor(path, view.main, view));
 }
 
 function foundAt(path: string | null): Found | null {
   return path === null ? null : { path };
 }
 
-/** The Dockerfile, which is unknown here, can have copied the project to any folder, and compiled the mapped file. */
-function substituteFor(missing: string, view: ProjectView): Found | null {
+/** The Dockerfile, which is not read for a mapped file, can have copied the project to any folder, and compiled it. */
+function substituteFor(missing: string, main: string, view: ProjectView): Found | null {
   const names = missing.startsWith('/') ? missing.split('/').slice(2) : [];
   const copied = names.map((_, index) => view.moduleInProject(names.slice(index).join('/'))).find(Boolean);
   const stemOf = (file: string): string => file.replace(/^.*[/\\]/, '').replace(modulePath, '');
-  const path = copied ?? (stemOf(missing) === stemOf(view.main) ? view.main : null);
+  const path = copied ?? (stemOf(missing) === stemOf(main) ? main : null);
   const remedy = copied ? 'set workingDir to the WORKDIR of the image' : 'build it, or name that file in command';
   return path === null ? null : { path, warning: `the container has no ${missing}, so ${path} runs: ${remedy}` };
-}
-
-function launchWrapped(words: readonly string[], context: Context): ProjectLaunch | Refusal {
-  const [first = '', ...rest] = words;
-  const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(first) ?? [];
-  if (name !== undefined) return launchWrapped(rest, { ...context, env: { ...context.env, [name]: value } });
-  return launch(first === '--' ? rest : words, context);
-}
-
-function launchLine(shell: string, line: string, args: readonly string[], context: Context): ProjectLaunch | Refusal {
-  const command = simpleCommandOf(line, context.env);
-  if (command.type === 'refused') return command;
-  const inner = waitingShells.test(shell) && !command.isExec ? below('shell', context) : context;
-  return launch([...command.argv, ...args], { ...inner, env: command.env });
-}
-
-function launchNpm(words: readonly string[], context: Context): ProjectLaunch | Refusal {
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
-  const own = words.slice(0, end).filter((word) => !/^(?:-s|--silent|-q|--quiet)$/.test(word));
-  const isRun = own[0] === 'run' || own[0] === 'run-script';
-  const [name, ...args] = isRun ? own.slice(1) : own;
-  const option = own.find((word) => word.startsWith('-'))?.split('=')[0];
-  if (name === undefined || !(isRun || name === 'start') || option !== undefined)
-    return refused(`"${`npm ${option ?? own[0] ?? ''}`.trim()}" is not supported: ${supported}`);
-  const manifest = context.view.manifest();
-  if (manifest === null) return refused('npm finds no package.json in the working directory');
-  const scripts = new Map(Object.entries(manifest.scripts ?? {}));
-  const line = scripts.get(name) ?? (name === 'start' ? 'node server.js' : undefined);
-  if (typeof line !== 'string') return refused(`package.json has no script "${name}"`);
-  if (context.scripts.includes(name)) return refused(`the script "${name}" of package.json runs itself`);
-  const hook = [`pre${name}`, `post${name}`].find((each) => scripts.has(each));
-  if (hook !== undefined)
-    return refused(`npm would also run the script "${hook}": give it a container, and name the command of "${name}"`);
-  const ofNpm = { npm_lifecycle_event: name, npm_package_name: manifest.name, npm_package_version: manifest.version };
-  const known = Object.entries(ofNpm).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
-  const env = { ...context.env, ...Object.fromEntries(known) };
-  const inner = { ...context, env, scripts: [...context.scripts, name] };
-  const planned = launchLine('sh', line, [...args, ...words.slice(end + 1)], inner);
-  return planned.type === 'refused' ? refused(`in the script "${name}" of package.json, ${planned.message}`) : planned;
 }

@@ -5,11 +5,27 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 interface AliasedFolder {
   readonly folder: string;
   readonly alias: string | null;
+  readonly copies?: readonly { readonly path: string; readonly source: string }[];
 }
 
-/** Returns the path on the machine for an absolute path below the alias, such as /app. Others stay as they are. */
-export function withoutAlias(path: string, { alias, folder }: AliasedFolder): string {
-  return alias !== null && isWithin(path, alias) && !isWithin(path, folder) ? folder + path.slice(alias.length) : path;
+/** Returns the path on the machine for an absolute path below the alias, such as /app, or a copy. Others stay as they are. */
+export function withoutAlias(path: string, { alias, folder, copies }: AliasedFolder): string {
+  if (isWithin(path, folder)) return path;
+  const copy = copies?.find((each) => isWithin(path, each.path));
+  if (copy !== undefined) return copy.source + path.slice(copy.path.length);
+  return alias !== null && isWithin(path, alias) ? folder + path.slice(alias.length) : path;
+}
+
+/** Does the opposite of `withoutAlias`. */
+export function withAlias(path: string, { alias, folder, copies }: AliasedFolder): string {
+  const copy = copies?.find(({ source }) => isWithin(path, source));
+  if (copy !== undefined) return copy.path + path.slice(copy.source.length);
+  return alias !== null && isWithin(path, folder) ? alias + path.slice(folder.length) : path;
+}
+
+/** Returns an absolute path as the shell of a container writes it. One of Windows loses its drive. */
+export function asShellPath(path: string): string {
+  return sep === '/' ? path : path.replace(/^\w:/, '').replaceAll(sep, '/');
 }
 
 /**

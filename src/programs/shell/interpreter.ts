@@ -10,6 +10,7 @@ import { type Expander, expandPattern, expandText, expandWords, sumOf } from './
 import { capturedBytesMax, shellDepthMax, tasksMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
 import { parseScript } from './parser.ts';
+import { baseName } from './paths.ts';
 import { matchesPattern } from './pattern.ts';
 import { withRedirect } from './redirects.ts';
 import { forbiddenCode, interpreterOf } from './script-file.ts';
@@ -28,7 +29,7 @@ import {
   UnsupportedError,
   UsageError,
 } from './tool.ts';
-import { findCommand, findTool } from './tools/index.ts';
+import { findCommand } from './tools/index.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -370,7 +371,7 @@ export class Interpreter implements Expander, Shell {
         return forbiddenCode;
       }
       // Only tools can be interpreters. If scripts were allowed, they could call each other forever.
-      if (interpreter !== null && findTool(machine, interpreter.words[0] ?? '') !== undefined)
+      if (interpreter !== null && findCommand(machine, baseName(interpreter.words[0] ?? ''), state.files) !== undefined)
         return yield* this.runArgv([...interpreter.words, name, ...args], extra, isExec);
       yield* stderr.write(`${state.name}: ${machine.programs?.missing(name) ?? `${name}: not found`}\n`);
       return notFoundCode;

@@ -2,7 +2,7 @@
 import type { Task, Wait } from './tasks.ts';
 
 /** What a signal has done to the process that it has reached in the end. */
-export type SignalEffect = 'handled' | 'ends' | 'ignoredByInit' | 'endsShell' | 'ignoredByShell';
+export type SignalEffect = 'handled' | 'ends' | 'ignoredByInit' | 'endsShell' | 'ignoredByShell' | 'endsLauncher';
 
 /** The signals 1 to 31 of Linux, in order. */
 export const signalNames: readonly string[] =
@@ -30,7 +30,7 @@ export class Process {
   handler: ((signal: string) => SignalEffect | null) | null = null;
   program: 'shell' | 'tool' | 'external' = 'tool';
   readonly #table: Map<number, Process>;
-  #endedBy: string | null = null;
+  #exitCode: number | null = null;
 
   /** While it runs, it is in `table`. */
   constructor(pid: number, table: Map<number, Process> = new Map(), isInit = false) {
@@ -39,14 +39,19 @@ export class Process {
     this.#table = table;
   }
 
-  /** Only takes note, so it can be called at any time. The process ends when its task continues. */
+  /** Runs no task, so it can be called at any time. */
   signal(name: string): SignalEffect {
     const effect = this.handler?.(name) ?? null;
     if (effect !== null) return effect;
     if (harmless.test(name)) return 'handled';
     if (this.isInit) return this.program === 'shell' ? 'ignoredByShell' : 'ignoredByInit';
-    this.#endedBy ??= name;
+    this.exit(exitCodeAfter(name));
     return this.program === 'shell' ? 'endsShell' : 'ends';
+  }
+
+  /** Ends the process when its task continues. */
+  exit(code: number): void {
+    this.#exitCode ??= code;
   }
 
   /** Runs a task as this process, until it returns or a signal ends it. */
@@ -55,17 +60,17 @@ export class Process {
     this.#table.set(this.pid, this);
     try {
       let resume = (): IteratorResult<Wait, number> => task.next();
-      while (this.#endedBy === null) {
+      while (this.#exitCode === null) {
         const { done, value } = resume();
         if (done === true) return value;
         try {
-          yield { ...value, isOver: () => this.#endedBy !== null || value.isOver() };
+          yield { ...value, isOver: () => this.#exitCode !== null || value.isOver() };
           resume = () => task.next();
         } catch (error) {
           resume = () => task.throw(error);
         }
       }
-      return exitCodeAfter(this.#endedBy);
+      return this.#exitCode;
     } finally {
       if (isOutermost) this.#table.delete(this.pid);
       task.return(0);

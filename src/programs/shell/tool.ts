@@ -50,7 +50,7 @@ export interface Programs {
   /** What `sh` is in the image. */
   readonly dialect: Dialect;
   /** The first process of the container, for a shell that is not a part of its command. */
-  readonly init?: Pick<Process, 'signal'>;
+  readonly init: Pick<Process, 'signal'> | undefined;
   /** Finds a program of the image, which takes precedence over a tool. */
   find(name: string, files: Files, path: string): Tool | undefined;
   /** Is told of a command that does not exist. Returns what to say about it. */

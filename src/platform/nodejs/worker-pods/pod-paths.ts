@@ -1,10 +1,10 @@
 /** Translates between the paths that the module of a container uses and those of the machine. */
 import fs from 'node:fs';
-import { dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
-import { foldersAround, formerPathOf, isWithin, withoutAlias } from '../project-paths.ts';
+import { foldersAround, formerPathOf, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
 import { type Access, ProjectLayer } from './project-layer.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
@@ -45,7 +45,7 @@ export class PodPaths {
 
   constructor({ mounts, root, node }: ContainerStartup, moduleUrl: string) {
     this.#project = node?.project ?? null;
-    this.#layer = this.#project?.alias ? new ProjectLayer(this.#project.folder, join(root, '.project')) : null;
+    this.#layer = this.#project?.alias ? new ProjectLayer(this.#project.folder, root) : null;
     this.workingDirectory = this.#project?.workingDirectory ?? null;
     this.#mounts = mounts.map((mount) => ({
       ...mount,
@@ -104,10 +104,11 @@ export class PodPaths {
   /** Returns a path of the machine as the program knows it. */
   show<Path>(path: Path, isThroughAlias = false): Path | string {
     if (typeof path !== 'string') return path;
-    const { folder = '', alias = null } = this.#project ?? {};
-    const name = isThroughAlias ? alias : folder;
-    if (this.#layer && isWithin(path, this.#layer.folder)) return name + path.slice(this.#layer.folder.length);
-    if (isThroughAlias && isWithin(path, folder)) return name + path.slice(folder.length);
+    const project = this.#project;
+    const isInLayer = this.#layer !== null && isWithin(path, this.#layer.folder);
+    const own = isInLayer ? (project?.folder ?? '') + path.slice(this.#layer?.folder.length) : path;
+    if (isThroughAlias && project !== null && isWithin(own, project.folder)) return withAlias(own, project);
+    if (isInLayer) return own;
     return this.mountedAt(path)[0] ?? path;
   }
 

@@ -12,21 +12,27 @@ export type Access = 'reads' | 'walks' | 'writes' | 'moves';
 type State = 'placeholder' | 'copy' | 'own';
 
 /** The originals, because the patched ones ask this file. */
-const { copyFileSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } = fs;
+const { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } = fs;
 
 export class ProjectLayer {
   readonly folder: string;
   readonly #project: string;
   /** By the path from the project. */
   readonly #states = new Map<string, State>();
+  /** The threads of a container append each change of a state to this file, and read those of the others. */
+  readonly #journal: string;
+  #journalBytes = 0;
 
-  constructor(project: string, folder: string) {
+  /** `root` is the root folder of the container. */
+  constructor(project: string, root: string) {
     this.#project = project;
-    this.folder = folder;
+    this.folder = join(root, '.project');
+    this.#journal = join(root, '.project-states');
   }
 
   /** Returns the place on the machine for a path in the project. It is in the layer unless the call only reads. */
   locate(path: string, access: Access): string {
+    this.#readJournal();
     if (access === 'walks') return this.locate(path, 'reads') === path ? path : this.locate(path, 'moves');
     if (this.#states.size === 0 && access === 'reads') return path;
     const rest = relative(this.#project, path);
@@ -45,11 +51,32 @@ export class ProjectLayer {
     return own;
   }
 
+  #note(entry: string, state: State): void {
+    const line = `${JSON.stringify([entry, state])}\n`;
+    const isCurrent = this.#journalSize() === this.#journalBytes;
+    writeFileSync(this.#journal, line, { flag: 'a' });
+    if (isCurrent) this.#journalBytes += Buffer.byteLength(line);
+    this.#states.set(entry, state);
+  }
+
+  #readJournal(): void {
+    if (this.#journalSize() === this.#journalBytes) return;
+    const bytes = readFileSync(this.#journal);
+    const end = bytes.lastIndexOf('\n') + 1;
+    for (const line of bytes.toString('utf8', this.#journalBytes, end).split('\n').slice(0, -1))
+      this.#states.set(...(JSON.parse(line) as [string, State]));
+    this.#journalBytes = end;
+  }
+
+  #journalSize(): number {
+    return statSync(this.#journal, { throwIfNoEntry: false })?.size ?? 0;
+  }
+
   /** Returns undefined for an entry that is neither in the layer nor in the project. */
   #stateOf(entry: string): State | undefined {
     const isInLayer = existsSync(join(this.folder, entry));
     if (this.#states.has(entry)) {
-      if (!isInLayer) this.#states.set(entry, 'own');
+      if (!isInLayer) this.#note(entry, 'own');
     } else if (isInLayer && entry !== '') return 'own';
     else this.#addPlaceholder(entry);
     return this.#states.get(entry);
@@ -64,13 +91,13 @@ export class ProjectLayer {
     else if (stats?.isFile() && basename(entry) === 'package.json') copyFileSync(original, join(this.folder, entry));
     else if (stats?.isFile()) writeFileSync(join(this.folder, entry), '');
     else return;
-    this.#states.set(entry, 'placeholder');
+    this.#note(entry, 'placeholder');
   }
 
   #copy(entry: string): void {
     const original = join(this.#project, entry);
     if (statSync(original).isFile()) copyFileSync(original, join(this.folder, entry));
     else for (const name of readdirSync(original)) this.#addPlaceholder(join(entry, name));
-    this.#states.set(entry, 'copy');
+    this.#note(entry, 'copy');
   }
 }

@@ -1,0 +1,76 @@
+/** Reads what a Dockerfile says about the containers of its image, without building it. */
+import { must } from '../../base/assert.ts';
+import type { Dialect } from '../../programs/shell/shell-state.ts';
+import { type BuildStep, planStage } from './build-plan.ts';
+import { stagesOf } from './build-stages.ts';
+import { type Instruction, parseDockerfile } from './dockerfile.ts';
+import type { ImageConfig, InvalidInput } from './manifest.ts';
+
+export interface DockerfileStage {
+  readonly config: ImageConfig;
+  /** What `sh` is. Null if the base image has no shell. */
+  readonly dialect: Dialect | null;
+  /** Its copies and working directories, after those of the stages that it is built on. */
+  readonly steps: readonly BuildStep[];
+}
+
+export interface DockerfileImage extends DockerfileStage {
+  readonly type: 'image';
+  /** By their numbers. One that cannot be read is null. */
+  readonly stages: readonly (DockerfileStage | null)[];
+}
+
+/** What applies to a project without a Dockerfile. */
+export const defaultDockerfile = 'FROM node\nWORKDIR /app\nCOPY . .\nCMD ["npm", "start"]';
+
+const relevant = /^(?:FROM|ARG|ENV|WORKDIR|CMD|ENTRYPOINT|SHELL|STOPSIGNAL|COPY|ADD)$/;
+const dialects: readonly (readonly [image: RegExp, dialect: Dialect | null])[] = [
+  [/alpine|busybox|wolfi|(?:chainguard|cgr\.dev)|distroless.*debug/, 'busybox'],
+  [/distroless|^scratch$/, null],
+  [/\bubi\d*\b|centos|fedora|amazonlinux|rocky|almalinux|oraclelinux/, 'bash'],
+];
+
+/** `path` is the value of PATH in the base images. */
+export function readDockerfile(text: string, path: string): DockerfileImage | InvalidInput {
+  const instructions = parseDockerfile(text);
+  if ('type' in instructions) return instructions;
+  const split = stagesOf(instructions.filter(isRelevant).map(withRelevantFlags), {}, 'amd64');
+  if (split.type === 'invalid') return split;
+  const read: (DockerfileStage | InvalidInput)[] = [];
+  for (const [index, stage] of split.stages.entries()) {
+    const { base } = stage;
+    const below = base.type === 'stage' ? read[base.stage] : baseStage(base.type === 'image' ? base.image : 'scratch', path);
+    const context = { given: {}, globals: split.globals, before: split.stages.slice(0, index) };
+    if (below === undefined || 'type' in below) read.push(below ?? { type: 'invalid', message: 'a stage is missing' });
+    else {
+      const plan = planStage(stage, context, below.config);
+      read.push(plan.type === 'invalid' ? plan : { ...below, config: plan.config, steps: [...below.steps, ...plan.steps] });
+    }
+  }
+  const last = must(read.at(-1), 'a Dockerfile has a stage');
+  return 'type' in last ? last : { type: 'image', stages: read.map((each) => ('type' in each ? null : each)), ...last };
+}
+
+function isRelevant({ name, text }: Instruction): boolean {
+  return relevant.test(name) && !(name === 'ADD' && /:\/\/|git@/.test(text));
+}
+
+/** Platforms, owners and modes do not matter to a project that runs where it is. */
+function withRelevantFlags(instruction: Instruction): Instruction {
+  return { ...instruction, flags: new Map([...instruction.flags].filter(([flag]) => /^(?:from|parents)$/.test(flag))) };
+}
+
+/** An image that is not known is taken for the official one of Node.js on Debian. */
+function baseStage(image: string, path: string): DockerfileStage {
+  const [, dialect = 'dash'] = dialects.find(([names]) => names.test(image)) ?? [];
+  const isChainguard = /(?:chainguard|cgr\.dev).*\/node\b/.test(image);
+  const startsNode = isChainguard || /distroless\/nodejs/.test(image);
+  const config = {
+    entrypoint: [startsNode ? 'node' : 'docker-entrypoint.sh'],
+    command: [],
+    env: [{ name: 'PATH', value: path }],
+    workingDirectory: isChainguard ? '/app' : '',
+    diffIds: [],
+  };
+  return { config, dialect, steps: [] };
+}
