@@ -12,7 +12,8 @@ import { reduce } from './reduce.ts';
  * is halved. `fails` runs a plan and must be deterministic, for example by using a simulated cluster with a fixed seed.
  * Rejects with RangeError if the given plan does not fail.
  * @example
- * await shrink(plan, async (faults) => !(await stress({ module: 'seats.mjs', simulated: { seed }, faults })).ok);
+ * const test = { module: 'seats.mjs', simulated: { seed } };
+ * await shrink(plan, async (faults) => (await stress({ ...test, faults })).outcome === 'violated');
  */
 export async function shrink(
   plan: FaultPlan,

@@ -24,6 +24,15 @@ export class FaultTimes {
     this.#cluster = cluster;
   }
 
+  get lastMs(): number {
+    return this.momentsMs.at(-1) ?? -Infinity;
+  }
+
+  isInForce(): boolean {
+    this.look();
+    return this.#wasInForce;
+  }
+
   take(event: ClusterEvent): void {
     if (event.type === 'faultBegan' && event.isInstant !== true) this.#planned += 1;
     if (event.type === 'faultHealed') this.#planned = Math.max(0, this.#planned - 1);

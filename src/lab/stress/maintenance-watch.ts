@@ -29,6 +29,7 @@ export class MaintenanceWatch {
   #begun = 0;
   #ended = 0;
   #isClosed = false;
+  #hasJudged = false;
 
   constructor(plans: readonly FaultPlan[]) {
     const steps = plans.flatMap((plan) => plan.steps);
@@ -37,6 +38,15 @@ export class MaintenanceWatch {
 
   get isInProgress(): boolean {
     return !this.#isClosed && this.#begun > this.#ended;
+  }
+
+  /** Says why `zeroDowntime` has judged no workload, if so. */
+  get gaps(): readonly string[] {
+    return this.#hasJudged
+      ? []
+      : [
+          'no operation ran during a rollout or a drain, before any other fault. Add such a step to the plan, or use fuzz',
+        ];
   }
 
   take(event: ClusterEvent, nowMs: number): void {
@@ -63,6 +73,16 @@ export class MaintenanceWatch {
     const { firstFailure: failure } = workload;
     if (failure === undefined) return;
     const invariant = workload.invariant(claim);
+    this.#judge(invariant, workload, failure, faults);
+    this.#hasJudged ||= invariant.isApplied || invariant.doubt !== null;
+  }
+
+  #judge(
+    invariant: WorkloadInvariant,
+    workload: object,
+    failure: FailedOperation | null,
+    faults: readonly InjectedFault[] | null,
+  ): void {
     if (faults === null && failure !== null) {
       invariant.doubt = `${failure.text}; ${unknownFaults}`;
       return;

@@ -18,7 +18,7 @@ import {
 import type { Cluster } from '../../cluster/cluster.ts';
 import { faultNames } from '../../cluster/faults/core/kinds.ts';
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
-import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Invariant } from '../checks/core/invariants/operators.ts';
 import type { Fields } from '../common/argument-checks.ts';
 import { checkArguments, clusterFields, file, finite, positive, seed } from '../common/argument-checks.ts';
@@ -65,9 +65,15 @@ export interface StressOptions {
    * crash even during a fault, and undefined for the built-in rule.
    */
   readonly classifyCrash?: (crash: PodCrash) => 'expected' | 'violation' | undefined;
-  /** How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. */
+  /**
+   * How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. A greater value
+   * also gives the workloads more time to recover from the faults.
+   */
   readonly settleMs?: number;
-  /** How long clients start new operations, in cluster time. They go on during a rollout or a drain. Default: 10. */
+  /**
+   * How long clients start new operations, in cluster time. They go on during a rollout or a drain, and until your
+   * workloads have recovered from the faults. Default: 10.
+   */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;
@@ -85,9 +91,9 @@ export interface StressOptions {
    */
   readonly outageMaxMs?: number;
   /**
-   * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, or get an HTTP status of
-   * 500 or more that no retry makes up for. Statuses of `node:http2` are not seen. Once another kind of fault has
-   * begun, failures are counted as usual.
+   * With true, no operation of your own workloads may fail during a `rollout` or a `drain`, and neither may an HTTP
+   * request that no retry makes up for. Once another kind of fault has begun, failures are counted as usual. Without a
+   * rollout or a drain, the outcome is `unknown`.
    */
   readonly zeroDowntime?: boolean;
   /**
@@ -111,6 +117,9 @@ export interface StressOptions {
    */
   readonly failureFile?: string;
 }
+
+/** The options of a test that name parts of its manifests. A test on a running cluster has none. */
+export type TestNames = Pick<ClusterOptions, 'images' | 'notSimulated'>;
 
 export interface StressProgress {
   /** The seconds since the clients started. */

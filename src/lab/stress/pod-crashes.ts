@@ -26,9 +26,10 @@ import {
   type TimedEnd,
   whileServersStart,
 } from './core/crash-rule.ts';
+import { builtInPod } from './core/evidence/containers.ts';
 import type { CheckResult } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
-import { FaultTimes } from './fault-times.ts';
+import type { FaultTimes } from './fault-times.ts';
 import { maxWaitMs } from './workload.ts';
 
 /** A container that could not start, has ended with an error, or has failed its liveness or startup probe. */
@@ -47,9 +48,6 @@ export interface PodCrash {
 
 type CrashClassifier = (crash: PodCrash) => 'expected' | 'violation' | undefined;
 
-/** The pods of built-in workloads have checks of their own, and some fail on purpose. */
-const builtInPod = /^stress-\d+-\d+/;
-
 const allowanceCharacters = 60;
 
 export class PodCrashes {
@@ -63,16 +61,16 @@ export class PodCrashes {
   #classifyError: string | null = null;
   #loadMs = Infinity;
 
-  constructor(cluster: Cluster, classify: CrashClassifier | undefined) {
+  constructor(cluster: Cluster, faults: FaultTimes, classify: CrashClassifier | undefined) {
     this.#cluster = cluster;
     this.#classify = classify;
-    this.#faults = new FaultTimes(cluster);
+    this.#faults = faults;
     this.#recoveryMs = recoveryOf(cluster.inspection.options.timing)({ fromMs: 0, untilMs: 0 });
   }
 
   /** Follows the containers until the result is unsubscribed. `onViolation` comes soon after a violation. */
   watch(onViolation: () => void): Subscription {
-    const { events$, containerEnds$, clock } = this.#cluster.inspection;
+    const { containerEnds$, clock } = this.#cluster.inspection;
     const watching = new Subscription();
     const judge = (end: TimedEnd) => (): void => {
       if (this.#judged().some((each) => each.end === end && each.explanation === null)) onViolation();
@@ -83,7 +81,6 @@ export class PodCrashes {
       this.#ends.push(end);
       if (isCrash(end)) watching.add(clock.after(eventSlackMs, judge(end)));
     };
-    watching.add(events$.subscribe((event) => this.#faults.take(event)));
     watching.add(containerEnds$.subscribe((end) => builtInPod.test(end.pod) || take(end)));
     return watching;
   }

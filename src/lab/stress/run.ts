@@ -24,7 +24,8 @@ import { asError, attempt, kindOf, poll } from '../common/attempt.ts';
 import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
-import { runClient } from './clients.ts';
+import { idleSteps } from './core/evidence/plan.ts';
+import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
@@ -39,25 +40,24 @@ import {
   type WorkloadFigures,
 } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
+import { Evidence } from './evidence.ts';
+import { FaultTimes } from './fault-times.ts';
 import { runFaults } from './faults.ts';
 import { FirstFault } from './first-fault.ts';
+import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
-import { type CheckedWorkload, checkOptions, type StressOptions } from './options.ts';
+import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
 import { PodCrashes } from './pod-crashes.ts';
+import { stillWaiting } from './recovery.ts';
 import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
+import { Own } from './workloads/own.ts';
 
-const secondsDefault = 10;
 const progressMs = 500;
-const stillWaiting =
-  'some clients are still waiting for a response. A machine that loses power closes no connection, ' +
-  'so give each request a timeout, such as signal: AbortSignal.timeout(1_000)';
 /** A single operation, such as a rollout, can take this long. */
 const slowestMs = 5_000;
 const teardownMs = 10_000;
-/** How long clients go on for rollouts and drains. That is longer than either waits for its pods. */
-const overtimeMs = 360_000;
 const seedMax = 2 ** 32;
 
 type Invariants = Readonly<Record<string, Invariant>>;
@@ -78,8 +78,6 @@ export class StressRun {
   readonly #conduct: RunConduct;
   readonly #checked: readonly CheckedWorkload[];
   readonly #seed: number;
-  /** It grows while a rollout or a drain is in progress. */
-  #durationMs: number;
   readonly #over = new AbortController();
   readonly #faultsOver = new AbortController();
   readonly #modelClaims = {
@@ -88,8 +86,6 @@ export class StressRun {
     changes: this.#claim(auditClaims.changes),
   };
   readonly #workloads: Workload[] = [];
-  /** The time until the last client of each workload had its reply. */
-  readonly #workedMs = new Map<Workload, number>();
   #model: ModelCheck | null = null;
   #startRevision = 0;
   readonly #findings: CheckResult[] = [];
@@ -97,6 +93,9 @@ export class StressRun {
   readonly #slowMasters: SlowMasters;
   readonly #crashes: ActorCrashes;
   readonly #podCrashes: PodCrashes;
+  readonly #faultTimes: FaultTimes;
+  readonly #evidence: Evidence;
+  readonly #load: Load;
   readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
   #isLoadBegun = false;
   readonly #firstFault = new FirstFault();
@@ -109,18 +108,30 @@ export class StressRun {
   });
 
   /** Throws ClusterOptionsError for invalid options, and FaultPlanError for an invalid plan. */
-  constructor(cluster: Cluster, options: StressOptions, conduct: RunConduct = { placed: null, endsEarly: false }) {
+  constructor(
+    cluster: Cluster,
+    options: StressOptions & TestNames,
+    conduct: RunConduct = { placed: null, endsEarly: false },
+  ) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
     this.#crashes = new ActorCrashes(cluster.inspection, (finding) => this.#violated(finding));
-    this.#podCrashes = new PodCrashes(cluster, options.classifyCrash);
+    this.#faultTimes = new FaultTimes(cluster);
+    this.#podCrashes = new PodCrashes(cluster, this.#faultTimes, options.classifyCrash);
+    this.#evidence = new Evidence(cluster, options);
     this.#options = options;
     this.#conduct = conduct;
     this.#checked = checkOptions(options);
     const plans = [options.faults, conduct.placed].flatMap((each) => (typeof each === 'object' && each) || []);
     this.#maintenance = new MaintenanceWatch(plans);
     this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
-    this.#durationMs = (options.seconds ?? secondsDefault) * 1_000;
+    this.#load = new Load(cluster, options, {
+      workloads: this.#workloads,
+      rates: this.#checked.map(({ rate }) => rate),
+      maintenance: this.#maintenance,
+      faultTimes: this.#faultTimes,
+      hasEnded: () => this.#hasEnded,
+    });
   }
 
   async run(): Promise<StressVerdict> {
@@ -141,10 +152,8 @@ export class StressRun {
     const verdict = verdictOf({
       seed: this.#seed,
       profile: this.#cluster.inspection.options.profile,
-      seconds: this.#durationMs / 1_000,
-      workloads: workloads.map((each) =>
-        figuresOf(each, each.meter.total(this.#workedMs.get(each) ?? this.#durationMs)),
-      ),
+      seconds: this.#load.durationMs / 1_000,
+      workloads: workloads.map((each) => figuresOf(each, each.meter.total(this.#load.workedMsOf(each)))),
       findings: [...this.#findings],
       slowMasters: this.#slowMasters.found(),
       faults: report,
@@ -190,36 +199,53 @@ export class StressRun {
     this.#podCrashes.noteLoad();
     const progress = this.#tellProgress(startMs);
     this.#subscriptions.add(progress);
-    const working = this.#workloads.map((workload, index) => this.#runClients(workload, index, startMs));
+    this.#subscriptions.add(this.#evidence.watchTraffic());
+    const working = this.#load.start(startMs);
     const { faults } = this.#options;
     this.#conduct.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
-    await cluster.sleep(this.#durationMs);
-    const longestMs = this.#durationMs + overtimeMs;
-    while (this.#maintenance.isInProgress && !this.#hasEnded && this.#durationMs < longestMs) {
-      this.#durationMs += progressMs;
-      await cluster.sleep(progressMs);
-    }
+    await this.#load.untilDue();
     this.#maintenance.close();
     if (this.#hasEnded) return undefined;
-    this.#over.abort();
     this.#conduct.onFaultTime?.(false);
     this.#judgeService();
+    await this.#load.recover(() => {
+      this.#faultsOver.abort();
+      return this.#inTime(failing);
+    });
+    this.#over.abort();
     if (this.#options.liveness === true) this.#add(...(await this.#convergence().results(true)));
     this.#faultsOver.abort();
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
+    await this.#judge(report);
+    if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
+    return report;
+  }
+
+  /** Applies the checks that need the end of all clients and faults. */
+  async #judge(report: unknown): Promise<void> {
+    const cluster = this.#cluster;
+    const { faults, zeroDowntime } = this.#options;
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
+    const stalls = this.#load.results();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#conduct.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
       workload.exemptions = exemptions;
       workload.firstFaultMs = this.#firstFault.atMs(listed);
-      if (this.#options.zeroDowntime === true) this.#maintenance.judge(workload, listed);
+      if (zeroDowntime === true) this.#maintenance.judge(workload, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     await this.#check();
     await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
+    // The check of the user says more about a failure than its symptom does.
+    this.#add(...stalls);
+    if (faults && this.#conduct.placed === null)
+      this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
+    if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
+    const own = this.#workloads.filter((each) => each instanceof Own);
+    if (!this.#hasEnded) this.#add(...(await this.#evidence.gaps(own, () => this.#hasEnded)));
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
     this.#add(...this.#crashes.findings());
     for (const claim of this.#conduct.skipsAudit ? [] : Object.values(this.#modelClaims)) {
@@ -227,8 +253,6 @@ export class StressRun {
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
       this.#add(...claim.results());
     }
-    if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
-    return report;
   }
 
   /** Repeats the user's check of the final state until it passes. */
@@ -262,27 +286,9 @@ export class StressRun {
       cluster: this.#cluster,
       model: this.#model?.failure === null ? this.#model : null,
       startRevision: this.#startRevision,
-      maxWaitMs: maxWaitMs + this.#durationMs,
+      maxWaitMs: maxWaitMs + this.#load.durationMs,
       isOver: () => this.#hasEnded,
     });
-  }
-
-  async #runClients(workload: Workload, index: number, startMs: number): Promise<void> {
-    const { clients } = workload;
-    const endMs = (): number =>
-      Math.max(startMs + this.#durationMs, this.#maintenance.isInProgress ? this.#cluster.nowMs() + progressMs : 0);
-    const pace = { endMs, rate: this.#checked[index]?.rate ?? null };
-    // The clients of a run that has ended early do nothing more.
-    const operate = (client: number): ReturnType<Workload['operate']> => {
-      if (this.#hasEnded) return new Promise(() => {});
-      const operation = workload.operate(client, workload.randomOf(client));
-      if (workload.firstFailure !== undefined) this.#maintenance.follow(workload, operation);
-      return operation;
-    };
-    const run = (_: unknown, client: number) =>
-      runClient(this.#cluster, () => operate(client), pace, { client, clients, arrivals: workload.arrivalsOf(client) });
-    await Promise.all(Array.from({ length: clients }, run)).catch((error) => this.#hasEnded || Promise.reject(error));
-    this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
   }
 
   /** Closes the run after the user's hook, which may need the connections of the clients. */
@@ -346,10 +352,11 @@ export class StressRun {
     this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
     this.#subscriptions.add(
       cluster.inspection.events$.subscribe((event) => {
-        for (const watch of [this.#firstFault, this.#maintenance]) watch.take(event, cluster.nowMs());
+        for (const watch of [this.#firstFault, this.#maintenance, this.#faultTimes]) watch.take(event, cluster.nowMs());
       }),
     );
     this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
+    this.#subscriptions.add(this.#evidence.watchContainers());
     await runSetup(cluster, this.#options);
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
@@ -428,8 +435,8 @@ export class StressRun {
       if (outageMaxMs !== undefined) {
         const claim = `it is never without service for more than ${outageMaxMs} ms`;
         this.#add(findingOf(name, claim, gapMs > outageMaxMs ? [lasted] : []));
-      } else if ((gap?.avoidableUpTo(nowMs) ?? 0) > Math.max(this.#durationMs / 2, slowestMs)) {
-        this.#add(unknownFinding(name, 'it was served most of the time', lasted));
+      } else if ((gap?.avoidableUpTo(nowMs) ?? 0) > Math.max(this.#load.durationMs / 2, slowestMs)) {
+        this.#add(...gapsOf('service', name, [lasted]));
       }
     }
   }

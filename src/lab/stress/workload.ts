@@ -13,12 +13,12 @@ import { feedsCaughtUp, type KeyChange, keyChangeOf, keys$ } from '../checks/inv
 import type { ModelCheck } from '../checks/model-check.ts';
 import { type Attempt, attempt, poll, unlessAbsent } from '../common/attempt.ts';
 import type { OperationListener } from '../reports/core/picture/recording.ts';
+import { gapsOf } from './core/evidence/rule.ts';
 import type { LongestGap } from './core/longest-gap.ts';
 import type { Kind } from './core/manifests.ts';
 import { manifest } from './core/manifests.ts';
 import { Meter, type OutcomeKind, outcomeText, resultOf } from './core/meter.ts';
 import type { CheckResult, Finding, Stuck } from './core/verdict.ts';
-import { unknownFinding } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Histories, type HistoryOptions } from './histories.ts';
 import type { FailedOperation } from './maintenance-watch.ts';
@@ -112,11 +112,11 @@ export abstract class Workload {
     return [
       ...this.#invariants.flatMap((invariant) => invariant.results()),
       ...(linearizable === null ? [] : [linearizable]),
-      ...(gap === null ? [] : [unknownFinding(this.name, 'it was tested', gap)]),
+      ...gapsOf('work', this.name, gap === null ? [] : [gap]),
     ];
   }
 
-  protected whyUntested(): string | null {
+  whyUntested(): string | null {
     if (this.meter.countOf('done') === 0) return 'none of its operations succeeded';
     const isSkipped = this.#invariants.length > 0 && this.#invariants.every(({ isApplied }) => !isApplied);
     return isSkipped ? 'none of its checks was applied' : null;
@@ -167,12 +167,16 @@ export abstract class Workload {
     return outcome.type === 'done' ? outcome : null;
   }
 
-  /** Runs one operation and counts it by its outcome, which `revise` can change. */
-  async measure<T>(run: () => Promise<T>, revise = (outcome: Attempt<T>) => outcome): Promise<Attempt<T>> {
+  /** Runs one operation and counts it by its outcome, which `revise` can change. `isServed` ends a downtime. */
+  async measure<T>(
+    run: () => Promise<T>,
+    revise = (outcome: Attempt<T>) => outcome,
+    isServed = ({ type }: Attempt<T>) => type === 'done' || type === 'conflict',
+  ): Promise<Attempt<T>> {
     const startMs = this.cluster.nowMs();
     const outcome = revise(await attempt(run));
     this.meter.add(outcome.type, this.cluster.nowMs() - startMs);
-    if (outcome.type === 'done' || outcome.type === 'conflict') this.gap?.note(this.cluster.nowMs());
+    if (isServed(outcome)) this.gap?.note(this.cluster.nowMs());
     return outcome;
   }
 
@@ -205,11 +209,13 @@ export abstract class Workload {
   }
 
   /** Returns the cluster as each client sees it. Faults can pause or cut off such a client by itself. */
-  protected openClients(): readonly { readonly name: string; readonly cluster: Cluster }[] {
+  protected openClients(onServed?: () => void): readonly { readonly name: string; readonly cluster: Cluster }[] {
     // One operation can last for the whole run, as that of a leader does.
     const onReply = (reply: unknown): void => {
       const { type, status = 0 } = (reply ?? {}) as { readonly type?: string; readonly status?: number };
-      if (type !== 'failed' && status < 500) this.gap?.noteService(this.cluster.nowMs());
+      if (type === 'failed' || status >= 500) return;
+      this.gap?.noteService(this.cluster.nowMs());
+      onServed?.();
     };
     return this.#random.map(() => {
       const { name, cluster, close } = this.cluster.inspection.openClient({ onReply });

@@ -1,34 +1,74 @@
-/** Tells each client of a test the statuses of its HTTP replies, for `fetch`, undici and all that use `node:http`. */
+/** Tells each client of a test how its HTTP requests end, for `fetch`, undici, `node:http`, `node:http2` and gRPC. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { type Client, currentClient } from './test-scope.ts';
+import type { ClientRequest } from 'node:http';
+import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import { followHttp2Requests } from '../../platform/nodejs/sockets/http2-requests.ts';
+import { currentClient } from './test-scope.ts';
 
 interface Exchange {
   readonly request: { readonly method: string; readonly path: string };
   readonly response: { readonly statusCode: number };
 }
 
+/** The HTTP status for each status code of gRPC, from google/rpc/code.proto. */
+const grpcStatuses = [200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401];
+
 /** A reply arrives in the scope of its connection, which another client may have opened. */
-const senders = new WeakMap<object, Client | null>();
+const open = new WeakMap<object, ((status: number | null) => void) | undefined>();
 
-const onRequest = (message: unknown): void => void senders.set((message as Exchange).request, currentClient());
-const onReply = (message: unknown): void => {
-  const { request, response } = message as Exchange;
-  if (response.statusCode < 200) return;
-  senders.get(request)?.onHttpStatus?.(response.statusCode, `${request.method} ${request.path.split('?')[0]}`);
-  // Each workload has subscribed, but a reply counts once.
-  senders.delete(request);
-};
-const listeners = Object.entries({
-  'undici:request:create': onRequest,
-  'undici:request:headers': onReply,
-  'http.client.request.start': onRequest,
-  'http.client.response.finish': onReply,
-});
+function begin(request: object, method: unknown, path: unknown): void {
+  open.set(request, currentClient()?.onHttpRequest?.(`${method} ${String(path).split('?')[0]}`));
+}
 
-/** Starts reporting HTTP statuses to clients. Returns the function that stops it. */
+/** A request ends once, although it can have a reply and then an error. */
+function end(request: object, status: number | null): void {
+  open.get(request)?.(status);
+  open.delete(request);
+}
+
+const listeners = Object.entries<(exchange: Exchange) => void>({
+  'undici:request:create': ({ request }) => begin(request, request.method, request.path),
+  'undici:request:headers': takeReply,
+  'undici:request:error': ({ request }) => end(request, null),
+  'http.client.request.start': ({ request }) => {
+    begin(request, request.method, request.path);
+    // The reply to an upgrade has no channel.
+    (request as ClientRequest).once('close', function (this: { readonly res?: Exchange['response'] | null }) {
+      end(request, this.res?.statusCode ?? null);
+    });
+  },
+  'http.client.response.finish': takeReply,
+}) as [string, (message: unknown) => void][];
+
+function takeReply({ request, response }: Exchange): void {
+  if (response.statusCode >= 200 || response.statusCode === 101) end(request, response.statusCode);
+}
+
+function followStream(stream: ClientHttp2Stream): void {
+  const { ':method': method, ':path': path, 'content-type': type } = stream.sentHeaders;
+  const take = ({ ':status': status, 'grpc-status': code }: IncomingHttpHeaders): void => {
+    if (code !== undefined) end(stream, grpcStatuses[Number(code)] ?? 500);
+    else if (Number(status) !== 200 || !String(type).startsWith('application/grpc')) end(stream, Number(status));
+  };
+  begin(stream, method, path);
+  stream
+    .once('response', take)
+    .once('trailers', take)
+    .once('close', () => end(stream, null));
+}
+
+let followers = 0;
+let restore = (): void => {};
+
+/** Starts reporting to clients. Returns the function that stops it. */
 export function followHttpStatuses(): () => void {
-  for (const [channel, listener] of listeners) subscribe(channel, listener);
+  if (followers++ === 0) {
+    for (const [channel, listener] of listeners) subscribe(channel, listener);
+    restore = followHttp2Requests(followStream);
+  }
   return () => {
+    if (--followers > 0) return;
     for (const [channel, listener] of listeners) unsubscribe(channel, listener);
+    restore();
   };
 }

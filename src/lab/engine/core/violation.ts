@@ -2,6 +2,7 @@
 
 import { auditClaims } from '../../checks/core/claim.ts';
 import { conflictLines } from '../../checks/core/linearizability/conflict.ts';
+import { isGap } from '../../stress/core/evidence/rule.ts';
 import { isEscape } from '../../stress/core/leaks.ts';
 import { namesInText } from '../../stress/core/names.ts';
 import type { SourceLine } from '../../stress/core/source-line.ts';
@@ -37,13 +38,8 @@ export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): rea
 /** Returns the claims that could not be decided, except those that only say that something was not tested. */
 export function undecidedOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
   return findings
-    .filter((finding) => finding.outcome === 'unknown' && !isUntested(finding) && !isEscape(finding))
+    .filter((finding) => finding.outcome === 'unknown' && !isGap(finding) && !isEscape(finding))
     .flatMap(ofFinding);
-}
-
-/** Faults can leave a workload no time for its work. Other runs of a search can make up for that. */
-export function isUntested({ claim }: Finding): boolean {
-  return claim === 'it was tested' || claim === 'it was served most of the time';
 }
 
 export function isOfAudit({ claim }: RunViolation): boolean {

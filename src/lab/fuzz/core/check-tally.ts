@@ -1,8 +1,8 @@
 /** Counts in how many runs of a search each check was applied. */
 
 import { groupBy } from '../../common/core/collections.ts';
-import { isUntested } from '../../engine/core/violation.ts';
 import { countText } from '../../reports/core/format.ts';
+import { evidenceClaims, isGap } from '../../stress/core/evidence/rule.ts';
 import type { StressVerdict } from '../../stress/core/verdict.ts';
 
 /** How often a search has applied one check. */
@@ -23,8 +23,8 @@ export class CheckTally {
   readonly #checks = new Map<string, { runs: number; applied: number; readonly notApplied: Record<string, number> }>();
 
   take({ findings, notApplied }: Pick<StressVerdict, 'findings' | 'notApplied'>): void {
-    const untested = new Set(findings.filter(({ claim }) => claim === 'it was tested').map(({ about }) => about));
-    const results = [...findings.filter((finding) => !isUntested(finding)), ...notApplied];
+    const untested = new Set(findings.filter(({ claim }) => claim === evidenceClaims.work).map(({ about }) => about));
+    const results = [...findings.filter((finding) => !isGap(finding)), ...notApplied];
     for (const [claim, own] of groupBy(results, (result) => `${result.about}: ${withoutFigures(result.claim)}`)) {
       const tally = this.#checks.get(claim) ?? { runs: 0, applied: 0, notApplied: {} };
       const skip = (reason: string, count: number): void => {

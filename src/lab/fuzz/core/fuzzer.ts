@@ -3,11 +3,12 @@
 import type { FaultReport } from '../../../cluster/faults/core/report.ts';
 import type { TrialGenerator } from '../../engine/core/generator.ts';
 import { clusterFaults, layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.ts';
-import { isUntested, undecidedOf } from '../../engine/core/violation.ts';
+import { undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
+import { isGap } from '../../stress/core/evidence/rule.ts';
 import { escapesOf } from '../../stress/core/leaks.ts';
-import type { StressVerdict } from '../../stress/core/verdict.ts';
+import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';
 import { labelsOfCluster } from './draw-cluster.ts';
@@ -43,8 +44,9 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
   readonly #checks = new CheckTally();
-  /** Why the first run has not tested each workload. Null as soon as any run has tested it. */
-  readonly #untested = new Map<string, string | null>();
+  /** The gaps of the first run that no later one has closed. */
+  #gaps: readonly Finding[] | undefined;
+  readonly #workloads = new Set<string>();
   readonly #warnings = new Set<string>();
   readonly #escapes = new Set<string>();
   readonly #profiles = new Set<string>();
@@ -80,11 +82,10 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
-    for (const { workload } of verdict.workloads) {
-      const [reason] = verdict.findings.find((each) => each.about === workload && isUntested(each))?.details ?? [];
-      if (reason === undefined || !this.#untested.has(workload)) this.#untested.set(workload, reason ?? null);
-    }
+    for (const { workload } of verdict.workloads) this.#workloads.add(workload);
     const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
+    const gaps = verdict.findings.filter(isGap);
+    if (!hasFailed) this.#gaps = (this.#gaps ?? gaps).filter(({ about }) => gaps.some((gap) => gap.about === about));
     const newPoints = this.points.size - known;
     this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, needsAllLayers, requests: controller?.requests });
   }
@@ -94,7 +95,6 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const { aims, marks = [] } = this.#generator;
     const { all, store, replica } = this.#runsByLayers;
     const spared = this.#generator.isOwn ? [...this.#own].filter((name) => !this.#hit.has(name)).sort() : [];
-    const untested = [...this.#untested].filter(([, reason]) => reason !== null);
     const isMissing = (situation: RareSituation): boolean =>
       !this.rare.has(situation) && this.#generator.matters?.(situation) !== false;
     return {
@@ -110,9 +110,12 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       doubts: [
         ...this.#escapes,
         ...(this.#hasFaults || !needsFaults ? [] : ['no fault was injected']),
-        ...untested.map(
-          ([workload, reason]) =>
-            `the workload ${workload} made no progress in any run; run the test with stress and without faults to see its errors. In the first run, ${reason}`,
+        ...(this.#gaps ?? []).flatMap(({ about, details }) =>
+          details.map((reason) =>
+            this.#workloads.has(about)
+              ? `the workload ${about} made no progress in any run; run the test with stress and without faults to see its errors. In the first run, ${reason}`
+              : `${about}: ${reason}`,
+          ),
         ),
       ],
     };

@@ -5,8 +5,9 @@
 
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import type { StatusError } from '../../../cluster/api/api-client.ts';
+import { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { withoutNumbers } from '../../../cluster/faults/core/requests.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt, hadNoEffect } from '../../common/attempt.ts';
@@ -14,6 +15,8 @@ import { isAbort, networkOutcome } from '../../common/network-errors.ts';
 import { followHttpStatuses } from '../../user-code/http-statuses.ts';
 import { asClient, type Client } from '../../user-code/test-scope.ts';
 import { causesOf, sourceOf } from '../../user-code/user-lines.ts';
+import { Progress } from '../core/evidence/progress.ts';
+import { failureOf, OperationRequests, whyUnreached } from '../core/evidence/replies.ts';
 import { resultOf } from '../core/meter.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
@@ -53,13 +56,18 @@ type Classifier = (error: Error) => keyof typeof outcomesByClass | undefined;
 type Judged<T> = Attempt<T> & { readonly judge?: 'user' | 'network' };
 
 export class Own extends Workload {
+  readonly progress = new Progress();
+  /** The number of HTTP requests by status. */
+  readonly statuses = new Map<number | null, number>();
+  hasUsedCluster = false;
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
   /** The reason in the verdict for each status code. */
   readonly #refusals = new Map<number, string>();
-  /** The number of HTTP replies by status. */
-  readonly #statuses = new Map<number, number>();
-  readonly #clients = this.openClients();
+  readonly #clients = this.openClients(() => {
+    this.hasUsedCluster = true;
+    this.progress.noteReply(this.cluster.nowMs());
+  });
   readonly #classify: Classifier | undefined;
   readonly #onOperation: WorkloadContext['onOperation'];
   /** The first error of a service that needs a fault as its explanation. */
@@ -84,15 +92,11 @@ export class Own extends Workload {
         // A client that retries reports only its last attempt, so a refused connection proves nothing.
         return judged.judge !== 'network' && hadNoEffect(judged);
       });
-    // Only a retry makes up for a server error, and not the reply to another request.
-    const lastStatuses = new Map<string, number>();
+    const requests = new OperationRequests();
     const owner: Client = {
       cluster,
       whenRunning: () => cluster.inspection.whenRunning(),
-      onHttpStatus: (status, request) => {
-        lastStatuses.set(request, status);
-        this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1);
-      },
+      onHttpRequest: (request) => this.#follow(request, requests),
       onError: (error) =>
         void attempt(() => Promise.reject(error)).then((outcome) => this.#take(this.#judged(outcome))),
     };
@@ -101,15 +105,40 @@ export class Own extends Workload {
     const outcome = await this.measure(
       () => asClient(owner, run),
       (each) => this.#judged(each),
+      ({ type }) => (type === 'done' || type === 'conflict') && requests.totalFailure === null,
     );
     this.#onOperation?.(lane, this.cluster.nowMs() - startMs, {
       text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
       result: resultOf(outcome.type),
     });
-    const serverError = [...lastStatuses.values()].find((status) => status >= 500);
-    if (outcome.type === 'done' && serverError !== undefined)
-      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: `a request ended with HTTP status ${serverError}` };
+    const { lastFailure } = requests;
+    if (outcome.type === 'done' && lastFailure !== null)
+      this.firstFailure ??= { atMs: this.cluster.nowMs(), text: lastFailure };
+    this.#noteProgress(outcome, requests);
     return this.#take(outcome);
+  }
+
+  #follow(request: string, requests: OperationRequests): (status: number | null) => void {
+    const end = requests.begin(request);
+    return (status) => {
+      // The end of the run cancels requests.
+      if (status === null && this.signal.aborted) return;
+      end(status);
+      this.statuses.set(status, (this.statuses.get(status) ?? 0) + 1);
+      this.progress.noteRequest(withoutNumbers(request), this.cluster.nowMs(), failureOf(status));
+    };
+  }
+
+  /** A refusal by the API is a reply like any other. An operation that ignores all its failures makes no progress. */
+  #noteProgress(outcome: Attempt<unknown>, requests: OperationRequests): void {
+    const nowMs = this.cluster.nowMs();
+    if (outcome.type === 'done')
+      return this.progress.noteOperation(nowMs, requests.hasSuccess ? null : requests.totalFailure);
+    const { type, error } = outcome;
+    if (this.signal.aborted && isAbort(error)) return;
+    const isReply =
+      type === 'conflict' || type === 'failed' || (error instanceof StatusError && (error.status.code ?? 0) < 500);
+    this.progress.noteOperation(nowMs, isReply ? null : errorText(error));
   }
 
   /** Independent users do not take turns, so their operations overlap without any fault. */
@@ -125,12 +154,8 @@ export class Own extends Workload {
     this.#invariant.doubt = `an operation failed before any fault was injected: ${errorText(this.#firstError.error)}. If the service was still starting, wait in setup until it responds`;
   }
 
-  /** `fetch` resolves whatever the status is, so an operation can succeed although its server never does. */
-  protected override whyUntested(): string | null {
-    const counts = [...this.#statuses];
-    if (counts.length === 0 || counts.some(([status]) => status < 500)) return super.whyUntested();
-    const listed = counts.map(([status, count]) => `${count} with status ${status}`).join(', ');
-    return `every HTTP reply to it was a server error (${listed})`;
+  override whyUntested(): string | null {
+    return whyUnreached(this.statuses, 'workload') ?? super.whyUntested();
   }
 
   #judged<T>(outcome: Attempt<T>): Judged<T> {

@@ -1,0 +1,105 @@
+/**
+ * Tells whether a workload of the user works again after the faults. Each kind of HTTP request counts by itself,
+ * because an operation can ignore its failure, and because a service can hang for writes and still serve reads.
+ */
+
+/** The attempts of the operation, or of one kind of request. */
+interface Attempts {
+  /** The number of operations that had ended at the first attempt, and at the last one. */
+  readonly firstOperation: number;
+  readonly lastOperation: number;
+  readonly count: number;
+  readonly lastMs: number;
+  readonly hasSucceeded: boolean;
+  /** The failures since the last success. */
+  readonly failures: { readonly fromMs: number; readonly count: number; readonly text: string } | null;
+}
+
+export interface Stall {
+  /** Such as `every POST /orders`. */
+  readonly subject: string;
+  readonly fromMs: number;
+  /** The last failure. */
+  readonly text: string;
+  readonly hasSucceeded: boolean;
+}
+
+const operation = 'operation';
+const kindsMax = 200;
+/** Fewer attempts do not show that the workload repeats a request. */
+const repeatsMin = 3;
+/** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
+const intervalsMax = 10;
+/** An operation that takes longer, such as that of a leader, shows its progress by the replies that it gets. */
+const longOperationMs = 5_000;
+
+export class Progress {
+  readonly #attempts = new Map<string, Attempts>();
+  #operations = 0;
+  #endedMs = -Infinity;
+  #servedMs = -Infinity;
+
+  get hasBegun(): boolean {
+    return this.#servedMs > -Infinity;
+  }
+
+  /** `failure` is null for a success. */
+  noteOperation(nowMs: number, failure: string | null): void {
+    this.#note(operation, nowMs, failure);
+    this.#operations += 1;
+    this.#endedMs = nowMs;
+    if (failure === null) this.#servedMs = nowMs;
+  }
+
+  noteRequest(kind: string, nowMs: number, failure: string | null): void {
+    if (this.#attempts.has(kind) || this.#attempts.size < kindsMax) this.#note(kind, nowMs, failure);
+    if (failure === null) this.noteReply(nowMs);
+  }
+
+  /** Takes a successful reply of any server. */
+  noteReply(nowMs: number): void {
+    if (!this.hasBegun || nowMs - this.#endedMs < longOperationMs) return;
+    this.#note(operation, nowMs, null);
+    this.#servedMs = nowMs;
+  }
+
+  isServedSince(healedMs: number): boolean {
+    return this.#servedMs > healedMs;
+  }
+
+  /** Returns whether it has been served since that time, and nothing that it repeats is failing. */
+  hasRecovered(healedMs: number): boolean {
+    return this.isServedSince(healedMs) && this.#failing().length === 0;
+  }
+
+  /** Returns what has failed again and again, and still did after that time. A request comes before its operation. */
+  stallAfter(afterMs: number): Stall | null {
+    const stalls = this.#failing().flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
+      failures !== null && failures.count >= repeatsMin && lastMs > afterMs
+        ? { subject: `every ${kind}`, fromMs: failures.fromMs, text: failures.text, hasSucceeded }
+        : [],
+    );
+    return stalls.find(({ subject }) => subject !== `every ${operation}`) ?? stalls[0] ?? null;
+  }
+
+  #failing(): readonly (readonly [string, Attempts])[] {
+    return [...this.#attempts].filter(([kind, { failures, count, firstOperation, lastOperation }]) => {
+      if (failures === null || kind === operation) return failures !== null;
+      const interval = Math.max(1, (lastOperation - firstOperation) / (count - 1));
+      return count >= repeatsMin && this.#operations - lastOperation <= intervalsMax * interval;
+    });
+  }
+
+  #note(kind: string, nowMs: number, text: string | null): void {
+    const first = { firstOperation: this.#operations, count: 0, hasSucceeded: false, failures: null };
+    const { firstOperation, count, hasSucceeded, failures } = this.#attempts.get(kind) ?? first;
+    this.#attempts.set(kind, {
+      firstOperation,
+      lastOperation: this.#operations,
+      count: count + 1,
+      lastMs: nowMs,
+      hasSucceeded: hasSucceeded || text === null,
+      failures: text === null ? null : { fromMs: failures?.fromMs ?? nowMs, count: (failures?.count ?? 0) + 1, text },
+    });
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * What `OK` needs besides the absence of violations. A gap in this evidence makes a run `UNKNOWN`. It makes a search
+ * `UNKNOWN` if all its runs have it, because a fault can keep a single run from its work.
+ */
+import { type Finding, unknownFinding } from '../verdict.ts';
+
+export const evidenceClaims = {
+  plan: 'each step injects a fault',
+  containers: 'each container runs its code',
+  work: 'it was tested',
+  service: 'it was served most of the time',
+  check: 'it has something to judge',
+  names: 'each name refers to something',
+} as const;
+
+const claims: ReadonlySet<string> = new Set(Object.values(evidenceClaims));
+
+/** Returns one finding for all these reasons, or none. Each reason says what is missing, and what to do. */
+export function gapsOf(evidence: keyof typeof evidenceClaims, about: string, reasons: readonly string[]): Finding[] {
+  return reasons.length === 0 ? [] : [{ ...unknownFinding(about, evidenceClaims[evidence], ''), details: reasons }];
+}
+
+export function isGap({ outcome, claim }: Finding): boolean {
+  return outcome === 'unknown' && claims.has(claim);
+}
