@@ -6,6 +6,16 @@ import { redacted } from './redaction.ts';
 /** A shorter value would match by chance. */
 const lengthMin = 4;
 const tokens = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g;
+/** A value such as `order` or `5432` also occurs by chance, within other words and in identifiers such as `order-7`. */
+const ordinaryWord = /^(?:[A-Z]?[a-z]{3,12}|[A-Z]{4,12}|\d{4,5})$/;
+/** An escape such as `%3A` or `\n` ends a word, although it ends with a letter or a digit. */
+const wordStart = String.raw`(?:(?<![A-Za-z\d])|(?<=%[\dA-Fa-f]{2}|\\[a-z]|\\u[\dA-Fa-f]{4}))`;
+const wordEnd = String.raw`(?![A-Za-z\d]|[-_]\d)`;
+/** Charts keep the names of a database, its user and its host beside the password, under keys such as `DB_USER`. */
+const keyOfName =
+  /(?:^|[-_.])(?:pg)?(?:user|db|database|schema|host|port|namespace|queue|topic|bucket)(?:[-_.]?name)?$/;
+const keyOfCredential = /pass|pwd|secret|token|key|auth|cred/;
+const plainName = /^(?:[a-z]{1,16}\d{0,2}(?:[-_.](?:[a-z]{1,16}\d{0,2}|\d{1,2}))*|\d{1,5})$/;
 
 export interface SecretData {
   readonly data?: Readonly<Record<string, unknown>>;
@@ -14,14 +24,22 @@ export interface SecretData {
 
 export class SecretValues {
   readonly #values = new Set<string>();
+  /** The values that are redacted only as whole words. */
+  readonly #words = new Set<string>();
 
   add({ data, stringData }: SecretData): void {
     const plain = [
-      ...Object.values(stringData ?? {}).map(String),
-      ...Object.values(data ?? {}).flatMap((encoded) => textsOf(String(encoded))),
+      ...Object.entries(stringData ?? {}).map(([key, text]) => ({ key, value: String(text) })),
+      ...Object.entries(data ?? {}).flatMap(([key, encoded]) =>
+        textsOf(String(encoded)).map((value) => ({ key, value })),
+      ),
     ];
-    for (const value of plain.filter((each) => each.trim().length >= lengthMin))
-      for (const form of formsOf(value)) this.#values.add(form);
+    for (const { key, value } of plain) {
+      const text = value.trim();
+      if (text.length < lengthMin || isName(key, text)) continue;
+      for (const form of formsOf(value))
+        (form === text && ordinaryWord.test(text) ? this.#words : this.#values).add(form);
+    }
   }
 
   /** Takes the values from a request to an API server, if it writes a Secret. */
@@ -36,9 +54,28 @@ export class SecretValues {
   }
 
   redact(text: string): string {
-    const longestFirst = [...this.#values].sort((one, other) => other.length - one.length);
-    return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
+    const rest = without(this.#values, text);
+    const words = [...this.#words].filter((word) => rest.includes(word));
+    return words.length === 0
+      ? rest
+      : rest.replace(new RegExp(`${wordStart}(?:${words.join('|')})${wordEnd}`, 'g'), redacted);
   }
+
+  /** Redacts bytes that are given as Latin-1. They have no words, because any byte can happen to be a letter. */
+  redactBinary(bytes: string): string {
+    return without([...this.#values, ...this.#words], bytes);
+  }
+}
+
+function without(values: Iterable<string>, text: string): string {
+  const longestFirst = [...values].sort((one, other) => other.length - one.length);
+  return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
+}
+
+/** Returns whether a value is the name of something, which paths, tables and pods also have, and no credential. */
+function isName(key: string, value: string): boolean {
+  const words = key.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase();
+  return keyOfName.test(words) && !keyOfCredential.test(words) && plainName.test(value);
 }
 
 /** A binary value does not survive the decoding as text, so its base64 counts as a value too. */

@@ -1,6 +1,21 @@
 /** How the envelopes of a simulation describe what its pods do. No actor gets them: they are only for inspectors. */
 import { type Envelope, operation } from './delivery/envelope.ts';
 
+/** A connection whose protocol has sessions. The connections of each client are numbered from 1. */
+export interface Connection {
+  /** The name of the host that has opened it. */
+  readonly client: string;
+  readonly number: number;
+}
+
+/** A session is undefined if it has no traced connection, like a process of the server itself. */
+export interface Blockers {
+  /** The sessions that hold the lock, or are ahead in its queue. */
+  readonly direct: readonly (Connection | undefined)[];
+  /** If those wait too: the sessions at the end of the chain. */
+  readonly roots: readonly (Connection | undefined)[];
+}
+
 export interface Traffic {
   /**
    * A `request` of HTTP/1.1, to etcd or to PostgreSQL is an ask, and its `response` a reply. The others are tells: a
@@ -10,8 +25,14 @@ export interface Traffic {
   readonly type: 'request' | 'response' | 'body' | 'bytes' | 'connection' | 'note';
   /** Such as `POST /charges`, `etcd Put seats/7`, `201`, `ECONNRESET` or `log`. */
   readonly head: string;
-  /** What triggers call it, if that is not its head. */
+  /** What triggers call it, if that is not its head. Like the head it is redacted, because plans and reports get it. */
   readonly name?: string;
+  /** Its name before the redaction. Triggers are compared with this too, and nothing may show or store it. */
+  readonly sentName?: string;
+  /** The connection that carries it, or on whose behalf a server does what a note says. */
+  readonly connection?: Connection | undefined;
+  /** For a note about a wait for a lock. */
+  readonly blockers?: Blockers;
   /** Without secrets. It is computed on demand, because most runs have no trace. */
   readonly payload?: () => unknown;
   /** True if a partition keeps it back. */

@@ -28,7 +28,7 @@ import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
 import type { NetworkHost } from '../os/network/network.ts';
 import { NodeRoutes } from './node-routes.ts';
-import type { NoteHead } from './pod-tracer.ts';
+import type { NoteContext, NoteHead } from './pod-tracer.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
 import { postgresCommandOf } from './postgres-pods.ts';
@@ -36,7 +36,7 @@ import { postgresCommandOf } from './postgres-pods.ts';
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
 
 type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'>;
-type Note = (type: NoteHead, text: string) => void;
+type Note = (type: NoteHead, text: string, context?: NoteContext) => void;
 
 export interface NodeOptions {
   readonly name: string;
@@ -249,7 +249,7 @@ export class NodePrograms {
       ? { files: this.#filesOf({ podUid: spec.podUid, mounts: [], files: [] }) }
       : must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
-    const note: Note = (type, text) => void (isExec || simulation.defer(() => tracer.note(host, type, text)));
+    const note: Note = (...args) => void (isExec || simulation.defer(() => tracer.note(host, ...args)));
     const launch = this.#launchPostgres(spec, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
     const started = new ContainerProcess({
@@ -291,8 +291,10 @@ export class NodePrograms {
     if (!isPostgres(spec.image ?? main?.image ?? null, this.#node.settings.images)) return null;
     const command = postgresCommandOf(spec);
     const { postgres, random, volumes } = this.#world;
+    const { connectionFrom } = this.#world.tracer;
     const slowerByMs = (): number => volumes.conditionOf(this.#node.name, spec.podUid).slowerByMs;
-    if (command !== null) return postgres.launch({ ...command, spec, note, slowerByMs, seed: random.uint32() });
+    if (command !== null)
+      return postgres.launch({ ...command, spec, note, connectionFrom, slowerByMs, seed: random.uint32() });
     if (spec.image === null) return null;
     throw this.#refusal(
       `this command of the image "${spec.image}"`,

@@ -3,29 +3,35 @@
  * simulated network, and the inspectors get an envelope that describes them.
  */
 
+import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { type Envelope, operation } from '../../runtime/host/delivery/envelope.ts';
 import { undisturbed } from '../../runtime/host/faults/link-faults.ts';
-import { type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
+import { type Connection, type Traffic, TrafficBody } from '../../runtime/host/traffic.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { FileOperation } from '../os/disk/change.ts';
 import type { Delivery, NetworkHost, TrafficObserver } from '../os/network/network.ts';
-import { EtcdReader, type StreamTraffic } from '../protocols/etcd-reader.ts';
+import { EtcdReader } from '../protocols/etcd-reader.ts';
 import { startsHttp2 } from '../protocols/http2/frame-reader.ts';
 import { PostgresReader, startsPostgres } from '../protocols/postgres-reader.ts';
+import type { ProtocolReader, StreamTraffic } from '../protocols/protocol-reader.ts';
 import { Secrets } from '../protocols/secrets.ts';
 import { TrafficReader } from '../protocols/traffic-reader.ts';
 import { withoutPasswords } from '../servers/postgres/sql-text.ts';
 
 export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
-type Read = (bytes: Buffer, sender: NetworkHost) => readonly StreamTraffic[];
+/** The connection on whose behalf a server does something, and those that it waits for. */
+export type NoteContext = Pick<Traffic, 'connection' | 'blockers'>;
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
-const untraced: Read = () => [];
+const untraced: ProtocolReader = { read: () => [] };
 
 export class PodTracer {
   readonly #universe: Universe;
   readonly #secrets = new Secrets();
+  /** The last connection with sessions from each address and port. */
+  readonly #connections = new Map<string, Connection>();
+  readonly #connectionCounts = new Map<string, number>();
   #lastRequest = 0;
 
   constructor(universe: Universe) {
@@ -33,8 +39,10 @@ export class PodTracer {
     universe.messages.listeners.add(this.#secrets.learn);
   }
 
-  readonly observe = (): TrafficObserver => {
-    let read: Read | undefined;
+  readonly observe = (address?: SocketAddress): TrafficObserver => {
+    let reader: ProtocolReader | undefined;
+    let client: NetworkHost | undefined;
+    let connection: Connection | undefined;
     /** The numbers of the requests without a reply, by their streams. */
     const unanswered = new Map<number, number[]>();
     const requestOf = ({ stream, traffic: { type } }: StreamTraffic): number | undefined => {
@@ -50,41 +58,55 @@ export class PodTracer {
         this.#universe.trace.addNumber(this.#universe.nowMs);
         this.#universe.trace.addBytes(written);
         const bytes = Buffer.from(written.buffer, written.byteOffset, written.length);
-        read ??= this.#readerFor(from, to, bytes);
+        client ??= from;
+        reader ??= this.#readerFor(from, to, bytes);
+        if (reader.hasSessions) connection ??= this.#number(client, address);
         return together(
-          read(bytes, from).map((each) => this.#record(from, to, { isHeld, ...each.traffic }, requestOf(each))),
+          reader
+            .read(bytes, from === client)
+            .map((each) => this.#record(from, to, { isHeld, connection, ...each.traffic }, requestOf(each))),
         );
       },
       ended: (from, to, how) => {
-        if (read === untraced) return;
+        if (reader === untraced) return;
         const head = how === 'close' && unanswered.size > 0 ? 'close without a reply' : how;
-        this.#record(from, to, { type: 'connection', head }).arrived?.();
+        this.#record(from, to, { type: 'connection', head, connection }).arrived?.();
       },
     };
   };
 
+  /** Returns the connection that a server sees as coming from this address, unless traces leave it out. */
+  readonly connectionFrom = ({ host, port }: SocketAddress): Connection | undefined =>
+    this.#connections.get(`${host.replace(/^::ffff:/, '')} ${port}`);
+
   /** Records something that happens within a pod. Returns the time for which a fault holds it up. */
-  note(pod: NetworkHost | undefined, head: NoteHead | DiskNoteHead, text: string): number {
-    const traffic: Traffic = { type: 'note', head, payload: () => withoutPasswords(this.#secrets.redact(text)) };
+  note(pod: NetworkHost | undefined, head: NoteHead | DiskNoteHead, text: string, context?: NoteContext): number {
+    // A start only names its node, at which the search aims faults.
+    const payload = (): string => (head === 'start' ? text : withoutPasswords(this.#secrets.redact(text)));
+    const traffic: Traffic = { type: 'note', head, sentName: `${head} ${text}`, payload, ...context };
     return pod === undefined ? 0 : this.#record(pod, pod, traffic).delayMs;
   }
 
+  #number({ name }: NetworkHost, address: SocketAddress | undefined): Connection | undefined {
+    if (name === null || address === undefined) return undefined;
+    const connection = { client: name, number: (this.#connectionCounts.get(name) ?? 0) + 1 };
+    this.#connectionCounts.set(name, connection.number);
+    this.#connections.set(`${address.host} ${address.port}`, connection);
+    return connection;
+  }
+
   /** Chooses by the first write of a connection. The port of etcd's API also serves health checks over HTTP/1.1. */
-  #readerFor(from: NetworkHost, to: NetworkHost, first: Buffer): Read {
-    if (to.serves === 'etcd' && startsHttp2(first)) {
-      const reader = new EtcdReader(this.#secrets);
-      return (bytes, sender) => reader.read(bytes, sender === from);
-    }
-    if (startsPostgres(first)) {
-      const reader = new PostgresReader(this.#secrets);
-      // The hosts of a connection within a pod do not tell its two ends apart. Most of those are probes.
-      return from === to ? untraced : (bytes, sender) => reader.read(bytes, sender === from);
-    }
+  #readerFor(from: NetworkHost, to: NetworkHost, first: Buffer): ProtocolReader {
+    if (to.serves === 'etcd' && startsHttp2(first)) return new EtcdReader(this.#secrets);
+    // The hosts of a connection within a pod do not tell its two ends apart. Most of those are probes.
+    if (startsPostgres(first)) return from === to ? untraced : new PostgresReader(this.#secrets);
     const reader = new TrafficReader(this.#secrets);
     const isApiTraffic = from.serves === 'kubernetes' || to.serves === 'kubernetes';
-    return (bytes) => {
-      const traffic = reader.read(bytes, isApiTraffic);
-      return traffic === null ? [] : [{ stream: 0, traffic }];
+    return {
+      read(bytes) {
+        const traffic = reader.read(bytes, isApiTraffic);
+        return traffic === null ? [] : [{ stream: 0, traffic }];
+      },
     };
   }
 

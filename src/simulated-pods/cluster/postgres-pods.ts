@@ -8,7 +8,7 @@ import type { Leak } from '../../runtime/ports/actor-scopes.ts';
 import type { ContainerOptions, OwnProgram } from '../nodejs/container-process.ts';
 import type { LentFolder } from '../servers/postgres/data-pool.ts';
 import type { LockstepServer } from '../servers/postgres/server.ts';
-import type { NoteHead } from './pod-tracer.ts';
+import type { NoteContext, NoteHead, PodTracer } from './pod-tracer.ts';
 
 export interface PostgresCommand {
   readonly program: 'postgres' | 'pg_isready';
@@ -20,7 +20,8 @@ export interface PostgresCall extends PostgresCommand {
   readonly spec: ProgramSpec;
   readonly seed: number;
   readonly slowerByMs: () => number;
-  readonly note: (type: NoteHead, text: string) => void;
+  readonly note: (type: NoteHead, text: string, context?: NoteContext) => void;
+  readonly connectionFrom: PodTracer['connectionFrom'];
 }
 
 export interface Database {

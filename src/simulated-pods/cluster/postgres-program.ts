@@ -4,11 +4,13 @@ import { must } from '../../base/assert.ts';
 import { machineVariables } from '../../platform/io/programs/environment.ts';
 import { warnOnce } from '../../platform/io/programs/image-project.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
+import type { Connection } from '../../runtime/host/traffic.ts';
 import type { OwnProgram } from '../nodejs/container-process.ts';
 import { lendData } from '../servers/postgres/data-pool.ts';
 import { type DataRecipe, type PostgresContainer, runPostgres } from '../servers/postgres/entry-point.ts';
 import { EndlessStatementError, PostgresError, PostgresUnavailableError } from '../servers/postgres/errors.ts';
 import { checkReadiness } from '../servers/postgres/is-ready.ts';
+import type { Wait } from '../servers/postgres/server.ts';
 import { lineOf } from '../servers/postgres/sql-text.ts';
 import type { Database, PostgresCall, PostgresPods } from './postgres-pods.ts';
 
@@ -40,11 +42,8 @@ export function programOf(call: PostgresCall, pods: PostgresPods): OwnProgram {
   };
 }
 
-function containerOf(
-  { spec, args, env, seed, note, slowerByMs }: PostgresCall,
-  pods: PostgresPods,
-  { fs, process }: Modules,
-): PostgresContainer {
+function containerOf(call: PostgresCall, pods: PostgresPods, { fs, process }: Modules): PostgresContainer {
+  const { spec, args, env, seed, note, slowerByMs } = call;
   let database: Database | undefined;
   const warn = (text: string): void => {
     process.stderr.write(`WARNING:  ${text}\n`);
@@ -69,8 +68,7 @@ function containerOf(
       process.stderr.write(text);
       for (const [line] of text.matchAll(tracedLog)) note('log', line);
     },
-    onWait: (type, statement) =>
-      type === 'sync' ? note('flush', 'the WAL') : note('wait', `for a lock in ${lineOf(statement)}`),
+    onWait: (wait) => noteWait(wait, call),
     onVersion(version, warning) {
       pods.version = version;
       if (warning !== '') unscoped(() => warnOnce(warning));
@@ -88,6 +86,15 @@ function containerOf(
       if (database !== undefined) database.user = { container: spec.container, server };
     },
   };
+}
+
+function noteWait(wait: Wait, call: PostgresCall): void {
+  const connectionOf = (end: Wait['session']): Connection | undefined =>
+    end && call.connectionFrom({ host: end.address, port: end.port });
+  const connection = connectionOf(wait.session);
+  if (wait.type === 'sync') return call.note('flush', 'the WAL', { connection });
+  const blockers = { direct: wait.blockers.map(connectionOf), roots: wait.rootBlockers.map(connectionOf) };
+  call.note('wait', lineOf(wait.statement), { connection, blockers });
 }
 
 async function databaseAt(

@@ -4,13 +4,8 @@ import { MessageReader } from '../../platform/io/etcd/grpc-frames.ts';
 import type { Traffic } from '../../runtime/host/traffic.ts';
 import { type Summary, summarizeRequest, summarizeResponse } from '../../store/etcd/call-summary.ts';
 import { connectionPreface, type Frame, FrameReader } from './http2/frame-reader.ts';
+import type { ProtocolReader, StreamTraffic } from './protocol-reader.ts';
 import type { Secrets } from './secrets.ts';
-
-/** The replies on a stream belong to its requests, in their order. */
-export interface StreamTraffic {
-  readonly stream: number;
-  readonly traffic: Traffic;
-}
 
 interface Call {
   /** Such as `Txn`. */
@@ -23,7 +18,7 @@ interface Call {
 /** Names of traffic become triggers, and keys can have any length. */
 const keyLengthMax = 120;
 
-export class EtcdReader {
+export class EtcdReader implements ProtocolReader {
   readonly #secrets: Secrets;
   readonly #fromClient = new FrameReader();
   readonly #fromServer = new FrameReader();
@@ -66,14 +61,12 @@ export class EtcdReader {
       unanswered: 0,
       requests: new MessageReader(Infinity, (isCompressed, bytes) => {
         const { key, content } = summarizeRequest(method, isCompressed ? null : bytes);
-        const head = `etcd ${method} ${this.#printable(key)}`.trimEnd();
         call.unanswered += 1;
-        this.#add(stream, 'request', head, content);
+        this.#add(stream, 'request', `etcd ${method}`, content, key);
       }),
       responses: new MessageReader(Infinity, (_isCompressed, bytes) => {
         const { key, content, isEvent, isRefused } = summarizeResponse(method, bytes);
-        if (isEvent || call.unanswered === 0)
-          return this.#add(stream, 'body', `etcd ${method} event ${this.#printable(key)}`.trimEnd(), content);
+        if (isEvent || call.unanswered === 0) return this.#add(stream, 'body', `etcd ${method} event`, content, key);
         call.unanswered -= 1;
         return this.#add(stream, 'response', isRefused ? 'comparison failed' : 'OK', content);
       }),
@@ -90,15 +83,13 @@ export class EtcdReader {
     else this.#add(stream, 'body', `etcd ${method} ends with error ${code}`, () => message);
   }
 
-  #add(stream: number, type: Traffic['type'], head: string, content: Summary['content']): void {
+  #add(stream: number, type: Traffic['type'], words: string, content: Summary['content'], key = ''): void {
     const payload = (): unknown => this.#secrets.redactWithin(content());
-    this.#found.push({ stream, traffic: { type, head, payload } });
+    const head = headOf(words, this.#secrets.redact(key));
+    this.#found.push({ stream, traffic: { type, head, sentName: headOf(words, key), payload } });
   }
+}
 
-  #printable(key: string): string {
-    return this.#secrets
-      .redact(key)
-      .slice(0, keyLengthMax)
-      .replace(/\p{Cc}/gu, '�');
-  }
+function headOf(words: string, key: string): string {
+  return `${words} ${key.slice(0, keyLengthMax).replace(/\p{Cc}/gu, '�')}`.trimEnd();
 }

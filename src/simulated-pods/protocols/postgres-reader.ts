@@ -9,8 +9,8 @@ import {
   startCodes,
   startParametersOf,
 } from '../servers/postgres/messages.ts';
-import { mentionsPassword, nameOfShape, shapeOf } from '../servers/postgres/sql-text.ts';
-import type { StreamTraffic } from './etcd-reader.ts';
+import { abridgedShape, mentionsPassword, nameOfShape, shapeOf } from '../servers/postgres/sql-text.ts';
+import type { ProtocolReader, StreamTraffic } from './protocol-reader.ts';
 import { redacted, type Secrets } from './secrets.ts';
 
 type Value = string | null;
@@ -21,7 +21,6 @@ interface Statement {
   columns?: readonly string[];
 }
 
-const headLengthMax = 100;
 const rowsMax = 20;
 const writtenMax = 20;
 const unknownStatement = (): Statement => ({ sql: '' });
@@ -30,7 +29,8 @@ export function startsPostgres(bytes: Buffer): boolean {
   return startCodeOf(bytes) !== null;
 }
 
-export class PostgresReader {
+export class PostgresReader implements ProtocolReader {
+  readonly hasSessions = true;
   readonly #secrets: Secrets;
   readonly #fromClient = new MessageReader();
   readonly #fromServer = new MessageReader();
@@ -99,17 +99,18 @@ export class PostgresReader {
   #execute(statement: Statement, values: readonly Value[]): void {
     const sql = this.#secrets.redact(statement.sql);
     const { text, strings } = shapeOf(sql);
-    const isSecret = mentionsPassword(sql);
+    const isSecret = mentionsPassword(statement.sql);
     const shown = isSecret ? text.replace(/\$(\w*)\$.*\$\1\$/, redacted) : text;
     const content = [...values, ...strings].map((value) => (isSecret ? redacted : value));
-    const rest = shown.length > headLengthMax ? [`…${shown.slice(headLengthMax)}`] : [];
     const name = nameOfShape(text);
-    const wrote = this.#endOfWrites(name, content);
+    const sentName = sql === statement.sql ? name : nameOfShape(shapeOf(statement.sql).text);
+    const wrote = this.#endOfWrites(sentName, content);
     this.#found.push({
       type: this.#unsynced === null ? 'request' : 'bytes',
-      head: `SQL ${shown.slice(0, headLengthMax)}${rest.length > 0 ? '…' : ''}`.trimEnd(),
+      head: `SQL ${abridgedShape(shown)}`.trimEnd(),
       name: `SQL ${name}`.trimEnd(),
-      payload: () => this.#redacted(wrote.length > 0 ? { wrote } : [...content, ...rest]),
+      sentName: `SQL ${sentName}`.trimEnd(),
+      payload: () => this.#redacted(wrote.length > 0 ? { wrote } : content),
     });
     this.#unsynced ??= statement;
   }

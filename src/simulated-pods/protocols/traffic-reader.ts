@@ -12,7 +12,7 @@ const shownHeaders = /^((?:x-)?(?:idempotency-key|request-id|if-match|term|epoch
 
 export class TrafficReader {
   readonly #secrets: Secrets;
-  /** The last request, or null if the connection has another protocol. */
+  /** The last request as it was sent, or null if the connection has another protocol. */
   #request: string | null = null;
 
   constructor(secrets: Secrets) {
@@ -23,7 +23,7 @@ export class TrafficReader {
   read(bytes: Buffer, isApiTraffic: boolean): Traffic | null {
     const text = bytes.toString('latin1', 0, headBytesMax);
     const [line, target, status] = startLine.exec(text) ?? [];
-    if (target !== undefined) this.#request = this.#secrets.redact(target);
+    if (target !== undefined) this.#request = target;
     const request = this.#request;
     if (request === null) return { type: 'bytes', head: 'bytes', payload: () => this.#content(bytes) };
     if (status === '101') this.#request = null;
@@ -37,16 +37,17 @@ export class TrafficReader {
         ? content
         : { ...Object.fromEntries(headers.map(([, name, value]) => [name, value])), body: content };
     };
-    if (line === undefined) return { type: 'body', head: isApiTraffic ? 'watch event' : `more of ${request}`, payload };
-    return status === undefined
-      ? { type: 'request', head: request, payload }
-      : { type: 'response', head: status, payload };
+    if (status !== undefined) return { type: 'response', head: status, payload };
+    const head = request.replace(/(?<= ).*/, (path) => this.#secrets.redact(path));
+    return line === undefined
+      ? { type: 'body', head: isApiTraffic ? 'watch event' : `more of ${head}`, payload }
+      : { type: 'request', head, sentName: request, payload };
   }
 
   #content(bytes: Buffer): unknown {
     if (bytes.length === 0) return undefined;
     if (isUtf8(bytes)) return parsed(this.#secrets.redact(bytes.toString()));
-    return new Uint8Array(Buffer.from(this.#secrets.redact(bytes.toString('latin1')), 'latin1'));
+    return new Uint8Array(Buffer.from(this.#secrets.redactBinary(bytes.toString('latin1')), 'latin1'));
   }
 
   #apiContent(bytes: Buffer, request: string): unknown {

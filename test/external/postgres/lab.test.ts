@@ -23,14 +23,34 @@ describe.runIf(installedPostgres !== null)('with PostgreSQL', () => {
     const insert = `SQL INSERT INTO payments VALUES \\('…'\\) \\["${order}"\\]`;
     expect(run.before(run.violation).text).toMatch(new RegExp(`${insert}[^]*SQL COMMIT[^]*exits[^]*${insert}`));
     const all = run.about('pod/db-0').text;
-    for (const part of [
-      'SQL login {"user":"shop"}',
-      'error 42710',
-      'waits for a lock in UPDATE till',
-      'flushes the WAL',
-    ])
-      expect(all).toContain(part);
+    for (const part of ['SQL login {"user":"shop"}', 'error 42710', 'flushes the WAL']) expect(all).toContain(part);
     expect(all + run.toHtml()).not.toMatch(/sesame|hunter-two/);
+  });
+
+  test('a trace names the connection of each statement, and who holds up a wait for a lock', async () => {
+    const folder = temporaryProject({
+      'locks.mjs': `import { deploy, session } from '${new URL('database.mjs', import.meta.url)}';
+        export default {
+          masters: 1, nodes: 1, runtime: 'worker', seconds: 0.1, settleMs: 100,
+          async setup(cluster) {
+            await deploy(cluster, { scripts: { 'a.sql': 'CREATE TABLE t AS SELECT 0 AS k' } });
+            for (const k of [1, 2, 3]) {
+              const run = await session();
+              await run('BEGIN');
+              run('UPDATE t SET k = ' + k).catch(() => {});
+              await cluster.sleep(50);
+            }
+          },
+          workloads: [{ run() { throw new Error('planted'); } }],
+        };`,
+    });
+    const failureFile = join(folder, 'failure.json');
+    await stress({ module: join(folder, 'locks.mjs'), simulated: { seed: 1 }, failureFile });
+    using run = await replay(failureFile);
+    const { text } = run.about('pod/db-0');
+    for (const k of [1, 2, 3]) expect(text).toContain(`[connection ${k}] SQL UPDATE t SET k = ${k}`);
+    expect(text).toContain('[connection 2 of client] waits for a lock, blocked by connection 1 of client, in');
+    expect(text).toContain('blocked by connection 2 of client, which waits for connection 1 of client, in');
   });
 
   test.runIf(process.env['SECOND_RUNS'] === 'yes')(

@@ -1,6 +1,7 @@
 /** The lines of a trace: one for each message, event and remark. */
 
 import { durationText, secondsText } from '../../reports/core/format.ts';
+import { connectionText } from './messages/pod-messages.ts';
 import { displayNameOf } from './participants.ts';
 import type { Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
@@ -32,9 +33,14 @@ export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> |
   const head = kind === type || content === '' ? kind : `${kind}:`;
   const repetition = repeats === undefined ? '' : `(retry of ${repeats}, whose outcome is indeterminate)`;
   const twice = message.isDuplicated ? '(delivered twice)' : '';
-  return [head, content, repetition, faultText(message), heldText(message), failureText(message), twice]
-    .filter((text) => text !== '')
-    .join(' ');
+  const fate = [repetition, faultText(message), heldText(message), failureText(message), twice];
+  return [connectionLabel(message), head, content, ...fate].filter((text) => text !== '').join(' ');
+}
+
+/** A reply names its request, and the line of a message between two pods already has the client. */
+function connectionLabel({ connection, answers, traffic }: RunMessage): string {
+  if (connection === undefined || answers !== undefined) return '';
+  return `[${traffic === 'note' ? connectionText(connection) : `connection ${connection.number}`}]`;
 }
 
 /** The writes of a transaction have the same condition, which is shown once. */

@@ -197,6 +197,8 @@ export class MessageLog extends Recorder {
       ...(repeats === undefined ? {} : { repeats }),
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
       ...(traffic && { traffic: traffic.type }),
+      ...(traffic?.connection && { connection: traffic.connection }),
+      ...(traffic?.blockers && { blockers: traffic.blockers }),
       ...(traffic?.isHeld && { heldUntilMs: null }),
       ...(reason === undefined ? {} : { reason }),
       ...(line === undefined ? {} : { line }),

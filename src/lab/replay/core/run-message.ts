@@ -1,5 +1,5 @@
 /** The messages and events of a repeated run. */
-import type { Traffic } from '../../../runtime/host/traffic.ts';
+import type { Blockers, Connection, Traffic } from '../../../runtime/host/traffic.ts';
 
 const uidShown = 4;
 const contentMax = 20_000;
@@ -42,6 +42,10 @@ export interface RunMessage {
   readonly isOverdue?: true;
   /** Set for what a pod sends, receives or does. @internal */
   readonly traffic?: Traffic['type'];
+  /** The connection that carries it, or for which a server acts, if its protocol has sessions. @internal */
+  readonly connection?: Connection;
+  /** For a server's wait for a lock. @internal */
+  readonly blockers?: Blockers;
   /** For traffic behind a partition: when it arrived, or null if it never did. @internal */
   readonly heldUntilMs?: number | null;
   /** True for a tell that a fault has delivered twice. @internal */

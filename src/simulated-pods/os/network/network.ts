@@ -4,6 +4,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import type { NameAnswer, Question } from '../../../kubernetes/ports/name-server-port.ts';
+import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { datagramDelayMs, segmentDelayMs } from '../../../node/network/packet-times.ts';
 import { healthyLink, type Link, linkBetween, type PacketRule } from '../../../runtime/ports/pod-faults.ts';
 import { PortTable } from './port-table.ts';
@@ -45,7 +46,8 @@ export interface NetworkWorld {
   readonly nowMs: () => number;
   readonly schedule: (delayMs: number, run: () => void) => void;
   readonly latencyMs: (from: string, to: string) => number;
-  readonly observe: () => TrafficObserver;
+  /** `client` is the address from which a connection is opened. */
+  readonly observe: (client?: SocketAddress) => TrafficObserver;
   /** Passes a question to the name server, which may never reply. */
   readonly resolve: (question: Question, reply: (answer: NameAnswer) => void) => void;
 }

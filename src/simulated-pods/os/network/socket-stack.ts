@@ -161,7 +161,7 @@ export class SocketStack {
     const { stack: server, socket: listening } = listener.owner;
     server.#lastAccepted -= 1;
     const accepted = server.#lastAccepted;
-    const observer = this.#network.world.observe();
+    const observer = this.#network.world.observe(from);
     const [own, other] = TcpSocket.pair(this.#network, observer, this.#ownerOf(socket), server.#ownerOf(accepted));
     this.#connecting.delete(socket);
     this.#connections.set(socket, own);

@@ -110,9 +110,13 @@ static int64_t alarm_us = NEVER, boot_us;
 static Command accepted;
 static int accepted_fd;
 
-/* Variables of PostgreSQL. */
+/* Variables and functions of PostgreSQL. */
 extern const char *debug_query_string __attribute__((weak));
 extern uint32_t *my_wait_event_info __attribute__((weak));
+extern uintptr_t pg_blocking_pids(void *call) __attribute__((weak));
+extern uintptr_t DirectFunctionCall1Coll(uintptr_t (*function)(void *), unsigned collation, uintptr_t argument)
+    __attribute__((weak));
+extern void pfree(void *memory) __attribute__((weak));
 
 #define POSTMASTER (server->processes)
 #define EACH_PROCESS(p) \
@@ -134,9 +138,10 @@ static uint64_t draw(void) {
   return bits ^ bits >> 31;
 }
 
+/* Writes "TYPE CONNECTION STATEMENT". */
 static void remark(const char *type) {
   const char *statement = &debug_query_string && debug_query_string ? debug_query_string : "";
-  dprintf(STDERR_FILENO, "%c%s %.2000s%c", 0, type, statement, 0);
+  dprintf(STDERR_FILENO, "%c%s %d %.2000s%c", 0, type, self->connection, statement, 0);
 }
 
 /* ---- The driver ---- */
@@ -384,12 +389,32 @@ static bool waits_for_lock(void) {
   return &my_wait_event_info && *my_wait_event_info >> 24 == WAIT_CLASS_LOCK;
 }
 
+/* Writes "blocked CONNECTION BLOCKER" for each blocker of a process, and of those in turn. 0 is no client's process. */
+static void remark_blockers(const Process *waiter, bool *is_seen) {
+  if (!pg_blocking_pids || !DirectFunctionCall1Coll || is_seen[waiter - server->processes]) return;
+  is_seen[waiter - server->processes] = true;
+  /* The layout of ArrayType. An empty array ends after its element type. */
+  struct {
+    int32_t bytes, dimensions, data_offset, element_type, length, lower_bound, pids[];
+  } *array = (void *)DirectFunctionCall1Coll(pg_blocking_pids, 0, waiter->pid);
+  for (int index = 0; array->dimensions == 1 && index < array->length; index++) {
+    const Process *blocker = NULL;
+    EACH_PROCESS(p) if (p->pid == array->pids[index]) blocker = p;
+    dprintf(STDERR_FILENO, "%cblocked %d %d%c", 0, waiter->connection, blocker ? blocker->connection : 0, 0);
+    if (blocker && blocker->connection != 0) remark_blockers(blocker, is_seen);
+  }
+  pfree(array);
+}
+
 int epoll_wait(int fd, struct epoll_event *events, int events_max, int timeout_ms) {
   int64_t until_us = timeout_ms < 0 ? NEVER : server->now_us + timeout_ms * 1000LL;
   for (bool is_first = true;; is_first = false) {
     int count = REAL(epoll_wait)(fd, events, events_max, 0);
     if (count != 0 || server->now_us >= until_us) return count;
-    if (is_first && waits_for_lock()) remark("lock");
+    if (is_first && waits_for_lock()) {
+      remark_blockers(self, (bool[PROCESSES_MAX]){0});
+      remark("lock");
+    }
     if (rest(until_us)) return -1;
   }
 }

@@ -34,7 +34,18 @@ export interface ServerOptions {
   /** Returns the time that a slow disk adds to a flush of the WAL. */
   readonly slowerByMs?: () => number;
   /** Is called when a statement begins to wait for a lock, or for a flush of the WAL. */
-  readonly onWait?: (type: 'lock' | 'sync', statement: string) => void;
+  readonly onWait?: (wait: Wait) => void;
+}
+
+/** A session is given by the address of its client, which a process of the server itself does not have. */
+export interface Wait {
+  readonly type: 'lock' | 'sync';
+  readonly statement: string;
+  readonly session: SocketEnd | undefined;
+  /** The sessions that hold the lock, or are ahead in its queue. */
+  readonly blockers: readonly (SocketEnd | undefined)[];
+  /** If those wait too: the sessions at the end of the chain. A deadlock has none. */
+  readonly rootBlockers: readonly (SocketEnd | undefined)[];
 }
 
 const commands = { boot: 0, tick: 1, accept: 2, serve: 3, endInput: 4, shutDown: 5, kill: 6 } as const;
@@ -101,6 +112,9 @@ export class LockstepServer {
   readonly #controlFd: number;
   readonly #sockets = new Map<number, Socket>();
   readonly #tcpOptions = new Map<number, TcpOptions>();
+  readonly #clients = new Map<number, SocketEnd | undefined>();
+  /** Which connection waits for which, for the next remark about a lock. */
+  readonly #blocked: (readonly number[])[] = [];
   readonly #active = new Set<number>();
   readonly #report = new Float64Array(processesMax + 3);
   readonly #buffer = Buffer.allocUnsafe(65_536);
@@ -162,6 +176,8 @@ export class LockstepServer {
     // The system call happens at once, and the event loop never reads from a paused socket.
     const socket = unscoped(() => connect(`/proc/self/fd/${this.#files.data}/${socketName}`));
     this.#sockets.set(connection, socket);
+    // A backend can hold its locks for long after its connection has closed.
+    this.#clients.set(connection, remote);
     socket.on('error', () => {}).pause();
     socket.unref();
     this.#active.add(connection);
@@ -290,15 +306,29 @@ export class LockstepServer {
       chunks.push(Buffer.from(this.#buffer.subarray(0, count)));
     }
     for (const [index, text] of Buffer.concat(chunks).toString().split('\0').entries()) {
-      const [, type, content = ''] = (index % 2 === 1 && /^(\w+) (.*)$/s.exec(text)) || [];
+      const [, type, number, content = ''] = (index % 2 === 1 && /^(\w+) (\d+) (.*)$/s.exec(text)) || [];
+      const connection = Number(number);
       if (type === 'stuck') this.#stuckStatement = content;
-      else if (type === 'option') this.#setTcpOption(content.split(' ').map(Number));
-      else if (type === 'lock' || type === 'sync') this.#options.onWait?.(type, content);
+      else if (type === 'option') this.#setTcpOption(connection, content.split(' ').map(Number));
+      else if (type === 'blocked') this.#blocked.push([connection, Number(content)]);
+      else if (type === 'lock' || type === 'sync') this.#reportWait(type, connection, content);
       else if (text !== '') this.#options.log(text);
     }
   }
 
-  #setTcpOption([connection = 0, option = 0, value = 0]: readonly number[]): void {
+  #reportWait(type: Wait['type'], connection: number, statement: string): void {
+    const edges = this.#blocked.splice(0);
+    const blockersOf = (waiter?: number): readonly number[] =>
+      edges.flatMap(([from, to = 0]) => (from === waiter ? to : []));
+    const direct = blockersOf(connection);
+    const roots = edges.flatMap(([, to = 0]) => (direct.includes(to) || blockersOf(to).length > 0 ? [] : to));
+    const sessions = (some: readonly number[]): Wait['blockers'] =>
+      [...new Set(some)].map((each) => this.#clients.get(each));
+    const session = this.#clients.get(connection);
+    this.#options.onWait?.({ type, statement, session, blockers: sessions(direct), rootBlockers: sessions(roots) });
+  }
+
+  #setTcpOption(connection: number, [option = 0, value = 0]: readonly number[]): void {
     const name = tcpOptionNames[option];
     if (name !== undefined && this.#sockets.has(connection))
       this.#tcpOptions.set(connection, { ...this.tcpOptionsOf(connection), [name]: value });

@@ -2,9 +2,12 @@
 import { redacted } from '../../../kubernetes/api/redaction.ts';
 
 const commentOrString = /--.*|\/\*[^]*?\*\/|"[^"]*"|\b[eE]'((?:[^'\\]|\\[^]|'')*)'|'((?:[^']|'')*)'/g;
-const table = String.raw`(?:ONLY )?([\p{L}_][\p{L}\d_.]*)`;
+const table = String.raw`(?:ONLY )?((?:[\p{L}_]|${redacted})(?:[\p{L}\d_.]|${redacted})*)`;
 const writes = new RegExp(String.raw`(?<!FOR |KEY |DO )\b(INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) ${table}`, 'iu');
 const reads = new RegExp(String.raw`\bFROM ${table}`, 'iu');
+/** Of a longer statement, a line has only the first columns of each result. */
+const wholeLengthMax = 160;
+const lengthMax = 400;
 
 /** Returns a statement on one line, without comments, and with `'…'` in place of each of its strings. */
 export function shapeOf(sql: string): { readonly text: string; readonly strings: readonly string[] } {
@@ -16,6 +19,13 @@ export function shapeOf(sql: string): { readonly text: string; readonly strings:
     return "'…'";
   });
   return { text: text.replace(/[\s\p{Cc}]+/gu, ' ').replace(/^ |[ ;]+$/g, ''), strings };
+}
+
+/** Shortens the statements of an ORM. Their tables, conditions and locking clauses come after the columns. */
+export function abridgedShape(shape: string): string {
+  if (shape.length <= wholeLengthMax) return shape;
+  const text = shape.replace(/\b(SELECT [^,()]{1,80},) [^()]{40,}? (?=FROM )/gi, '$1 … ');
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax / 2)} … ${text.slice(-lengthMax / 2)}`;
 }
 
 /** Returns the command and the table of a shape, such as `COMMIT`, `UPDATE accounts` or `SELECT FROM accounts`. */

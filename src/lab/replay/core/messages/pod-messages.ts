@@ -1,6 +1,7 @@
 /** Describes the traffic of pods, and what happens within them. */
-import type { Traffic } from '../../../../runtime/host/traffic.ts';
+import type { Blockers, Connection, Traffic } from '../../../../runtime/host/traffic.ts';
 import { shortened } from '../../../reports/core/format.ts';
+import { displayNameOf } from '../participants.ts';
 import { type Description, described, mention, withContent } from '../run-message.ts';
 
 /** The type of a loss that needs a file system with weaker guarantees than ext4. */
@@ -34,18 +35,31 @@ const notes: Readonly<Record<string, string>> = {
 };
 
 export function ofTraffic(
-  { type, head, payload }: Traffic,
+  { type, head, payload, blockers }: Traffic,
   ofPayload: (type: string, payload: unknown) => Description,
 ): Description {
   if (type === 'connection') return described(connectionEnds[head] ?? head, [mention('')]);
   const value = payload?.();
   if (type === 'note') {
     const whole = String(value);
-    const line = shortened(whole.replace(/\n +at .*/g, '').replace(/[\p{Cc}\s]+/gu, ' '), lineMax);
+    const text = whole.replace(/\n +at .*/g, '').replace(/[\p{Cc}\s]+/gu, ' ');
+    const line = `${blockers === undefined ? '' : waitText(blockers)}${shortened(text, lineMax)}`;
     return described(notes[head] ?? head, [{ ...mention('', line), whole, ...withContent(whole) }]);
   }
   const [part = mention('')] = ofPayload(head, value).parts;
   if (type === 'response') return described('answer', [{ ...part, text: `${head} ${part.text}`.trimEnd() }]);
   // A path and a query can have the names that a trace is asked about.
   return described(head, [{ ...part, ...withContent(`${head} ${part.content ?? ''}`) }]);
+}
+
+/** Returns a name such as `connection 2 of pod/bank-0`. */
+export function connectionText(connection: Connection | undefined): string {
+  if (connection === undefined) return "a process in the server's pod";
+  return `connection ${connection.number} of ${displayNameOf(connection.client)}`;
+}
+
+function waitText({ direct, roots }: Blockers): string {
+  const clause = (words: string, some: Blockers['direct']): string =>
+    some.length === 0 ? '' : `, ${words} ${some.map(connectionText).join(' and ')}`;
+  return `for a lock${clause('blocked by', direct)}${clause('which waits for', roots)}, in `;
 }
