@@ -2,9 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { parseEnv } from 'node:util';
+import { ignoredByNode } from '../../programs/shell/process.ts';
 
-/** By default, these do not end Node.js. */
-const ignoredSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH']);
 /** Only at the top level, because the packages in a bundle can have guards of their own. */
 const mainGuard =
   /^if ?\(.*(require\.main ?===? ?module|module ?===? ?require\.main|import\.meta\.main|!module\.parent)\b/m;
@@ -25,7 +24,7 @@ export function signalName(signal: string | number = 'SIGTERM'): string | null {
 }
 
 export function isFatal(signal: string, events: NodeJS.EventEmitter): boolean {
-  return signal === 'SIGKILL' || (events.listenerCount(signal) === 0 && !ignoredSignals.has(signal));
+  return signal === 'SIGKILL' || (events.listenerCount(signal) === 0 && !ignoredByNode.test(signal));
 }
 
 /** PID 1 ignores a SIGTERM without a handler, also when it raises the signal itself at the end of its shutdown. */

@@ -20,14 +20,22 @@ export interface ResolvedPath {
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & MountPoint;
 
+/** `moves` needs all that is in a folder, and `walks` only reads that. */
+export type Access = 'reads' | 'walks' | 'writes' | 'moves';
+
+/** Returns the place on the machine for a path that is neither in the root nor in a volume, or null. */
+export type Overlay = (path: ContainerPath, access: Access) => string | null;
+
 const linksMax = 40;
 
 export class ContainerPaths {
   readonly #root: string;
   readonly #mounts: readonly Mount[];
   readonly #onlyWritableFile: string | null;
+  readonly #overlay: Overlay;
 
-  constructor({ root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>) {
+  constructor({ root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>, overlay: Overlay = () => null) {
+    this.#overlay = overlay;
     this.#root = root;
     this.#onlyWritableFile = onlyWritableFile;
     this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));
@@ -37,7 +45,7 @@ export class ContainerPaths {
    * Finds a path relative to `folder`. With `follow`, a symbolic link at the end of the path is followed, too. Throws
    * ELOOP.
    */
-  find(folder: string, path: string, follow = true): ResolvedPath {
+  find(folder: string, path: string, follow = true, access: Access = 'reads'): ResolvedPath {
     const waiting = `${path.startsWith('/') ? '' : folder}/${path}`.split('/').filter(isPart);
     let at = ContainerPath.root;
     let links = 0;
@@ -57,16 +65,18 @@ export class ContainerPaths {
       if (target.startsWith('/')) at = ContainerPath.root;
       waiting.unshift(...target.split('/').filter(isPart));
     }
-    return this.#placeOf(at);
+    return this.#placeOf(at, access);
   }
 
   #linkAt(path: ContainerPath): string | null {
     if (this.#mounts.some(({ containerPath }) => containerPath.equals(path))) return null;
-    const host = machinePathOf(path, this.#root, this.#mounts);
+    const host = this.#overlay(path, 'reads') ?? machinePathOf(path, this.#root, this.#mounts);
     return lstatSync(host, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(host) : null;
   }
 
-  #placeOf(path: ContainerPath): ResolvedPath {
+  #placeOf(path: ContainerPath, access: Access): ResolvedPath {
+    const host = this.#overlay(path, access);
+    if (host !== null) return { host, path, isReadOnly: !this.#isWritable(path.text), isInMemory: false };
     const { isReadOnly = !this.#isWritable(path.text), isInMemory = false } = mountAt(path, this.#mounts) ?? {};
     return { host: machinePathOf(path, this.#root, this.#mounts), path, isReadOnly, isInMemory };
   }

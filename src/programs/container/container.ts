@@ -19,11 +19,11 @@ import { interruptedExitCode } from '../../base/line-discipline.ts';
 import type {
   ContainerStartup,
   FromContainer,
-  SigtermEffect,
   ToContainer,
 } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 import { system } from '../../platform/system/system.ts';
+import { exitCodeAfter, ignoredByNode } from '../shell/process.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
 import { Input, Output } from './container-streams.ts';
@@ -57,14 +57,14 @@ export class Container {
   readonly shellFiles: ShellFiles;
   readonly #port: MessagePort;
   readonly #memory = new Map<number, (buffer: SharedArrayBuffer | null) => void>();
-  readonly #sigterm: SigtermEffect;
+  readonly #isInit: boolean;
   #lastMemory = 0;
   #onSignal: ((signal: 'SIGTERM') => void) | null = null;
   #onResize: ((columns: number, rows: number) => void) | null = null;
 
   constructor(startup: ContainerStartup, env: Readonly<Record<string, string>>, port: MessagePort) {
     this.#port = port;
-    this.#sigterm = startup.node?.sigterm ?? 'delivered';
+    this.#isInit = startup.node?.isInit === true;
     this.args = startup.argv;
     this.env = env;
     this.hostname = startup.hostname;
@@ -82,7 +82,12 @@ export class Container {
     this.stdout = output('stdout');
     // A terminal has a single output stream.
     this.stderr = startup.tty ? this.stdout : output('stderr');
-    this.stdin = new Input(startup.stdin, (isWaiting) => (isWaiting ? port.ref() : port.unref()), startup.tty);
+    const hold = (isWaiting: boolean): void => {
+      if (isWaiting && startup.node?.isChild) this.#tell({ type: 'process', message: { type: 'wantInput' } });
+      if (isWaiting) port.ref();
+      else port.unref();
+    };
+    this.stdin = new Input(startup.stdin, hold, startup.tty);
     port.on('message', (message: ToContainer) => this.#heard(message));
     port.unref();
   }
@@ -161,19 +166,17 @@ export class Container {
     if (!process.emit('SIGINT', 'SIGINT')) this.exit(interruptedExitCode);
   }
 
-  #terminate(): void {
-    if (this.#sigterm === 'ignoredByShell') return;
-    if (this.#sigterm !== 'endsShell' && this.#handleSigterm()) return;
-    if (this.#sigterm === 'needsHandler') return;
+  #signal(signal: string): void {
+    if (this.#handle(signal) || this.#isInit || ignoredByNode.test(signal)) return;
     process.removeAllListeners('exit');
-    this.exit(exitCodeOfTerm);
+    this.exit(exitCodeAfter(signal));
   }
 
   /** Returns false if the program has no handler. One that was written for its own process uses `process.on`. */
-  #handleSigterm(): boolean {
-    if (this.#onSignal === null)
-      return (process as NodeJS.EventEmitter).emit('SIGTERM', 'SIGTERM', constants.signals.SIGTERM);
-    this.#onSignal('SIGTERM');
+  #handle(signal: string): boolean {
+    if (this.#onSignal === null || signal !== 'SIGTERM')
+      return (process as NodeJS.EventEmitter).emit(signal, signal, Reflect.get(constants.signals, signal));
+    this.#onSignal(signal);
     return true;
   }
 
@@ -188,7 +191,7 @@ export class Container {
           process.removeAllListeners('exit');
           return this.exit();
         }
-        return this.#terminate();
+        return this.#signal(message.signal);
       case 'interrupt':
         return this.#interrupt();
       case 'measure':
@@ -220,6 +223,3 @@ function heldBytes(): number {
   const { heapTotal, external } = process.memoryUsage();
   return heapTotal + external;
 }
-
-/** The exit code that shells use for a program that SIGTERM has ended. */
-const exitCodeOfTerm = 143;

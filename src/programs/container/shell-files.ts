@@ -3,26 +3,7 @@
  * calls are synchronous, because the shell has its own thread.
  */
 
-import {
-  chmodSync,
-  closeSync,
-  cpSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readlinkSync,
-  readSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  type Stats,
-  statSync,
-  symlinkSync,
-  utimesSync,
-  writeSync,
-} from 'node:fs';
+import realFiles, { type Stats } from 'node:fs';
 import { nameInContainer } from '../../platform/system/file-names.ts';
 import { permissionsOf } from '../../platform/system/files.ts';
 import {
@@ -33,20 +14,23 @@ import {
   fileErrors,
   type OpenFile,
 } from '../shell/files.ts';
-import type { ContainerPaths, ResolvedPath } from './container-paths.ts';
+import type { Access, ContainerPaths, ResolvedPath } from './container-paths.ts';
 import { mustHaveLinks } from './container-paths.ts';
 
 export class ShellFiles implements Files {
-  readonly #paths: ContainerPaths;
+  readonly #paths: Pick<ContainerPaths, 'find'>;
+  readonly #fs: typeof realFiles;
   readonly folder: string;
 
-  constructor(paths: ContainerPaths, folder: string) {
+  /** In simulation, `fs` is that of a simulated process. */
+  constructor(paths: Pick<ContainerPaths, 'find'>, folder: string, fs = realFiles) {
+    this.#fs = fs;
     this.#paths = paths;
     this.folder = folder;
   }
 
   at(folder: string): ShellFiles {
-    return new ShellFiles(this.#paths, this.absolute(folder));
+    return new ShellFiles(this.#paths, this.absolute(folder), this.#fs);
   }
 
   absolute(path: string): string {
@@ -55,42 +39,42 @@ export class ShellFiles implements Files {
 
   open(path: string, flags: 'r' | 'w' | 'a'): OpenFile {
     const file = reported(path, () =>
-      openSync(flags === 'r' ? this.#resolved(path).host : this.#writable(path), flags),
+      this.#fs.openSync(flags === 'r' ? this.#resolved(path).host : this.#writable(path), flags),
     );
     return {
       read: (bytesMax) => {
         const bytes = new Uint8Array(bytesMax);
-        const count = reported(path, () => readSync(file, bytes));
+        const count = reported(path, () => this.#fs.readSync(file, bytes));
         return count === 0 ? null : bytes.subarray(0, count);
       },
       write: (bytes) => {
-        for (let at = 0; at < bytes.length; ) at += reported(path, () => writeSync(file, bytes, at));
+        for (let at = 0; at < bytes.length; ) at += reported(path, () => this.#fs.writeSync(file, bytes, at));
       },
-      close: () => closeSync(file),
+      close: () => this.#fs.closeSync(file),
     };
   }
 
   names(path: string): readonly string[] {
-    return reported(path, () => readdirSync(this.#resolved(path).host)).map(nameInContainer);
+    return reported(path, () => this.#fs.readdirSync(this.#resolved(path).host)).map(nameInContainer);
   }
 
   stat(path: string): FileStats {
-    return statsOf(reported(path, () => statSync(this.#resolved(path).host)));
+    return statsOf(reported(path, () => this.#fs.statSync(this.#resolved(path).host)));
   }
 
   lstat(path: string): FileStats {
-    return statsOf(reported(path, () => lstatSync(this.#resolved(path, false).host)));
+    return statsOf(reported(path, () => this.#fs.lstatSync(this.#resolved(path, false).host)));
   }
 
   mkdir(path: string, { recursive }: { readonly recursive: boolean }): void {
     // An existing folder is not created again, because its parent may be read-only.
-    const isThere = recursive && statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
-    if (!isThere) reported(path, () => mkdirSync(this.#writable(path), { recursive }));
+    const isThere = recursive && this.#fs.statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
+    if (!isThere) reported(path, () => this.#fs.mkdirSync(this.#writable(path), { recursive }));
   }
 
   remove(path: string, { recursive, force }: { readonly recursive: boolean; readonly force: boolean }): void {
     try {
-      reported(path, () => rmSync(this.#writable(path, false), { recursive, force }));
+      reported(path, () => this.#fs.rmSync(this.#writable(path, false), { recursive, force }));
     } catch (error) {
       // For a path below a file, the error code depends on the version of Node.js. `rm -f` treats it as missing.
       if (!force || !(error instanceof FileError) || error.code !== 'ENOTDIR') throw error;
@@ -98,56 +82,56 @@ export class ShellFiles implements Files {
   }
 
   removeFolder(path: string): void {
-    reported(path, () => rmdirSync(this.#writable(path, false)));
+    reported(path, () => this.#fs.rmdirSync(this.#writable(path, false)));
   }
 
   rename(from: string, to: string): void {
-    const source = this.#writable(from, false);
+    const source = this.#writable(from, false, 'moves');
     const target = this.#writable(to, false);
     reported(from, () => {
       try {
-        renameSync(source, target);
+        this.#fs.renameSync(source, target);
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
-        cpSync(source, target, { recursive: true });
-        rmSync(source, { recursive: true });
+        this.#fs.cpSync(source, target, { recursive: true });
+        this.#fs.rmSync(source, { recursive: true });
       }
     });
   }
 
   copy(from: string, to: string): void {
-    const source = this.#resolved(from).host;
-    const target = this.#writable(to);
-    reported(from, () => cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
+    const source = this.#resolved(from, true, 'walks').host;
+    const target = this.#writable(to, true, 'moves');
+    reported(from, () => this.#fs.cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
   }
 
   symlink(target: string, path: string): void {
     reported(path, mustHaveLinks);
-    reported(path, () => symlinkSync(target, this.#writable(path, false)));
+    reported(path, () => this.#fs.symlinkSync(target, this.#writable(path, false)));
   }
 
   readlink(path: string): string {
-    return reported(path, () => readlinkSync(this.#resolved(path, false).host));
+    return reported(path, () => this.#fs.readlinkSync(this.#resolved(path, false).host));
   }
 
   chmod(path: string, mode: number): void {
-    reported(path, () => chmodSync(this.#writable(path), mode));
+    reported(path, () => this.#fs.chmodSync(this.#writable(path), mode));
   }
 
   touch(path: string, modifiedAtMs = Date.now()): void {
     const host = this.#writable(path);
     reported(path, () => {
-      if (!existsSync(host)) closeSync(openSync(host, 'a'));
-      utimesSync(host, Date.now() / 1_000, modifiedAtMs / 1_000);
+      if (!this.#fs.existsSync(host)) this.#fs.closeSync(this.#fs.openSync(host, 'a'));
+      this.#fs.utimesSync(host, Date.now() / 1_000, modifiedAtMs / 1_000);
     });
   }
 
-  #resolved(path: string, follow = true): ResolvedPath {
-    return reported(path, () => this.#paths.find(this.folder, path, follow));
+  #resolved(path: string, follow = true, access: Access = 'reads'): ResolvedPath {
+    return reported(path, () => this.#paths.find(this.folder, path, follow, access));
   }
 
-  #writable(path: string, follow = true): string {
-    const resolved = this.#resolved(path, follow);
+  #writable(path: string, follow = true, access: Access = 'writes'): string {
+    const resolved = this.#resolved(path, follow, access);
     if (resolved.isReadOnly) throw new FileError(path, 'EROFS');
     return resolved.host;
   }

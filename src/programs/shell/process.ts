@@ -9,6 +9,7 @@ export const signalNames: readonly string[] =
   'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
     ' ',
   );
+export const ignoredByNode = /^SIG(?:CHLD|CONT|URG|WINCH|PIPE|USR1)$/;
 const harmless = /^SIG(?:CHLD|CONT|URG|WINCH)$/;
 
 /** Returns a name such as SIGTERM for `TERM`, `sigterm` or `15`, or null. */

@@ -12,6 +12,7 @@ import { system } from '../../platform/system/system.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
 import { ContainerFaults } from '../container/container-faults.ts';
 import { builtIns } from './built-ins.ts';
+import { projectShell } from './project-shell.ts';
 import { missingTool, runTool } from './run-tool.ts';
 
 /** The niceness of containers. They then get about a third of the processor time of a busy master. */
@@ -44,12 +45,13 @@ function yieldToMasters(): void {
 }
 
 async function start(
-  { start: how, node }: ContainerStartup,
+  startup: ContainerStartup,
   container: Container,
   port: MessagePort,
   faults: ContainerFaults,
   load: ImportProgram,
 ): Promise<void> {
+  const { start: how, node } = startup;
   try {
     container.started(how.type === 'tool' ? missingTool(container) : null);
     faults.blockWhilePaused();
@@ -58,7 +60,7 @@ async function start(
         ? await mainOf(how.url, must(node, 'a module has options'), load)
         : how.type === 'tool'
           ? runTool
-          : builtIns[how.name];
+          : how.type === 'shell' ? projectShell(startup, how, port) : builtIns[how.name];
     setImmediate(() => port.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);

@@ -20,6 +20,7 @@ export async function drive(
   machine: ShellMachine,
   task: Task<number>,
   hold: (isWaiting: boolean) => void,
+  pause: () => Promise<unknown> = turn,
 ): Promise<number> {
   const { tasks, bell } = machine;
   const job = tasks.start(task);
@@ -31,7 +32,7 @@ export async function drive(
   for (;;) {
     const goesOn = tasks.run(performance.now(), stepsPerTurn);
     if (job.isOver) return exitCodeOf(job);
-    if (goesOn) await turn();
+    if (goesOn) await pause();
     else {
       // Input and signals do not keep the thread alive, so this call does.
       hold(true);
@@ -81,7 +82,7 @@ export class ShellMachine implements Machine, ToolHost {
     return tool === undefined ? undefined : (call) => asTask(this, call, tool);
   }
 
-  unsupported(): void {}
+  unsupported(_problem: string): void {}
 
   onTerminate(handler: (() => void) | null): void {
     this.#trap = handler;

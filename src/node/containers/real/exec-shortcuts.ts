@@ -1,34 +1,34 @@
-/** Finds the commands of probes and hooks that succeed without a program. */
+/** The probes and hooks of a container that is declared as not simulated. They succeed without a program. */
+import { parseLines } from '../../../programs/shell/parser.ts';
+import { shellArguments } from '../../../programs/shell/sh.ts';
+import { ShellSyntaxError, type Word } from '../../../programs/shell/syntax.ts';
 import { baseName } from '../../images/launch.ts';
-import { simpleCommandOf } from '../../images/simple-command.ts';
 import type { ProgramContainer } from './program-container.ts';
 
 const unitsMs: Readonly<Record<string, number>> = { '': 1_000, s: 1_000, m: 60_000 };
 
-/**
- * Returns the time after which a command succeeds, or null if it must run. The usual `preStop` hook only sleeps, and a
- * simulation could not run it otherwise. A command that is declared as not simulated still sleeps.
- */
-export function successAfterMs({ type, config }: ProgramContainer, command: readonly string[]): number | null {
-  const isSkipped = config.notSimulated !== undefined;
-  if (!isSkipped && type !== 'worker') return null;
-  const sleepsMs = commandsIn(command, config.env).map(sleepMsOf);
-  if (!isSkipped && sleepsMs.includes(null)) return null;
-  return sleepsMs.reduce<number>((sum, each) => sum + (each ?? 0), 0);
+/** Returns the time after which a command succeeds, or null if it must run. A `preStop` hook still sleeps. */
+export function successAfterMs({ config }: ProgramContainer, command: readonly string[]): number | null {
+  if (config.notSimulated === undefined) return null;
+  return commandsIn(command, config.env).reduce((sum, each) => sum + (sleepMsOf(each) ?? 0), 0);
 }
 
-/** Returns the commands that a shell would run one after another, or else the command itself. */
-function commandsIn(
-  command: readonly string[],
-  env: ProgramContainer['config']['env'],
-): readonly (readonly string[])[] {
-  const [program = '', option = '', script = ''] = command;
-  if (!/^(?:ba|a|da)?sh$/.test(baseName(program)) || !/^-[eux]*c$/.test(option)) return [command];
-  const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]));
-  const lines = script.split(/&&|[;\n]/).filter((line) => line.trim() !== '');
-  return lines
-    .map((line) => simpleCommandOf(line, variables))
-    .map((read) => (read.type === 'command' ? read.argv : []));
+/** Returns the simple commands at the top level of a script, or else the command itself. */
+function commandsIn(command: readonly string[], env: ProgramContainer['config']['env']): readonly (readonly string[])[] {
+  const [program = '', ...args] = command;
+  const { script, isFile } = shellArguments(program, args);
+  if (!/^(?:ba|a|da)?sh$/.test(baseName(program)) || script === null || isFile) return [command];
+  const valueOf = (name: string): string => env.findLast((each) => each.name === name)?.value ?? '';
+  const textOf = (word: Word): string =>
+    word.map((part) => (part.type === 'text' ? part.text : part.type === 'variable' ? valueOf(part.name) || textOf(part.word) : '')).join('');
+  try {
+    return (parseLines(script, true) ?? [])
+      .flatMap(({ pipelines }) => pipelines.flatMap(({ pipeline }) => pipeline.commands))
+      .map((each) => (each.type === 'simple' ? each.words.map(textOf).filter((word) => word !== 'exec') : []));
+  } catch (error) {
+    if (error instanceof ShellSyntaxError) return [];
+    throw error;
+  }
 }
 
 function sleepMsOf([program = '', ...args]: readonly string[]): number | null {

@@ -11,7 +11,7 @@ export function machineVariables(): MachineVariables {
 }
 
 export function environmentOf(
-  { env, hostname }: ProgramSpec,
+  { env, hostname }: Pick<ProgramSpec, 'env' | 'hostname'>,
   path: string,
   home: string,
   ofImage: ProgramSpec['env'] = [],

@@ -9,6 +9,7 @@ import {
   type ContainerStartup,
   type Dial,
   type FromContainer,
+  type ProcessMessage,
   runStates,
   type ToContainer,
 } from '../../../kubernetes/ports/container-thread.ts';
@@ -36,7 +37,14 @@ export interface WorkerProgramOptions {
   /** Null for built-in programs, which start none. */
   readonly children: WorkerChildren | null;
   readonly podUid: string;
-  readonly listener: ProgramListener;
+  /** What the program gets in place of SIGTERM. */
+  readonly stopSignal: string;
+  readonly listener: ThreadListener;
+}
+
+export interface ThreadListener extends ProgramListener {
+  /** Only for a shell and its children. */
+  onProcess?(message: ProcessMessage): void;
 }
 
 const bytesPerMb = 1024 * 1024;
@@ -107,7 +115,7 @@ export class WorkerProgram implements ForegroundProgram {
     this.#lastInput += 1;
     this.#inputs.set(this.#lastInput, taken);
     // The thread would get the whole buffer of a view, with messages for other pods.
-    this.#tell({ type: 'input', id: this.#lastInput, bytes: ownBytes(bytes), isEnd });
+    this.tell({ type: 'input', id: this.#lastInput, bytes: ownBytes(bytes), isEnd });
   }
 
   taken(bytes: number): void {
@@ -115,13 +123,17 @@ export class WorkerProgram implements ForegroundProgram {
     Atomics.notify(this.#outputBytes, 0);
   }
 
+  signal(signal: 'SIGTERM' | 'SIGKILL'): void {
+    this.send(signal === 'SIGTERM' ? this.#options.stopSignal : signal);
+  }
+
   /**
    * A killed thread ends by itself if it can. In the middle of some functions of Node.js, such as those that start to
    * compress, `terminate` would abort the process.
    */
-  signal(signal: 'SIGTERM' | 'SIGKILL'): void {
-    this.#tell({ type: 'signal', signal });
-    if (signal === 'SIGTERM' || this.#isKilled) return;
+  send(signal: string): void {
+    this.tell({ type: 'signal', signal });
+    if (signal !== 'SIGKILL' || this.#isKilled) return;
     this.#isKilled = true;
     this.#setRunState(runStates.killed);
     // A thread that waits in `execSync` cannot end before its child.
@@ -131,7 +143,7 @@ export class WorkerProgram implements ForegroundProgram {
   }
 
   interrupt(): void {
-    this.#tell({ type: 'interrupt' });
+    this.tell({ type: 'interrupt' });
   }
 
   endOfFile(): void {
@@ -139,11 +151,11 @@ export class WorkerProgram implements ForegroundProgram {
   }
 
   resize(columns: number, rows: number): void {
-    this.#tell({ type: 'resize', columns, rows });
+    this.tell({ type: 'resize', columns, rows });
   }
 
   setRoutes(changes: RouteChanges): void {
-    this.#tell({ type: 'routes', changes });
+    this.tell({ type: 'routes', changes });
   }
 
   async setFaults(faults: PodFaults, isPaused: boolean): Promise<string | null> {
@@ -154,7 +166,7 @@ export class WorkerProgram implements ForegroundProgram {
       if (isPaused) this.#blocking.push(resolve);
     });
     if (isPaused) this.#setRunState(runStates.paused);
-    this.#tell({ type: 'faults', faults });
+    this.tell({ type: 'faults', faults });
     if (!isPaused) this.#setRunState(runStates.running);
     this.#options.children?.setPaused(isPaused);
     // A thread that is still starting has run nothing of its program, and looks at the cell first.
@@ -178,7 +190,7 @@ export class WorkerProgram implements ForegroundProgram {
     const { connections, routes, startup } = this.#options;
     const routed = dial.isApi ? dial : { ...dial, peer: routes.withTunnel(dial.peer) };
     const reply = (address: SocketAddress | null): void =>
-      this.#tell({ type: 'endpoints', id, endpoints: address === null ? [] : [address] });
+      this.tell({ type: 'endpoints', id, endpoints: address === null ? [] : [address] });
     this.#dials.set(
       id,
       connections.open(startup.location, routed, reply, () => this.#dials.delete(id)),
@@ -193,7 +205,7 @@ export class WorkerProgram implements ForegroundProgram {
   async usage(): Promise<ProgramUsage | null> {
     if (!this.#hasStarted) return null;
     const reported = new Promise<void>((resolve) => this.#measuring.push(resolve));
-    this.#tell({ type: 'measure' });
+    this.tell({ type: 'measure' });
     await Promise.race([reported, delay(measureWaitMs, undefined, { ref: false })]);
     return { cpuNanoseconds: this.#cpuNanoseconds(), memoryBytes: this.#memoryBytes };
   }
@@ -206,7 +218,7 @@ export class WorkerProgram implements ForegroundProgram {
     return onProcessor ?? Math.round(this.#worker.performance.eventLoopUtilization().active * nanosecondsPerMs);
   }
 
-  #tell(message: ToContainer): void {
+  tell(message: ToContainer): void {
     this.#worker.postMessage(message);
   }
 
@@ -242,17 +254,19 @@ export class WorkerProgram implements ForegroundProgram {
         return this.#gather(message.stream, message.bytes);
       case 'threw':
         return this.#options.listener.threw?.(message.error);
+      case 'process':
+        return this.#options.listener.onProcess?.(message.message);
       case 'inputTaken':
         this.#inputs.get(message.id)?.(true);
         this.#inputs.delete(message.id);
         return undefined;
       case 'wantMemory': {
         const buffer = this.#options.memory.get(this.#options.podUid, message.key, message.bytes);
-        return this.#tell({ type: 'memory', id: message.id, buffer });
+        return this.tell({ type: 'memory', id: message.id, buffer });
       }
       case 'wantEndpoints': {
         const endpoints = this.#options.routes.endpoints(message.route, this.#options.startup.address);
-        return this.#tell({ type: 'endpoints', id: message.id, endpoints });
+        return this.tell({ type: 'endpoints', id: message.id, endpoints });
       }
       case 'dial':
         return this.#dial(message.id, message.dial);

@@ -18,14 +18,29 @@ import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
 import { WorkerChildren } from './worker-children.ts';
-import { WorkerProgram } from './worker-program.ts';
-import { inProject, inPulledImage, type WorkerStart } from './worker-start.ts';
+import { warnOfDockerfile } from './container-check.ts';
+import type { OpenProject } from './dockerfile-project.ts';
+import { openProject } from './image-project.ts';
+import { type StartThread, WorkerProcesses } from './worker-processes.ts';
+import { type ThreadListener, WorkerProgram } from './worker-program.ts';
+import { inProject, inPulledImage, moduleInProject, type WorkerStart } from './worker-start.ts';
+
+/** What the threads of one program have in common. */
+interface ThreadPlace {
+  readonly spec: ProgramSpec;
+  readonly config: ImageConfig | null;
+  readonly workingDirectory: string;
+  /** Differs between the threads of a container. */
+  readonly id: string;
+}
 
 export class WorkerRuntime implements ProgramRuntime {
   readonly #node: NodeParts;
   readonly #images: ImageStore;
   /** The images of containers, if they were pulled. */
   readonly #imageOf = new Map<string, StoredImage>();
+  /** The projects of containers whose image is mapped to a folder, for their execs. */
+  readonly #projectOf = new Map<string, OpenProject>();
   /** The uids of the pods that have their own network, by address. */
   readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
@@ -81,28 +96,48 @@ export class WorkerRuntime implements ProgramRuntime {
 
   removeFolder(container: string): Promise<void> {
     this.#imageOf.delete(container);
+    this.#projectOf.delete(container);
     return this.#node.folders.removeRoot(container);
   }
 
   start(program: number, spec: ProgramSpec, listener: ProgramListener): RunningProgram {
-    const { container, podUid, hostname, address, stdin, tty, user } = spec;
-    const { folders, routes, connections, boundAddress, name } = this.#node;
-    const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
+    const { container, podUid, address, tty } = spec;
+    const { folders, boundAddress } = this.#node;
     const image = this.#imageOf.get(container);
     const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
     const workingDirectory = asked === '' ? '/' : asked;
-    const root = folders.root(container);
-    const isExec = spec.image === null;
     const config = image?.config ?? this.#nodeImageOf(spec);
-    const { start, argv, startError, env, node } = this.#programOf(spec, config, workingDirectory);
-    if (!isExec && image === undefined) {
+    const first = this.#programOf(spec, config, workingDirectory);
+    const { start, argv, startError } = first;
+    if (spec.image !== null && image === undefined) {
       // Tools in the same container find the command line of the program in this file.
-      const line = start.type === 'tool' ? argv : [start.type === 'builtIn' ? start.name : 'node', ...argv];
-      layOutFiles(root, { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
+      const line = start.type === 'builtIn' ? [start.name, ...argv] : start.type === 'module' ? ['node', ...argv] : argv;
+      layOutFiles(folders.root(container), { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
     }
     if (address !== null) this.#podAt.set(boundAddress(address), podUid);
-    const mark = { name: markVariable, value: `${folders.base()}/${container}/${program}/` };
-    const options = {
+    const startThread: StartThread = (own, child) => {
+      const place = { spec, config, workingDirectory, id: `${program}/` };
+      if (child?.program.type !== 'module' || start.type !== 'shell') return this.#startThread(place, first, own);
+      const started = moduleInProject(start.project, child.program, child, folders.mounts(container), true);
+      return this.#startThread({ ...place, spec: { ...spec, stdin: true }, id: `${program}/${child.pid}/` }, started, own);
+    };
+    const told = startError === '' ? listener : { ...listener, startFailed: () => listener.startFailed(startError) };
+    return startWithTerminal(tty, told, (own) =>
+      start.type === 'shell' ? new WorkerProcesses(startThread, own) : startThread(own, null),
+    );
+  }
+
+  #startThread(
+    { spec, config, workingDirectory, id }: ThreadPlace,
+    { start, argv, env, node, stopSignal = 'SIGTERM' }: WorkerStart,
+    listener: ThreadListener,
+  ): WorkerProgram {
+    const { container, podUid, hostname, address, stdin, tty, user } = spec;
+    const { folders, routes, connections, boundAddress, name } = this.#node;
+    const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
+    const root = folders.root(container);
+    const mark = { name: markVariable, value: `${folders.base()}/${container}/${id}` };
+    return new WorkerProgram({
       startup: {
         container,
         root,
@@ -133,9 +168,9 @@ export class WorkerRuntime implements ProgramRuntime {
       connections,
       children: start.type === 'module' ? new WorkerChildren(mark, this.#node.guard()) : null,
       podUid,
-    };
-    const told = startError === '' ? listener : { ...listener, startFailed: () => listener.startFailed(startError) };
-    return startWithTerminal(tty, told, (own) => new WorkerProgram({ ...options, listener: own }));
+      stopSignal,
+      listener,
+    });
   }
 
   read(container: string, path: string, bytesMax: number): string {
@@ -179,10 +214,15 @@ export class WorkerRuntime implements ProgramRuntime {
       const asked = { isExec: spec.image === null, command, args, workingDirectory, path: env['PATH'] ?? '', mounts };
       return inPulledImage(startOfImage(root, config, asked), env, { root, mounts, workingDirectory });
     }
+    const running = spec.image === null ? this.#projectOf.get(container) : undefined;
+    if (running !== undefined) return inProject(running, spec, mounts, 'gentle');
     const start = this.#startOf(spec, root);
+    if (start.type !== 'module') return { start, argv: [...command, ...args], startError: '', env };
+    const opened = openProject(start.url, spec, mounts.map(({ containerPath }) => containerPath.text));
+    if (opened.config !== null) this.#projectOf.set(container, opened);
+    warnOfDockerfile(opened, spec);
     const { hasContainerSignals = false } = this.#node.settings;
-    if (start.type === 'module') return inProject(start.url, spec, mounts, hasContainerSignals);
-    return { start, argv: [...command, ...args], startError: '', env };
+    return inProject(opened, spec, mounts, !hasContainerSignals ? 'gentle' : spec.sharesProcesses ? 'shared' : 'init');
   }
 
   /** Returns what a worker starts: the program of the image, or a built-in tool that the command names. */

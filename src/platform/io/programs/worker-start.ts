@@ -1,18 +1,22 @@
 /** Turns the command of a container into what its thread needs to start a module as Node.js does. */
 import { existsSync } from 'node:fs';
-import { posix, resolve } from 'node:path';
+import { posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { NodeStartup } from '../../../kubernetes/ports/container-thread.ts';
+import type { ChildRequest, ContainerProject, ModuleProgram, NodeStartup, ShellStartup } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { NodeOptions, Variables } from '../../../node/images/node-options.ts';
-import { isWithin, withoutAlias } from '../../nodejs/project-paths.ts';
-import { ContainerPath, type MountPoint, machinePathOf } from '../../system/container-path.ts';
+import { withoutAlias } from '../../nodejs/project-paths.ts';
+import { ContainerPath, type MountPoint, machinePathOf, withPathAsText } from '../../system/container-path.ts';
 import type { ImageStart } from './image-launch.ts';
-import { checkedOptions, placeProject, readIfFile, startOfProject } from './image-project.ts';
+import type { OpenProject } from './dockerfile-project.ts';
+import { checkedLaunch, checkedOptions, planContainer, startOfModule } from './image-project.ts';
+import { machinePathsOf, readIfFile } from './project-view.ts';
 
 export interface WorkerStart extends ImageStart {
   readonly env: Variables;
   readonly node?: NodeStartup;
+  /** Default: SIGTERM. */
+  readonly stopSignal?: string;
 }
 
 interface Root {
@@ -23,28 +27,37 @@ interface Root {
 
 /** Throws an error with a message for users. */
 export function inProject(
-  mapped: string,
+  opened: OpenProject,
   spec: ProgramSpec,
   mounts: readonly MountPoint[],
-  hasContainerSignals: boolean,
+  signals: ShellStartup['signals'],
 ): WorkerStart {
-  const paths = mounts.map(({ containerPath }) => containerPath.text);
-  const project = placeProject(mapped, spec, paths);
-  const volumes = mounts
-    .map(({ containerPath, source }) => ({ at: withoutAlias(resolve(containerPath.text), project), source }))
-    .toSorted((left, right) => right.at.length - left.at.length);
-  const onMachine = (path: string): string => {
-    const isOfProject = (at: string): boolean => isWithin(path, project.folder) && isWithin(project.folder, at);
-    const volume = volumes.find(({ at }) => isWithin(path, at) && !(isOfProject(at) && existsSync(path)));
-    return volume === undefined ? path : volume.source + path.slice(volume.at.length);
-  };
-  const started = startOfProject(mapped, project, spec, (path) => readIfFile(onMachine(path)));
-  const { isMapped, execArgv, args } = started;
-  const url = isMapped ? mapped : pathToFileURL(onMachine(fileURLToPath(started.url))).href;
-  const preloadFolder = withoutAlias(project.workingDirectory, project);
-  const sigterm = hasContainerSignals ? started.sigterm : 'delivered';
-  const own = withOptions(started, { sigterm, execArgv, preloadFolder, callsMain: isMapped, project });
-  return { start: { type: 'module', url }, argv: args, startError: '', ...own };
+  const { project } = opened;
+  const onMachine = machinePathsOf(project.place, mounts.map(withPathAsText));
+  const plan = planContainer(opened, spec, (path) => readIfFile(onMachine(path)));
+  const launch = checkedLaunch(plan);
+  const { env, stopSignal } = plan;
+  if (launch.type === 'command')
+    return { start: { type: 'shell', project, env, stopSignal, signals }, argv: launch.argv, startError: '', env: {}, stopSignal };
+  const own = { args: launch.args, env, workingDirectory: project.place.workingDirectory, isInit: signals === 'init' };
+  return { stopSignal, ...moduleInProject(project, launch, own, mounts, false) };
+}
+
+/** Throws an error with a message for users. */
+export function moduleInProject(
+  project: ContainerProject,
+  program: ModuleProgram,
+  request: Pick<ChildRequest, 'args' | 'env' | 'workingDirectory' | 'isInit'>,
+  mounts: readonly MountPoint[],
+  isChild: boolean,
+): WorkerStart {
+  const onMachine = machinePathsOf(project.place, mounts.map(withPathAsText));
+  const started = startOfModule(project, program, request, (path) => readIfFile(onMachine(path)));
+  const { isMapped, execArgv, args, place } = started;
+  const url = isMapped ? started.url : pathToFileURL(onMachine(fileURLToPath(started.url))).href;
+  const preloadFolder = withoutAlias(place.workingDirectory, place);
+  const own = { isInit: request.isInit, isChild, execArgv, preloadFolder, callsMain: isMapped, project: place };
+  return { start: { type: 'module', url }, argv: args, startError: '', ...withOptions(started, own) };
 }
 
 /** Throws an error with a message for users. */

@@ -12,7 +12,7 @@ type Tell = (message: FromContainer) => void;
 /** The caller must then call `publishPatches`. */
 export function becomeProcess({ mark, node }: ContainerStartup, port: MessagePort): void {
   const tell: Tell = (message) => port.postMessage(message);
-  keepOwnSignals(node?.sigterm === 'needsHandler');
+  keepOwnSignals(node?.isInit === true);
   reportChildren(mark, tell);
   process.on('worker', (worker) => {
     tell({ type: 'thread', isRunning: true });

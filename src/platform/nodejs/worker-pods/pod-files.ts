@@ -12,7 +12,7 @@ import { globFunctions } from '../glob.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
-import type { Access } from './project-layer.ts';
+import type { Access } from '../../../programs/container/container-paths.ts';
 
 type Call = (...args: unknown[]) => unknown;
 

@@ -5,7 +5,8 @@ import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { foldersAround, formerPathOf, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
-import { type Access, ProjectLayer } from './project-layer.ts';
+import type { Access } from '../../../programs/container/container-paths.ts';
+import { ProjectLayer } from './project-layer.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
 

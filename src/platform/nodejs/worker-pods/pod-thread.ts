@@ -1,5 +1,6 @@
 /** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
 import os from 'node:os';
+import { Readable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { MessagePort } from 'node:worker_threads';
@@ -8,7 +9,7 @@ import type { Container } from '../../../programs/container/container.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
 import { PortTable } from '../../system/port-table.ts';
-import { publishPatches, replace } from '../patch.ts';
+import { publishPatches, redefine, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
 import { keepOwnTimeZone } from '../time-zone.ts';
 import { enforceKeepAlive } from './keep-alive.ts';
@@ -37,6 +38,7 @@ export function becomePod(
   leadToServices(new ServiceRoutes(startup, port), faults);
   resolveAsPod(startup, faults);
   if (startup.start.type === 'module') showPod(startup, startup.start.url, port);
+  if (startup.node?.isChild) passInput(container);
   replace(globalThis as { container?: Container }, 'container', container);
 }
 
@@ -76,4 +78,10 @@ function captureOutput({ stdout, stderr }: Container): void {
       return true;
     }) as typeof stream.write);
   }
+}
+
+/** The input of a child can be a pipe of its shell. */
+function passInput({ stdin }: Container): void {
+  const value = Object.assign(Readable.from(stdin, { objectMode: false }), { fd: 0 });
+  redefine(process, 'stdin', { value });
 }

@@ -4,9 +4,7 @@
  */
 import fs from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
-
-/** `moves` needs all that is in a folder, and `walks` only reads that. */
-export type Access = 'reads' | 'walks' | 'writes' | 'moves';
+import type { Access } from '../../../programs/container/container-paths.ts';
 
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';

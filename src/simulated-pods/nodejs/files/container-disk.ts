@@ -1,7 +1,7 @@
 /** The files of a simulated process, as its module loader needs them. */
 import { join } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
-import { moduleAt } from '../../../platform/io/programs/image-project.ts';
+import { moduleAt } from '../../../platform/io/programs/project-view.ts';
 import type { ContainerDisk } from '../../../platform/io/user-modules/container/container-sources.ts';
 import { isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import type { ContainerFiles } from './container-files.ts';
