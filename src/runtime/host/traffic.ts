@@ -33,6 +33,8 @@ export interface Traffic {
   readonly connection?: Connection | undefined;
   /** For a note about a wait for a lock. */
   readonly blockers?: Blockers;
+  /** For the start of a container that runs a database, and no code of the user. */
+  readonly isServer?: boolean;
   /** Without secrets. It is computed on demand, because most runs have no trace. */
   readonly payload?: () => unknown;
   /** True if a partition keeps it back. */

@@ -273,7 +273,7 @@ export class NodePrograms {
     });
     this.#running.set(program, { process: started, spec });
     this.applyPauses();
-    note('start', `on ${this.#node.name}`);
+    note('start', `on ${this.#node.name}`, { isServer: launch.ownProgram !== undefined });
     this.#emit({ type: 'started', program });
   }
 

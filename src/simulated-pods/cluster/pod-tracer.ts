@@ -21,7 +21,7 @@ import { withoutPasswords } from '../servers/postgres/sql-text.ts';
 export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 /** The connection on whose behalf a server does something, and those that it waits for. */
-export type NoteContext = Pick<Traffic, 'connection' | 'blockers'>;
+export type NoteContext = Pick<Traffic, 'connection' | 'blockers' | 'isServer'>;
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
 const untraced: ProtocolReader = { read: () => [] };

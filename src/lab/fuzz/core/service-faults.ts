@@ -72,6 +72,10 @@ const outlastChance = 0.4;
 /** The default profile evicts the pods of a node that is silent for longer. */
 const unevictedMs = 5_000;
 const outagesOfKindMax = 8;
+/** A watcher is cut off for at least this long, so that the store can elect a leader and accept further writes. */
+const unwatchedMs = 2_000;
+/** The suffixes of a ReplicaSet and of its pods have no vowels. */
+const podOfDeployment = /^pod\/(\S+)-[^\Waeiou]{6,10}-[^\Waeiou]{5}(?= |$)/;
 /** The time in which a killed container starts again, and sends its first request. */
 const startMs = 1_500;
 
@@ -98,6 +102,7 @@ export function drawIncidents(sources: IncidentSources, number: number): readonl
 /**
  * Returns the outage with this number, or no step once each pod has had each. An outage of a pod outlasts all timeouts
  * of the program. First the pod is silent, then the others also start again without it, and then it refuses them.
+ * Before that, each watcher misses events that are compacted meanwhile.
  */
 export function drawOutage(
   { services, length, timeouts, random }: IncidentSources,
@@ -114,7 +119,21 @@ export function drawOutage(
   const refusing = (pod: string): readonly FaultStep[] => timed([{ kill: pod }], atMs, forMs);
   const outages = pods.length > 1 ? [silent, missedAtStart, refusing] : [silent, refusing];
   const hit = pods.slice(0, outagesOfKindMax);
-  return outages.flatMap((outage) => hit.map((pod) => () => outage(pod)))[number]?.() ?? [];
+  const watchers = services.pods.filter(({ watches }) => watches !== undefined).slice(0, outagesOfKindMax);
+  const all = [
+    ...watchers.map((pod) => () => missedEvents(pod, atMs, Math.max(unwatchedMs, length.usualMs / 2))),
+    ...outages.flatMap((outage) => hit.map((pod) => () => outage(pod))),
+  ];
+  return all[number]?.() ?? [];
+}
+
+/** The restart of its servers ends the watch, which would otherwise deliver its events when the link is back. */
+function missedEvents({ name, watches }: ServicePod, atMs: number, forMs: number): readonly FaultStep[] {
+  return [
+    ...timed([{ isolate: name }], atMs, Math.round(forMs)),
+    ...timed([{ kill: `every master/${watches}` }], atMs + 100, 20),
+    { at: `${(atMs + forMs - 200).toFixed(1)}ms`, compact: 'history' },
+  ];
 }
 
 /** Returns one more incident for a run. Half of them are kills, because a start runs code that little else reaches. */
@@ -182,14 +201,26 @@ export function maintenanceOf({ nodes, excluded = [], zeroDowntime }: Setup): re
 }
 
 /**
- * Returns one rollout or drain, alone, because any other fault would explain a failed request. It names no pod, so the
- * plan still applies after a change of the manifest.
+ * Returns one rollout or drain, alone, because any other fault would explain a failed request. It leaves the `spared`
+ * pods where they are, and returns no step if it cannot.
  */
-export function drawMaintenance(fault: FaultName, { pods }: Services, runMs: number, random: Random): FaultStep {
-  const { name, node } = random.pick(pods);
+export function drawMaintenance(
+  fault: FaultName,
+  pods: readonly ServicePod[],
+  spared: readonly ServicePod[],
+  runMs: number,
+  random: Random,
+): readonly FaultStep[] {
+  const free = pods.filter(
+    (pod) => !spared.some((other) => (fault === 'drain' ? other.node === pod.node : other === pod)),
+  );
+  if (free.length === 0) return [];
+  const { name, node } = random.pick(free);
   const at = `${(runMs * (0.05 + 0.25 * random.fraction())).toFixed(1)}ms`;
-  if (fault === 'drain') return { at, drain: node, for: `${Math.round(runMs * 0.6)}ms` };
-  return { at, rollout: name.replace(/^\S+/, random.pick(['random pod', 'every pod'])) };
+  if (fault === 'drain') return [{ at, drain: node, for: `${Math.round(runMs * 0.6)}ms` }];
+  // A plan that names no pod still applies after a change of the manifest.
+  const any = name.replace(/^\S+/, random.pick(['random pod', 'every pod']));
+  return [{ at, rollout: spared.length === 0 ? any : name.replace(podOfDeployment, 'deployment/$1') }];
 }
 
 /** Returns the leader, a master that has clients, or enough masters to stop the store. */

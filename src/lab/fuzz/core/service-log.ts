@@ -25,6 +25,10 @@ export interface ServiceRequest {
 export interface ServicePod {
   readonly name: string;
   readonly node: string;
+  /** It runs a database. */
+  readonly isServer?: boolean;
+  /** The part of the masters that serves its watches, if it has any. */
+  readonly watches?: 'store' | 'apiserver' | undefined;
 }
 
 export interface Services {
@@ -48,10 +52,13 @@ const outcomesMax = 300;
 const repliesMax = 20;
 /** The beginning of a line of a log says what kind it is. */
 const logCharacters = 24;
+const watchRequest = /^etcd Watch\b|^GET \S*[?&]watch=(?:true|1)\b/;
 const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync']);
 
 export class ServiceLog {
   readonly #nodes = new Map<string, string>();
+  readonly #servers = new Set<string>();
+  readonly #watchers = new Map<string, ServicePod['watches']>();
   readonly #clients = new Set<string>();
   readonly #requests = new Map<string, ServiceRequest>();
   readonly #etcdMasters = new Set<string>();
@@ -65,7 +72,14 @@ export class ServiceLog {
 
   get services(): Services {
     return {
-      pods: [...this.#nodes.keys()].sort().map((name) => ({ name, node: this.#nodes.get(name) ?? '' })),
+      pods: [...this.#nodes.keys()]
+        .sort()
+        .map((name) => ({
+          name,
+          node: this.#nodes.get(name) ?? '',
+          isServer: this.#servers.has(name),
+          watches: this.#watchers.get(name),
+        })),
       starts: this.#starts,
       outcomes: [...this.#outcomes],
       clients: [...this.#clients],
@@ -83,6 +97,7 @@ export class ServiceLog {
 
   take({ from, to, atMs, envelope }: SentMessage, traffic: Traffic): void {
     if (traffic.head === 'start') this.#noteStart(from, String(traffic.payload?.()).replace('on ', ''), atMs);
+    if (traffic.isServer === true) this.#servers.add(from);
     if (envelope[0] === operation.reply) this.#noteReply(envelope[1], atMs);
     const sender = senderOfTraffic(from);
     const name = nameOfTraffic(traffic);
@@ -94,6 +109,7 @@ export class ServiceLog {
     this.#usesApi ||= to.endsWith('/gateway');
     const isToEtcd = name.startsWith('etcd ');
     if (isToEtcd) this.#etcdMasters.add(to);
+    if (!isToPod && watchRequest.test(traffic.head)) this.#watchers.set(from, isToEtcd ? 'store' : 'apiserver');
     if (!isToPod) this.#leaseMs = Math.max(this.#leaseMs, 1_000 * leaseSecondsIn(name, traffic));
     const when = `any ${sender === from ? 'pod' : 'client'} sends ${name}`;
     if (!this.#isFaultTime || !requestForm.test(when)) return;

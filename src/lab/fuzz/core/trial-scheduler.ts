@@ -100,7 +100,9 @@ export class TrialScheduler implements FuzzGenerator {
   get aims(): readonly string[] {
     const { hasSockets, zeroDowntime, excluded = [] } = this.#setup;
     if (this.#quiet?.services.pods.length === 0) return [];
-    const all = hasSockets ? [...serviceAims, ...(zeroDowntime ? maintenanceOf(this.#setup) : [])] : this.#others.aims;
+    const compaction = this.#quiet?.services.pods.some(({ watches }) => watches !== undefined) ? ['compact'] : [];
+    const ofServices = [...serviceAims, ...compaction, ...(zeroDowntime ? maintenanceOf(this.#setup) : [])];
+    const all = hasSockets ? ofServices : this.#others.aims;
     const isOf = (aim: string, fault: string): boolean =>
       fault === 'powerFailure' ? aim === 'kill of a node' : aim.split(' ')[0] === fault;
     return all.filter((aim) => !excluded.some((fault) => isOf(aim, fault)));
@@ -234,10 +236,10 @@ export class TrialScheduler implements FuzzGenerator {
     const faults = maintenanceOf(this.#setup);
     if (faults.length === 0 || !this.#quiet?.services.pods.length) return null;
     const { seed, services } = this.#quiet;
-    return {
-      seed,
-      steps: [drawMaintenance(inTurn(faults, this.#count('maintenance')), services, usualMs, this.#random)],
-    };
+    // No service can hide the replacement of its database.
+    const spared = services.pods.filter(({ isServer }) => isServer && this.#setup.zeroDowntime);
+    const fault = inTurn(faults, this.#count('maintenance'));
+    return { seed, steps: drawMaintenance(fault, services.pods, spared, usualMs, this.#random) };
   }
 
   #amongActors(): Trial {
