@@ -29,7 +29,7 @@ export class SimulatedUserCode {
   readonly #results: (() => void)[] = [];
   readonly #realTimers: TimerWatch | undefined;
   /** The first leak of each type. */
-  readonly #leaks = new Map<Leak['type'], Leak>();
+  readonly #leaks = new Map<string, Leak>();
   readonly #warnings = new Set<string>();
   #listener: ((leak: Leak) => void) | null = null;
   #hasRun = false;
@@ -136,7 +136,8 @@ export class SimulatedUserCode {
   }
 
   #leak(leak: Leak): void {
-    if (!this.#leaks.has(leak.type)) this.#leaks.set(leak.type, leak);
+    const key = leak.type === 'notice' ? leak.caller : leak.type;
+    if (!this.#leaks.has(key)) this.#leaks.set(key, leak);
     if (this.#listener === null) this.warn(leak.text, leak.caller);
     else this.#listener(leak);
   }

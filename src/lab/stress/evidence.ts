@@ -86,7 +86,7 @@ export class Evidence {
   #awaitContainers(hasEnded: () => boolean): Promise<{ manifests: Manifests | null; idle: readonly IdleContainer[] }> {
     const { containers: fake = [] } = this.#cluster.inspection.options.notSimulated;
     const look = async (): Promise<{ manifests: Manifests | null; idle: readonly IdleContainer[] }> => {
-      const listed = await attempt(() => this.#list());
+      const listed = await attempt(() => listManifests(this.#cluster));
       const manifests = listed.type === 'done' ? listed.value : null;
       return { manifests, idle: manifests === null ? [] : idleContainers(manifests, fake) };
     };
@@ -96,14 +96,6 @@ export class Evidence {
       ({ manifests, idle }) => hasEnded() || (manifests !== null && idle.every(({ isFinal }) => isFinal)),
       maxWaitMs,
     );
-  }
-
-  async #list(): Promise<Manifests> {
-    const { api } = this.#cluster.inspection.observer;
-    const ofKind = async (kind: (typeof ownerKinds)[number]): Promise<Manifests['owners']> =>
-      (await api.list<PodOwner>(`${kind}s`, { namespace: '' })).map((object) => ({ kind, object }));
-    const [pods, ...owners] = await Promise.all([api.list<Pod>('pods', { namespace: '' }), ...ownerKinds.map(ofKind)]);
-    return { pods, owners: owners.flat() };
   }
 
   /** Judges the workloads together. Each of them has a verdict of its own if it never succeeds. */
@@ -117,3 +109,12 @@ export class Evidence {
     return gapsOf('work', 'workloads', reason === null ? [] : [reason]);
   }
 }
+
+export async function listManifests(cluster: Cluster): Promise<Manifests> {
+    const { api } = cluster.inspection.observer;
+    const ofKind = async (kind: (typeof ownerKinds)[number]): Promise<Manifests['owners']> =>
+      (await api.list<PodOwner>(`${kind}s`, { namespace: '' })).map((object) => ({ kind, object }));
+    const [pods, ...owners] = await Promise.all([api.list<Pod>('pods', { namespace: '' }), ...ownerKinds.map(ofKind)]);
+    return { pods, owners: owners.flat() };
+  }
+

@@ -29,6 +29,7 @@ import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
+import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
 import {
   type CheckResult,
@@ -101,6 +102,7 @@ export class StressRun {
   readonly #firstFault = new FirstFault();
   readonly #maintenance: MaintenanceWatch;
   readonly #subscriptions = new Subscription();
+  #survey: Survey = { obstacles: [], warnings: [] };
   #hasEnded = false;
   #onEnd = (): void => {};
   readonly #ended = new Promise<undefined>((resolve) => {
@@ -162,7 +164,7 @@ export class StressRun {
     // After a violation, the objects are kept, so that the user can inspect them.
     const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
     if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
-    return verdict;
+    return withSurvey(verdict, this.#survey);
   }
 
   /** Ends the run at once, with the findings so far. It does not wait for clients and faults, so stop the cluster. */
@@ -357,7 +359,11 @@ export class StressRun {
     );
     this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
     this.#subscriptions.add(this.#evidence.watchContainers());
-    await runSetup(cluster, this.#options);
+    this.#survey = await runSetup(cluster, this.#options);
+    if (isBlocked(this.#survey)) {
+      this.#add(obstaclesFinding(this.#survey));
+      return this.end();
+    }
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
     const onViolation = (finding: Finding): void => this.#violated(finding);

@@ -1,26 +1,56 @@
-/** Runs the `setup` of a test. If it fails, its error gets the state and the logs of the pods. */
+/** Runs the `setup` of a test. If it fails, its error gets the state and the logs of the pods, and their obstacles. */
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
-import { asError } from '../common/attempt.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
+import { asError, attempt } from '../common/attempt.ts';
 import { networkOutcome } from '../common/network-errors.ts';
 import { causesOf } from '../user-code/user-lines.ts';
+import { obstaclesText, type Survey } from './core/obstacles.ts';
+import { surveyPods } from './obstacles.ts';
 import type { StressOptions } from './options.ts';
 
-/** Rejects with the error of `setup`. */
-export async function runSetup(cluster: Cluster, options: StressOptions): Promise<void> {
+/** The time for the second run of a `setup` that has failed. */
+const dryRunMs = 10_000;
+
+/** Resolves with what is in the way of the pods. Rejects with the error of `setup`. */
+export async function runSetup(cluster: Cluster, options: StressOptions): Promise<Survey> {
   try {
     await options.setup?.(cluster);
   } catch (thrown) {
     const error = asError(thrown);
-    await addCauses(error, cluster);
+    await addCauses(error, cluster, options);
     throw error;
   }
+  return surveyPods(cluster);
+}
+
+/** A `setup` that has waited in vain has not applied its later manifests, so it runs again, without waiting. */
+async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOptions): Promise<readonly string[]> {
+  const first = await surveyPods(cluster);
+  const goesOn = first.obstacles.length > 0 && error instanceof WaitTimeoutError;
+  if (goesOn) {
+    const again = attempt(async () => options.setup?.(withoutWaits(cluster)));
+    await withinTime<unknown>(cluster.inspection.clock, again, dryRunMs, null);
+  }
+  const { obstacles, warnings } = goesOn ? await surveyPods(cluster) : first;
+  return [...(obstacles.length === 0 ? [] : [obstaclesText(obstacles)]), ...warnings.map((text) => `warning: ${text}`)];
+}
+
+function withoutWaits(cluster: Cluster): Cluster {
+  const waitFor = (reference: string, _: unknown, options?: object): Promise<unknown> =>
+    cluster.waitFor(reference, () => true, { ...options, timeoutMs: 100 }).catch(() => ({}));
+  return new Proxy(cluster, {
+    get(real, name) {
+      const value: unknown = name === 'waitFor' ? waitFor : Reflect.get(real, name);
+      return typeof value === 'function' && name !== 'constructor' ? value.bind(real) : value;
+    },
+  });
 }
 
 /** Changes the error itself, because the caller of a test may expect its class. */
-async function addCauses(error: Error, cluster: Cluster): Promise<void> {
+async function addCauses(error: Error, cluster: Cluster, test: StressOptions): Promise<void> {
   const { observer, clock, options } = cluster.inspection;
   const { message, stack = '' } = error;
   // A pod without a readiness probe looks healthy, although it does not respond.
@@ -33,6 +63,7 @@ async function addCauses(error: Error, cluster: Cluster): Promise<void> {
   const added = [
     ...causes.filter((line) => !message.includes(line.slice(line.indexOf(': ')))),
     ...(isKnown ? [] : pods),
+    ...(await obstaclesAfter(error, cluster, test)),
   ];
   const whole = withoutOwnFrames([message, ...added].join('\n'));
   // Some errors, such as a DOMException, have only a getter for their message.

@@ -2,6 +2,7 @@
 import type { ContainerProject } from '../../kubernetes/ports/container-thread.ts';
 import type { Files } from '../../programs/shell/files.ts';
 import type { Dialect } from '../../programs/shell/shell-state.ts';
+import type { Writer } from '../../programs/shell/streams.ts';
 import type { Task } from '../../programs/shell/tasks.ts';
 import { type Programs, type Tool, type ToolCall, UnsupportedError } from '../../programs/shell/tool.ts';
 import { type ChildHost, runChild } from './child-process.ts';
@@ -17,7 +18,11 @@ export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
   readonly serverCommands: readonly string[];
   /** Is told what the container asks for but cannot have here, with the remedy. */
   unsupported(problem: string): void;
+  /** What is missing counts as successful, so that a script gets to all its commands. */
+  readonly goesOn?: boolean;
 }
+
+const notFoundCode = 127;
 
 export class ContainerPrograms implements Programs {
   readonly dialect: Dialect;
@@ -35,6 +40,11 @@ export class ContainerPrograms implements Programs {
   }
 
   find(name: string, files: Files, path: string): Tool | undefined {
+    const tool = this.#find(name, files, path);
+    return tool && ((call) => this.#refusing(call, tool));
+  }
+
+  #find(name: string, files: Files, path: string): Tool | undefined {
     const { viewAt, serverCommands } = this.#host;
     const found = viewAt === null ? null : findProgram(name, viewAt(files.folder), path);
     // The shell checks the mode of a script in a volume. In the project, a RUN can have changed it.
@@ -45,10 +55,21 @@ export class ContainerPrograms implements Programs {
     return (call) => call.process.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
   }
 
-  missing(name: string): string {
-    const problem = missingProgram(name, this.#host.viewAt?.('/') ?? null);
+  *missing(name: string, stderr: Writer, files: Files): Task<number> {
+    const problem = missingProgram(name, this.#host.viewAt?.(files.folder) ?? null);
     this.#host.unsupported(problem);
-    return `${name}: not found (${problem})`;
+    yield* stderr.write(`sh: ${problem}\n`);
+    return this.#host.goesOn ? 0 : notFoundCode;
+  }
+
+  *#refusing(call: ToolCall, tool: Tool): Task<number> {
+    try {
+      return yield* tool(call);
+    } catch (error) {
+      if (!this.#host.goesOn || !(error instanceof UnsupportedError)) throw error;
+      this.#host.unsupported(`${call.name}: ${error.message}`);
+      return 0;
+    }
   }
 
   *#runNode(call: ToolCall, viewAt: (folder: string) => ProjectView): Task<number> {

@@ -5,6 +5,7 @@
 import type { ModuleProgram } from '../../kubernetes/ports/container-thread.ts';
 import { joinPath } from '../../programs/shell/paths.ts';
 import { findTool } from '../../programs/shell/tools/index.ts';
+import { servers } from '../../simulated-pods/servers/catalog.ts';
 import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
@@ -68,7 +69,7 @@ export const launcherNames = [
 ] as const;
 
 /** The tools for the network that a container has in simulation, too. */
-export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'getent', 'pg_isready', 'redis-cli'];
+export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'getent'] as const;
 
 const modulePath = /\.[cm]?[jt]sx?$/;
 const binPath = /(?:^|\/)node_modules\/\.bin\/[^/]+$/;
@@ -146,16 +147,19 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
 
 /** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
 export function missingProgram(name: string, view: ProjectView | null): string {
-  if (view === null) return `"${name}" is no tool of the built-in shell`;
+  if (view === null) return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
   if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
   return `"${name}" is no bin of the project, and no tool of the built-in shell: install its package in the project, or set a command that does without it`;
 }
 
-/** Returns whether the shell has a tool or a launcher of this name. */
-export function isBuiltIn(name: string): boolean {
-  const own = baseName(name);
-  const isKnown = (names: readonly string[]): boolean => names.includes(own);
-  return isKnown(launcherNames) || isKnown(networkCommands) || findTool({ tool: () => undefined }, name) !== undefined;
+/** Returns whether the shell has a tool of this name in every image. */
+export function isTool(name: string): boolean {
+  const names: readonly string[] = [...networkCommands, ...servers.flatMap((server) => server.tools.slice(1))];
+  return names.includes(baseName(name)) || findTool({ tool: () => undefined }, name) !== undefined;
+}
+
+function isBuiltIn(name: string): boolean {
+  return isTool(name) || (launcherNames as readonly string[]).includes(baseName(name));
 }
 
 function buildAdvice({ unbuilt }: ProjectView): string {

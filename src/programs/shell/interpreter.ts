@@ -373,7 +373,8 @@ export class Interpreter implements Expander, Shell {
       // Only tools can be interpreters. If scripts were allowed, they could call each other forever.
       if (interpreter !== null && findCommand(machine, baseName(interpreter.words[0] ?? ''), state.files) !== undefined)
         return yield* this.runArgv([...interpreter.words, name, ...args], extra, isExec);
-      yield* stderr.write(`${state.name}: ${machine.programs?.missing(name) ?? `${name}: not found`}\n`);
+      if (machine.programs !== undefined) return yield* machine.programs.missing(name, stderr, state.files);
+      yield* stderr.write(`${state.name}: ${name}: not found\n`);
       return notFoundCode;
     }
     const env = { ...state.environment(), ...extra };

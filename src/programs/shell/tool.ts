@@ -53,8 +53,8 @@ export interface Programs {
   readonly init: Pick<Process, 'signal'> | undefined;
   /** Finds a program of the image, which takes precedence over a tool. */
   find(name: string, files: Files, path: string): Tool | undefined;
-  /** Is told of a command that does not exist. Returns what to say about it. */
-  missing(name: string): string;
+  /** Reports a command that does not exist, and returns the exit code. */
+  missing(name: string, stderr: Writer, files: Files): Task<number>;
 }
 
 /** Where a command runs that a tool has called. */

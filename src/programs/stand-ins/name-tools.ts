@@ -8,7 +8,7 @@ import { type FoundNames, knowsType, type NameQuestions, questionsOf } from './n
 export const timedOut = ';; connection timed out; no servers could be reached\n';
 
 /** The tool `nslookup [-type=TYPE] NAME [SERVER]`. */
-const nslookup: AsyncTool = async (call) => {
+export const nslookup: AsyncTool = async (call) => {
   const [name, server] = call.args.filter((arg) => !arg.startsWith('-'));
   if (name === undefined) throw new UsageError('a name is needed: it is not interactive here');
   const options = call.args.filter((arg) => arg.startsWith('-'));
@@ -115,7 +115,7 @@ function hostLines({ name, aliases, records }: FoundNames, type: string): string
 }
 
 /** The tool `getent hosts NAME...`. */
-const getent: AsyncTool = async (call) => {
+export const getent: AsyncTool = async (call) => {
   const [database, ...names] = call.args;
   if (database !== 'hosts' && database !== 'ahosts')
     throw new UsageError('only the databases hosts and ahosts are known here');

@@ -78,7 +78,7 @@ const wgetOptions = optionTable(
   spider no-check-certificate post-data= post-file= header= method= body-data= content-on-error`,
 );
 
-const wget: AsyncTool = async (call) => {
+export const wget: AsyncTool = async (call) => {
   const options = readOptions(call.args, wgetOptions);
   const [url] = options.operands;
   if (url === undefined) throw new UsageError('missing URL');

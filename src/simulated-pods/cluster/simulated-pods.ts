@@ -43,7 +43,7 @@ class Pods implements SimulatedPods, PodWorld {
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
   readonly #universe: Universe;
-  readonly #names = new SimulatedNameServer();
+  readonly #names = new SimulatedNameServer((leak) => this.simulation.onLeak(leak));
   readonly #nodes = new Set<NodePrograms>();
   readonly #gateways = new Map<string, NetworkHost>();
   readonly #clients = new Map<number, SocketStack>();

@@ -7,7 +7,7 @@ import { undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
 import { isGap } from '../../stress/core/evidence/rule.ts';
-import { escapesOf } from '../../stress/core/leaks.ts';
+import { warningSeparator, escapesOf } from '../../stress/core/leaks.ts';
 import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';
@@ -80,7 +80,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     this.#timeouts.learn(coverage.timeouts);
     this.#longestFaultMs = Math.max(this.#longestFaultMs, longestFaultMs(trial, verdict));
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
-    if (verdict.warning !== undefined) this.#warnings.add(verdict.warning);
+    for (const warning of verdict.warning?.split(warningSeparator) ?? []) this.#warnings.add(warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
     for (const { workload } of verdict.workloads) this.#workloads.add(workload);
     const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;

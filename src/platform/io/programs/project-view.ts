@@ -9,11 +9,12 @@ import { asShellPath, foldersAround, isWithin, packageFolderOf, withoutAlias } f
 /** Returns the content of a file of the container, or null if there is none. */
 export type ReadFile = (path: string) => string | null;
 
-interface Manifest extends PackageManifest {
+export interface Manifest extends PackageManifest {
   readonly main?: unknown;
   readonly bin?: string | Readonly<Record<string, string>>;
   readonly dependencies?: object;
   readonly devDependencies?: object;
+  readonly optionalDependencies?: object;
 }
 
 const extensions = ['', '.js', '.json'];
@@ -106,7 +107,7 @@ function binNamed(name: string, project: string, main: string | null): string | 
   return link === undefined ? null : realpathSync(link);
 }
 
-function manifestIn(folder: string, read: ReadFile, path = join(folder, 'package.json')): Manifest | null {
+export function manifestIn(folder: string, read: ReadFile, path = join(folder, 'package.json')): Manifest | null {
   try {
     return JSON.parse(read(path)?.replace(/^\uFEFF/, '') ?? 'null');
   } catch (cause) {

@@ -1,7 +1,7 @@
 /** The files of one simulated process: its root with its mounts, and the system calls that change their names. */
 import { dirname, isAbsolute, resolve } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
-import { foldersAround, formerPathOf, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import { foldersAround, formerPathOf, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import { addLink, type FolderInode, holds, type Inode } from '../../os/disk/inode.ts';
 import type { SystemCalls } from '../../os/disk/system-calls.ts';
 import { Volume } from '../../os/disk/volume.ts';
@@ -38,17 +38,24 @@ export class ContainerFiles {
   readonly calls: SystemCalls;
   readonly #root: Volume;
   /** By path. */
-  readonly #mounts = new Map<string, Mounted & { readonly node: Inode }>();
+  readonly #mounts: Map<string, Mounted & { readonly node: Inode }>;
   /** By path. A volume around the project, such as one at /tmp, does not hide it. */
-  readonly #wayToProject = new Map<string, Inode>();
+  readonly #wayToProject: Map<string, Inode>;
+  readonly #nowMs: () => number;
   #project: ProjectFiles | undefined;
   #place: ProjectPlace | undefined;
+  #firstDirectory = '/';
 
-  constructor(calls: SystemCalls, nowMs: () => number) {
+  /** With `other`, these are the same files for another process. */
+  constructor(calls: SystemCalls, nowMs: () => number, other?: ContainerFiles) {
     const layer = (device: number): Volume =>
       new Volume({ device, medium: 'layer', nowMs, createdAtMs: calls.wallMs() });
     this.calls = calls;
-    this.#root = layer(1);
+    this.#nowMs = nowMs;
+    this.#root = other ? other.#root : layer(1);
+    this.#mounts = other ? other.#mounts : new Map();
+    this.#wayToProject = other ? other.#wayToProject : new Map();
+    if (other !== undefined) return;
     for (const name of ['tmp', 'root']) makeFolders(this.root, [name]);
     this.mount('/dev', layer(ownDevices), '', false);
   }
@@ -59,6 +66,21 @@ export class ContainerFiles {
 
   get mountPaths(): readonly string[] {
     return [...this.#mounts.keys()];
+  }
+
+  /** Returns the same files for a further process of the container. */
+  forProcess(calls: SystemCalls, workingDirectory = this.#firstDirectory): ContainerFiles {
+    const files = new ContainerFiles(calls, this.#nowMs, this);
+    files.#project = this.#project;
+    files.#place = this.#place;
+    return Object.assign(files, { workingDirectory: resolve(workingDirectory), isRootReadOnly: this.isRootReadOnly });
+  }
+
+  /** Sets the working directory of the container, and creates it. */
+  enter(path: string): void {
+    this.workingDirectory = path;
+    this.#firstDirectory = path;
+    this.#makeWorkingDirectory(this.#place === undefined ? path : withoutAlias(path, this.#place));
   }
 
   /** Shows the project, and enters the working directory. A volume below the alias is mounted in the project. */
@@ -78,8 +100,7 @@ export class ContainerFiles {
     this.#place = place;
     for (const path of foldersAround(folder))
       this.#wayToProject.set(keyOf(path), makeFolders(this.root, partsOf(path)));
-    this.workingDirectory = workingDirectory;
-    this.#makeWorkingDirectory(withoutAlias(workingDirectory, place));
+    this.enter(workingDirectory);
   }
 
   mount(path: string, volume: Volume, subPath: string, isReadOnly: boolean): void {
@@ -109,6 +130,9 @@ export class ContainerFiles {
   locate(path: string, follows = true): Located {
     if (path === '') throw new Errno('ENOENT');
     const own = isAbsolute(path) ? path : `${this.workingDirectory}/${path}`;
+    // The alias is a link, but a copy can hide a file of the folder to which that leads.
+    if (this.#place?.copies?.some((copy) => isWithin(resolve(own), copy.path)))
+      return this.#walk(withoutAlias(resolve(own), this.#place), follows);
     const place = this.#place?.workingDirectory === this.workingDirectory ? this.#place : undefined;
     const isAtTop = isAbsolute(path) && dirname(path) === place?.folder;
     const former = place && !isAtTop ? formerPathOf(path, place, (each) => this.#exists(each)) : null;

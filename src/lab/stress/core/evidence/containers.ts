@@ -99,7 +99,7 @@ function needsPods(kind: string, { spec, status }: PodOwner): boolean {
   return status?.lastScheduleTime === undefined && (status?.succeeded ?? 0) === 0;
 }
 
-function templateOf({ spec }: PodOwner): Template | undefined {
+export function templateOf({ spec }: PodOwner): Template | undefined {
   return spec?.template ?? spec?.jobTemplate?.spec?.template;
 }
 

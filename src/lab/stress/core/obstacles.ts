@@ -1,0 +1,156 @@
+/** Reads from manifests what their containers need in order to start, and writes the list of what is in the way. */
+import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
+import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
+import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { builtInPod, type Manifests, templateOf } from './evidence/containers.ts';
+import { startClaim, withWarning } from './leaks.ts';
+import { type Finding, type StressVerdict, unknownFinding, withAdvice } from './verdict.ts';
+
+/** The pods that one manifest describes. */
+export interface PodGroup {
+  readonly title: string;
+  readonly namespace: string;
+  readonly spec: Pod['spec'];
+  /** False for a CronJob that is not due, or a Deployment without replicas. */
+  readonly hasPods: boolean;
+  /** The claims that a StatefulSet makes. */
+  readonly ownClaims: readonly string[];
+}
+
+export type NeededKind = 'ConfigMap' | 'Secret' | 'PersistentVolumeClaim' | 'ServiceAccount';
+
+export interface Need {
+  readonly kind: NeededKind;
+  readonly name: string;
+  readonly key?: string;
+}
+
+export interface NeededObject extends KubeObject {
+  readonly data?: Readonly<Record<string, string>>;
+  readonly binaryData?: Readonly<Record<string, string>>;
+}
+
+/** Returns an object in the namespace of a group. */
+export type Lookup = (kind: NeededKind, name: string) => NeededObject | undefined;
+
+export interface Obstacle {
+  /** Such as `deployment/shop, container web`. */
+  readonly where: string;
+  /** With the remedy. */
+  readonly text: string;
+  /** True if a pod that exists cannot start, whatever the test does later. */
+  readonly isFinal: boolean;
+}
+
+export interface Survey {
+  readonly obstacles: readonly Obstacle[];
+  readonly warnings: readonly string[];
+}
+
+export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
+  const all = [...owners, ...pods.map((object) => ({ kind: 'pod', object }))];
+  const topOf = (object: KubeObject): KubeObject => {
+    const owner = all.find((each) => each.object.metadata.uid === controllerOf(object)?.uid);
+    return owner === undefined ? object : topOf(owner.object);
+  };
+  const withPods = new Set(pods.map(topOf));
+  return all.flatMap(({ kind, object }) => {
+    const spec = kind === 'pod' ? (object as Pod).spec : templateOf(object as never)?.spec;
+    if (spec === undefined || topOf(object) !== object || builtInPod.test(nameOf(object))) return [];
+    const namespace = namespaceOf(object);
+    const title = `${kind}/${nameOf(object)}${namespace === 'default' ? '' : ` in ${namespace}`}`;
+    const { volumeClaimTemplates = [] } = object.spec as { readonly volumeClaimTemplates?: readonly KubeObject[] };
+    return { title, namespace, spec, hasPods: withPods.has(object), ownClaims: volumeClaimTemplates.map(nameOf) };
+  });
+}
+
+/** Returns the objects without which the pods do not start. */
+export function needsOf({ spec, ownClaims }: PodGroup): readonly Need[] {
+  type Reference = { readonly name?: string | undefined; readonly key?: string; readonly optional?: boolean | undefined };
+  const need = (kind: NeededKind, { name, key, optional }: Reference = {}): readonly Need[] =>
+    name === undefined || optional === true ? [] : [{ kind, name, ...(key !== undefined && { key }) }];
+  const ofContainers = containersOf({ spec } as Pod).flatMap(({ env = [], envFrom = [] }) => [
+    ...envFrom.flatMap((each) => [...need('ConfigMap', each.configMapRef), ...need('Secret', each.secretRef)]),
+    ...env.flatMap(({ valueFrom: from }) => [...need('ConfigMap', from?.configMapKeyRef), ...need('Secret', from?.secretKeyRef)]),
+  ]);
+  const ofVolumes = (spec.volumes ?? []).flatMap(({ name, configMap, secret, projected, persistentVolumeClaim }) => [
+    ...need('ConfigMap', configMap),
+    ...need('Secret', { name: secret?.secretName, optional: secret?.optional }),
+    ...need('PersistentVolumeClaim', { name: persistentVolumeClaim?.claimName, optional: ownClaims.includes(name) }),
+    ...(projected?.sources ?? []).flatMap((each) => [...need('ConfigMap', each.configMap), ...need('Secret', each.secret)]),
+  ]);
+  const account = need('ServiceAccount', { name: spec.serviceAccountName, optional: spec.serviceAccountName === 'default' });
+  return [...ofContainers, ...ofVolumes, ...account];
+}
+
+/** Returns one text for each object that is missing or lacks keys. */
+export function unmetNeeds(needs: readonly Need[], lookup: Lookup): readonly string[] {
+  const texts = needs.flatMap(({ kind, name }) => {
+    const object = lookup(kind, name);
+    const wanted = needs.flatMap((each) => (each.kind === kind && each.name === name ? (each.key ?? []) : []));
+    const keys = [...new Set(wanted)].filter((key) => !Object.hasOwn({ ...object?.data, ...object?.binaryData }, key));
+    const listed = `the key${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
+    if (object === undefined)
+      return `the ${kind} "${name}" does not exist: apply one in setup${keys.length === 0 ? '' : `, with ${listed}`}`;
+    return keys.length === 0 ? [] : `the ${kind} "${name}" lacks ${listed}: add ${keys.length === 1 ? 'it' : 'them'}`;
+  });
+  return [...new Set(texts)];
+}
+
+/** Returns the variables of a container. Those that come from a Secret or a field have a placeholder as their value. */
+export function variablesOf({ env = [], envFrom = [] }: Container, lookup: Lookup): { name: string; value: string }[] {
+  const placeholder = '1';
+  const imported = envFrom.flatMap(({ prefix = '', configMapRef, secretRef }) => {
+    const source = configMapRef ? lookup('ConfigMap', configMapRef.name ?? '') : lookup('Secret', secretRef?.name ?? '');
+    return Object.entries(source?.data ?? {}).map(([key, value]) => ({ name: prefix + key, value: configMapRef ? value : placeholder }));
+  });
+  const own = env.map(({ name, value = '', valueFrom }) => {
+    const { name: map = '', key = '' } = valueFrom?.configMapKeyRef ?? {};
+    return { name, value: valueFrom === undefined ? value : (lookup('ConfigMap', map)?.data?.[key] ?? placeholder) };
+  });
+  return [...imported, ...own];
+}
+
+/** Returns the files of the ConfigMaps that a container mounts, by their paths. */
+export function mountedFiles({ volumeMounts = [] }: Container, { spec }: PodGroup, lookup: Lookup): Record<string, string> {
+  const files = volumeMounts.flatMap(({ name, mountPath, subPath }) => {
+    const source = spec.volumes?.find((volume) => volume.name === name)?.configMap;
+    return Object.entries(lookup('ConfigMap', source?.name ?? '')?.data ?? {}).flatMap(([key, text]) => {
+      const path = source?.items?.find((item) => item.key === key)?.path ?? key;
+      return subPath && subPath !== path ? [] : [[subPath ? mountPath : `${mountPath.replace(/\/$/, '')}/${path}`, text]];
+    });
+  });
+  return Object.fromEntries(files);
+}
+
+export function execsOf({ startupProbe, readinessProbe, livenessProbe, lifecycle }: Container): readonly (readonly string[])[] {
+  return [startupProbe, readinessProbe, livenessProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap((each) =>
+    each?.exec?.command === undefined ? [] : [each.exec.command],
+  );
+}
+
+/** Each obstacle is listed once, with all places that have it. */
+export function obstaclesText(obstacles: readonly Obstacle[]): string {
+  const texts = [...new Set(obstacles.map(({ text }) => text))];
+  const items = texts.map((text, index) => {
+    const places = new Set(obstacles.filter((each) => each.text === text).map(({ where }) => where));
+    return `${index + 1}. ${[...places].join('; ')}\n   ${text}`;
+  });
+  return [`${texts.length} ${texts.length === 1 ? 'obstacle is' : 'obstacles are'} in the way of the pods:`, ...items].join('\n');
+}
+
+/** Returns whether the run would prove nothing. */
+export function isBlocked({ obstacles }: Survey): boolean {
+  return obstacles.some(({ isFinal }) => isFinal);
+}
+
+export function obstaclesFinding({ obstacles }: Survey): Finding {
+  return unknownFinding('pods', startClaim, obstaclesText(obstacles));
+}
+
+/** Obstacles that a run may never reach are only listed if it has not passed. */
+export function withSurvey(verdict: StressVerdict, survey: Survey): StressVerdict {
+  const warned = survey.warnings.reduce(withWarning, verdict);
+  const isListed = verdict.ok || isBlocked(survey) || survey.obstacles.length === 0;
+  return isListed ? warned : withAdvice(warned, obstaclesText(survey.obstacles));
+}

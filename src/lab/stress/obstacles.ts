@@ -1,0 +1,82 @@
+/** Checks the manifests and images of a test for everything that keeps its pods from starting. */
+import type { Cluster } from '../../cluster/cluster.ts';
+import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
+import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
+import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
+import type { Container, Pod } from '../../kubernetes/kinds/pod/types.ts';
+import { checkContainer } from '../../platform/io/programs/container-check.ts';
+import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
+import { attempt } from '../common/attempt.ts';
+import {
+  execsOf,
+  type Lookup,
+  mountedFiles,
+  type NeededKind,
+  type NeededObject,
+  needsOf,
+  type Obstacle,
+  type PodGroup,
+  podGroupsOf,
+  type Survey,
+  unmetNeeds,
+  variablesOf,
+} from './core/obstacles.ts';
+import { listManifests } from './evidence.ts';
+
+const nothing: Survey = { obstacles: [], warnings: [] };
+
+/** Finds nothing if the API does not respond. */
+export async function surveyPods(cluster: Cluster): Promise<Survey> {
+  const { options, observer } = cluster.inspection;
+  if (!options.kubernetes || hasFakeContainers(options)) return nothing;
+  const listed = await attempt(async () => {
+    const groups = podGroupsOf(await listManifests(cluster));
+    const kinds = [...new Set(groups.flatMap(needsOf).map(({ kind }) => kind))];
+    const listOf = async (kind: NeededKind): Promise<[NeededKind, readonly NeededObject[]]> => [
+      kind,
+      await observer.api.list<NeededObject>(`${kind.toLowerCase()}s`, { namespace: '' }),
+    ];
+    return { groups, objects: new Map(await Promise.all(kinds.map(listOf))) };
+  });
+  if (listed.type !== 'done') return nothing;
+  const { groups, objects } = listed.value;
+  const surveys = groups.flatMap((group) => {
+    const lookup: Lookup = (kind, name) =>
+      objects.get(kind)?.find((each) => nameOf(each) === name && namespaceOf(each) === group.namespace);
+    const missing = unmetNeeds(needsOf(group), lookup).map((text) => ({ where: group.title, text, isFinal: false }));
+    const isWorker = (group.spec.runtimeClassName ?? options.runtime) === 'worker';
+    const containers = isWorker ? containersOf({ spec: group.spec } as Pod) : [];
+    return [...containers.map((each) => surveyContainer(cluster, group, each, lookup)), { ...nothing, obstacles: missing }];
+  });
+  const warnings = [...new Set(surveys.flatMap((each) => each.warnings))];
+  return { obstacles: surveys.flatMap((each) => each.obstacles), warnings };
+}
+
+function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Container, lookup: Lookup): Survey {
+  const { images, notSimulated, simulatedSeed } = inspection.options;
+  const { name, image = '', command = [], args = [], workingDir = '', volumeMounts = [] } = container;
+  if (notSimulated.containers?.includes(name)) return nothing;
+  const env = variablesOf(container, lookup);
+  const expand = (word: string): string =>
+    word.replace(/\$\$|\$\((\w+)\)/g, (whole, key?: string) =>
+      key === undefined ? '$' : (env.findLast((each) => each.name === key)?.value ?? whole),
+    );
+  const checked = {
+    image,
+    env,
+    command: command.map(expand),
+    args: args.map(expand),
+    workingDirectory: workingDir,
+    hostname: name,
+    mounts: volumeMounts.map(({ mountPath }) => mountPath),
+    files: mountedFiles(container, group, lookup),
+    execs: notSimulated.exec?.includes(name) ? [] : execsOf(container),
+  };
+  const { refusals, problems, warnings } = unscoped(() => checkContainer(checked, images, simulatedSeed !== null));
+  const where = `${group.title}, container ${name}`;
+  const obstacles = [
+    ...refusals.map((text) => ({ where, text, isFinal: group.hasPods })),
+    ...problems.map((text) => ({ where, text, isFinal: false })),
+  ];
+  return { obstacles, warnings };
+}

@@ -1,0 +1,59 @@
+/** Decides which images run in simulation, and what those without a project start. */
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
+import { baseName } from '../../../node/images/launch.ts';
+import { type Refusal, refused } from '../../../node/images/node-options.ts';
+import { isTool, missingProgram } from '../../../node/images/project-launch.ts';
+import { entryPointOf, type ServerFacts, servers } from '../../../simulated-pods/servers/catalog.ts';
+import { findImage } from './images.ts';
+import type { ContainerCommand } from './project-place.ts';
+
+export type SimulatedImage = { readonly type: 'mapped'; readonly url: string } | ShellImage;
+
+/** Has the built-in shell, and perhaps a real server. */
+export interface ShellImage {
+  readonly type: 'shell';
+  readonly dialect: ContainerProject['dialect'];
+  readonly server: ServerFacts | null;
+}
+
+export const entryPointName = 'docker-entrypoint.sh';
+
+/** The message of a refusal has the remedy. */
+export function simulatedImageOf(image: string, images: Readonly<Record<string, string>>): SimulatedImage | Refusal {
+  const found = findImage(image, images);
+  if (found.type === 'module') return existsSync(fileURLToPath(found.url)) ? { type: 'mapped', url: found.url } : missingImage(found.url);
+  if (found.type === 'builtIn' && (found.name === 'shell' || found.server !== undefined))
+    return { type: 'shell', dialect: /alpine|busybox/.test(image) ? 'busybox' : 'dash', server: found.server ?? null };
+  return refused(`a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image)}, or leave out the option simulated`);
+}
+
+export function missingImage(url: string): Refusal {
+  return refused(`no module at ${url}: correct its path in the option images`);
+}
+
+export function unmappedRemedy(image: string): string {
+  const similar = servers.find(({ name }) => image.includes(name));
+  const instead = similar === undefined ? '' : `use the official image "${similar.image}", `;
+  return `${instead}map it to its folder or a JavaScript module with the option images, list its container in notSimulated.containers`;
+}
+
+/** An image has the clients of all servers, and its own server. */
+export function serverCommandsOf(own: ServerFacts | null): readonly string[] {
+  return [...servers.flatMap(({ tools }) => tools.slice(1)), ...(own === null ? [] : [own.tools[0], entryPointName])];
+}
+
+/** Returns the command line of a container or an exec. `isServer` is true if it needs no shell. */
+export function planShellImage(
+  { server }: ShellImage,
+  { command, args }: ContainerCommand,
+): { readonly type: 'command'; readonly argv: readonly string[]; readonly isServer: boolean } | Refusal {
+  const given = [...command, ...args];
+  const isEntryPoint = command.length === 0 || baseName(given[0] ?? '') === entryPointName;
+  const argv = server !== null && isEntryPoint ? entryPointOf(server, given.slice(Math.min(1, command.length))) : given;
+  const [name = 'sh'] = argv;
+  const isServer = serverCommandsOf(server).includes(baseName(name));
+  if (isServer || isTool(name) || name.includes('/')) return { type: 'command', argv: [name, ...argv.slice(1)], isServer };
+  return refused(missingProgram(name, null));
+}
