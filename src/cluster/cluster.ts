@@ -5,8 +5,10 @@
 
 import type { Observable } from 'rxjs';
 import { must } from '../base/assert.ts';
+import { stoppedText } from '../base/wait-messages.ts';
 import type { Why } from '../control-plane/why/why.ts';
 import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
+import { serviceUnavailable } from '../kubernetes/api/status-errors.ts';
 import type { ImageContent, PushedImage } from '../node/images/content.ts';
 import type { Fabric } from '../runtime/fabric/fabric.ts';
 import type { SlownessOptions } from '../runtime/fabric/slowdown.ts';
@@ -196,8 +198,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the cluster has converged: every workload has all its pods, every pod is ready or has terminated, and
-   * no deletion is in progress. Rejects with a WaitTimeoutError that names an object that has not converged.
+   * Resolves when the cluster has converged in all namespaces: every workload has all its pods, every pod is ready or
+   * has terminated, and no deletion is in progress. Rejects with a WaitTimeoutError that names an object that has not
+   * converged.
    * @example await cluster.settled({ timeoutMs: 10_000 });
    */
   settled(options?: Pick<WaitOptions, 'timeoutMs'>): Promise<void> {
@@ -220,7 +223,10 @@ export class Cluster implements AsyncDisposable {
    * @example console.log(await cluster.podLog('pod/shop', { tailLines: 20 }));
    */
   async podLog(pod: string, options: PodLogOptions = {}): Promise<string> {
-    return readPodLog(this.api, this.#fabric, pod, options);
+    const log = await readPodLog(this.api, this.#fabric, pod, options);
+    // A kubelet that shuts down completes its streams, however much of a log it has sent.
+    if (this.#running.queue.isClosed) throw serviceUnavailable(stoppedText(`the log of ${pod}`));
+    return log;
   }
 
   /**

@@ -85,6 +85,8 @@ export interface ClusterView {
 /** The view, and the means to arrange an experiment. */
 export interface Inspection<Cluster> extends ClusterView {
   readonly historyReaders: HistoryReaders;
+  /** Sets whether simulated processes start without taking time. */
+  setInstantStarts(areInstant: boolean): void;
   /** Gives fault plans sites that they can name. */
   placeInSites(sites: ReadonlyMap<string, readonly string[]>): void;
   /** Returns the same cluster for a new client, which can have faults of its own. `close` removes the client. */
@@ -162,6 +164,9 @@ export function inspectCluster<Cluster>(
   return {
     ...viewCluster(running),
     historyReaders: running.historyReaders,
+    setInstantStarts(areInstant) {
+      if (fabric instanceof SimulatedFabric) fabric.setInstantStarts(areInstant);
+    },
     placeInSites(sites) {
       running.sites = sites;
     },

@@ -25,6 +25,8 @@ export interface WaitOptions extends Reference {
 export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boolean);
 
 const waitTimeoutMs = 60_000;
+/** A process that has started needs a few turns of its event loop to listen. */
+const listeningMs = 10;
 const noReply = 'no API server has responded';
 
 /** Resolves with the object when the condition is met. Rejects with WaitTimeoutError. */
@@ -36,6 +38,7 @@ export async function waitForObject(
   options: WaitOptions = {},
 ): Promise<KubernetesObject> {
   const { timeoutMs = waitTimeoutMs } = options;
+  const deadline = new Deadline(fabric, timeoutMs);
   const slash = reference.indexOf('/');
   const isNamed = typeof condition === 'string';
   const holds = isNamed ? (object: KubernetesObject) => hasCondition(object, condition) : condition;
@@ -55,6 +58,7 @@ export async function waitForObject(
   const ended = firstValueFrom(race(matches$, expiry(fabric, timeoutMs)), { defaultValue: 'stopped' as const });
   const found = await fabric.drive(ended);
   if (found === 'stopped') throw serviceUnavailable(stoppedText(what));
+  if (found !== null && hasPods(found)) await waitForProcesses(fabric, deadline);
   if (found !== null) return found;
   const why = absence ?? (last && (await diagnoseObject(api, fabric, reference, last)));
   throw new WaitTimeoutError(what, timeoutMs, last, why);
@@ -82,15 +86,33 @@ export function waitUntilDeleted(client: ProgramClient, reference: string, optio
  * Resolves when all workloads and pods have reached their desired state; see src/kubernetes/kinds/unsettled.ts. Rejects
  * with WaitTimeoutError. Its message names one that has not.
  */
-export function waitUntilSettled(client: ProgramClient, options: Pick<WaitOptions, 'timeoutMs'> = {}): Promise<void> {
-  return waitWhileObstructed(client, 'the cluster to settle', options, async (deadline) => {
+export async function waitUntilSettled(
+  client: ProgramClient,
+  options: Pick<WaitOptions, 'timeoutMs'> = {},
+): Promise<void> {
+  const whole = new Deadline(client.parts.fabric, options.timeoutMs ?? waitTimeoutMs);
+  await waitWhileObstructed(client, 'the cluster to settle', options, async (deadline) => {
     for (const resource of settlingResources) {
-      const objects = await client.api.list(resource, remainderOf(deadline));
+      const objects = await client.api.list(resource, { namespace: '', ...remainderOf(deadline) });
       const why = unsettled(resource, objects as readonly KubeObject[]);
       if (why !== null) return { why };
     }
     return null;
   });
+  await waitForProcesses(client.parts.fabric, whole);
+}
+
+function hasPods({ kind }: KubernetesObject): boolean {
+  return /^(?:Pod|Deployment|ReplicaSet|StatefulSet|DaemonSet|Endpoints|EndpointSlice)$/.test(kind ?? '');
+}
+
+/**
+ * Waits for the simulated processes that are still starting, so that a test can connect to a pod that it has waited
+ * for. The cluster does not wait, and routes to a pod without a readiness probe meanwhile.
+ */
+async function waitForProcesses(fabric: Fabric, deadline: Deadline): Promise<void> {
+  const startingMs = fabric.startingMs?.() ?? 0;
+  if (startingMs > 0) await deadline.sleep(startingMs + listeningMs);
 }
 
 /** What a wait is still waiting for. */

@@ -14,6 +14,7 @@ export interface SimulatedPods {
   readonly openNames: OpenPort<NameServerEvent>;
   /** Has the version of the machine's server, once a pod has used it. */
   readonly postgres: { readonly version: string | undefined };
+  readonly starts: ProcessStarts;
   /** Returns the pods that run a program. */
   running(): readonly RealPod[];
   setFaults(faults: PodFaults): void;
@@ -26,6 +27,14 @@ export interface SimulatedPods {
   /** Must be called before each event of the simulation. */
   deliver(): void;
   close(): void;
+}
+
+/** A container runs, and can be ready, while its process is still loading its code. */
+export interface ProcessStarts {
+  /** While it is true, processes need no time to start. */
+  areInstant: boolean;
+  /** Returns the time until all processes that are starting now have started. */
+  remainingMs(): number;
 }
 
 /** Connects a client to the network, and returns the function for its calls. */

@@ -8,8 +8,10 @@ import { networkOutcome } from '../common/network-errors.ts';
 import { causesOf } from '../user-code/user-lines.ts';
 import type { StressOptions } from './options.ts';
 
-/** Rejects with the error of `setup`. */
+/** Rejects with the error of `setup`. It is not under test, so its simulated processes need no time to start. */
 export async function runSetup(cluster: Cluster, options: StressOptions): Promise<void> {
+  const { setInstantStarts } = cluster.inspection;
+  setInstantStarts(true);
   try {
     await options.setup?.(cluster);
   } catch (thrown) {
@@ -17,6 +19,7 @@ export async function runSetup(cluster: Cluster, options: StressOptions): Promis
     await addCauses(error, cluster);
     throw error;
   }
+  setInstantStarts(false);
 }
 
 /** Changes the error itself, because the caller of a test may expect its class. */

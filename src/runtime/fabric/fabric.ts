@@ -130,6 +130,8 @@ export interface FabricClock {
   trueMs(): number;
   /** Returns how long the threads have waited for a CPU, since any fixed moment. Simulated threads never do. */
   starvedMs(): number;
+  /** Returns the time until the simulated processes that are starting now have started. */
+  startingMs?(): number;
   /** Resolves after `durationMs` of the fabric's time. */
   sleep(durationMs: number): Promise<void>;
   /**

@@ -257,6 +257,8 @@ export class NodePrograms {
       ...launch,
       files,
       ...this.#loopOptions(host),
+      startMs: spec.image === null ? 0 : this.#world.starts.begin(spec.image),
+      loaded: (startMs) => note('load', `its code after ${startMs} ms`),
       output: (stream, bytes) => {
         // A program of our own says itself what belongs into a trace.
         if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());

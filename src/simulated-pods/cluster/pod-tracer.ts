@@ -18,7 +18,7 @@ import { Secrets } from '../protocols/secrets.ts';
 import { TrafficReader } from '../protocols/traffic-reader.ts';
 import { withoutPasswords } from '../servers/postgres/sql-text.ts';
 
-export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
+export type NoteHead = 'start' | 'load' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 /** The connection on whose behalf a server does something, and those that it waits for. */
 export type NoteContext = Pick<Traffic, 'connection' | 'blockers'>;

@@ -8,6 +8,7 @@ import type { NodeRoutes } from './node-routes.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
 import type { PostgresPods } from './postgres-pods.ts';
+import type { StartTimes } from './start-times.ts';
 
 export interface PodWorld {
   readonly simulation: PodSimulation;
@@ -15,6 +16,7 @@ export interface PodWorld {
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
   readonly postgres: PostgresPods;
+  readonly starts: StartTimes;
   readonly faults: PodFaults;
   /** Clients of a test use the routes that have changed last, because a node behind a partition has old ones. */
   latestRoutes: NodeRoutes | undefined;

@@ -28,6 +28,7 @@ import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
 import { PostgresPods } from './postgres-pods.ts';
+import { StartTimes } from './start-times.ts';
 
 export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
   return new Pods(universe, simulation);
@@ -39,6 +40,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
   readonly postgres: PostgresPods;
+  readonly starts: StartTimes;
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
@@ -57,6 +59,7 @@ class Pods implements SimulatedPods, PodWorld {
     this.#universe = universe;
     this.random = universe.random;
     this.volumes = new PodVolumes(universe);
+    this.starts = new StartTimes(universe);
     this.tracer = new PodTracer(universe);
     this.postgres = new PostgresPods(simulation.onLeak);
     const network = new Network<BoundSocket>({

@@ -34,6 +34,9 @@ export interface ContainerOptions extends LoopOptions, FileListener {
   readonly start: ProjectStart;
   readonly place: ProjectPlace;
   readonly files: ContainerFiles;
+  /** The time before the program's first statement, and what is called after it unless it is 0. */
+  readonly startMs: number;
+  readonly loaded: (startMs: number) => void;
   readonly exited: (exitCode: number) => void;
   /** Takes each uncaught exception and unhandled rejection, even if the program has a handler for these. */
   readonly threw: (error: string) => void;
@@ -100,7 +103,7 @@ export class ContainerProcess {
         if (!isAlive()) throw new ProcessExit(0);
       },
     };
-    this.loop.post(() => (options.ownProgram === undefined ? this.#load() : this.#loadOwn(options.ownProgram)));
+    this.loop.post(() => this.#begin(), options.startMs);
   }
 
   /** Sends the SIGTERM of the runtime to the container's first process. */
@@ -128,6 +131,13 @@ export class ContainerProcess {
     const target = { events: this.#process.events, die: (code: number) => this.#die(code) };
     if (isFatal(signal, target.events)) deliverSignal(signal, target);
     else this.loop.post(() => void (this.#ignores(signal) || deliverSignal(signal, target)));
+  }
+
+  #begin(): void {
+    const { startMs, loaded, ownProgram } = this.#options;
+    if (startMs > 0) loaded(startMs);
+    if (ownProgram === undefined) this.#load();
+    else this.#loadOwn(ownProgram);
   }
 
   #load(): void {

@@ -1,4 +1,5 @@
 /** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
+import { concatBytes } from '../../base/bytes.ts';
 import { Random } from '../../base/random.ts';
 import type { SocketCommand, SocketEvent } from '../../kubernetes/ports/simulated-pods.ts';
 import { busyClock } from '../../platform/nodejs/scopes/busy-clock.ts';
@@ -53,6 +54,8 @@ interface Task {
 
 /** What `performance.now()` shows when Node.js has started. */
 const startupMs = 30;
+/** A process that is less ahead of the simulation does not count as busy. */
+const busyMinMs = 0.1;
 const uptimeMs = { min: 60_000, max: 30 * 24 * 3_600_000 };
 
 export class EventLoop {
@@ -64,11 +67,15 @@ export class EventLoop {
   readonly #delays: Delays;
   readonly #onIdle: (() => void) | undefined;
   readonly #calls: SystemCalls | undefined;
-  /** The tasks that wait for the end of a pause, or of a blocking call. */
+  /** The tasks that wait for the end of a pause, of a blocking call, or of a busy loop. */
   readonly #backlog: Task[] = [];
-  /** The data events in the backlog. */
-  readonly #unread = new Set<SocketEvent>();
+  /** The receive buffers of the sockets that have a read in the backlog. */
+  readonly #unread = new Map<number, Uint8Array[]>();
+  readonly #after: HostAccess['after'];
+  /** Returns by how much the code has run ahead of the simulation. */
+  readonly #leadMs: () => number;
   #isPaused = false;
+  #isBusy = false;
   #wasLastTaskTimer = false;
   readonly #holds = new Set<{ readonly resource: string }>();
   #busyUntilMs = 0;
@@ -90,7 +97,9 @@ export class EventLoop {
     this.#simulation = simulation;
     this.#stack = stack;
     this.#onIdle = program?.onIdle;
-    this.#delays = new Delays(() => read().monotonicMs, deferred(simulation, clock));
+    this.#after = deferred(simulation, clock);
+    this.#leadMs = () => this.#busyUntilMs - (clock.now().monotonicMs - originMs);
+    this.#delays = new Delays(() => read().monotonicMs, this.#after);
     this.#delays.loaded();
     this.network = new ProcessNetwork({
       send: (command) => this.#send(command),
@@ -147,9 +156,10 @@ export class EventLoop {
     };
   };
 
-  /** Runs code in a task of the process, at the current virtual time. */
-  post(run: () => unknown): void {
-    this.#simulation.defer(() => this.#task(run));
+  /** Runs code in a task of the process, by default at the current virtual time. */
+  post(run: () => unknown, delayMs = 0): void {
+    if (delayMs > 0) this.#delays.after(delayMs, () => this.#task(run));
+    else this.#simulation.defer(() => this.#task(run));
   }
 
   /** As after SIGCONT, the overdue timers run before the process reads what has arrived meanwhile. */
@@ -162,18 +172,36 @@ export class EventLoop {
 
   /** Ends its timers and closes its sockets, without running any of its code. What it has sent leaves first. */
   end(): void {
-    for (const { socket } of this.#unread) this.#send({ type: 'reset', socket });
+    for (const socket of this.#unread.keys()) this.#send({ type: 'reset', socket });
     if (this.#isAlive) this.network.abandon();
     this.#isAlive = false;
     this.#delays.close();
     this.#afterCalls(() => this.#stack.close());
   }
 
+  /** One read gets all that has arrived until the process comes to it. */
   #receive(event: SocketEvent): void {
-    if (event.type === 'data') this.#unread.add(event);
+    this.#waitWhileBusy();
+    if (event.type !== 'data') return this.#task(() => this.network.receive(event));
+    const waiting = this.#unread.get(event.socket);
+    if (waiting !== undefined) return void waiting.push(event.bytes);
+    const buffer = [event.bytes];
+    this.#unread.set(event.socket, buffer);
     this.#task(() => {
-      this.#unread.delete(event);
-      this.network.receive(event);
+      this.#unread.delete(event.socket);
+      this.network.receive(buffer.length === 1 ? event : { ...event, bytes: concatBytes(buffer) });
+    });
+  }
+
+  /** A loop that waits for the clock has run ahead, and its process reads nothing until that time has come. */
+  #waitWhileBusy(): void {
+    if (this.#isBusy || this.#busyUntilMs === 0 || this.#calls?.mainThread.isBlocked) return;
+    const leadMs = this.#leadMs();
+    if (leadMs < busyMinMs) return;
+    this.#isBusy = true;
+    this.#after(leadMs, () => {
+      this.#isBusy = false;
+      this.#resume(!this.#wasLastTaskTimer);
     });
   }
 
@@ -200,7 +228,7 @@ export class EventLoop {
     if (!this.#isAlive) return;
     this.#simulation.willRun();
     inNextTurn(() => {
-      if (this.#isPaused || this.#calls?.mainThread.isBlocked) this.#backlog.push({ run, isTimer });
+      if (this.#isPaused || this.#isBusy || this.#calls?.mainThread.isBlocked) this.#backlog.push({ run, isTimer });
       else if (this.#isAlive) {
         this.#wasLastTaskTimer = isTimer;
         scopes.run(this.#scope, attempt, run);

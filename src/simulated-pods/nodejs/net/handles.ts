@@ -1,6 +1,7 @@
 /** What the real `net.Socket` and `net.Server` of a simulated process have in place of their native handles. */
 import { AsyncResource } from 'node:async_hooks';
 import type { OnReadOpts } from 'node:net';
+import { concatBytes } from '../../../base/bytes.ts';
 import type { SocketEnds, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
 import { keepAlive } from '../../../node/network/packet-times.ts';
 import { type InternalSocket, ownerOf } from '../../../platform/nodejs/internals.ts';
@@ -12,6 +13,8 @@ import type { ProcessNetwork, Receiver } from './process-network.ts';
 type Done = (error?: Error) => void;
 
 const keepAliveDefaultMs = 7_200_000;
+/** The buffer that libuv offers to each read. */
+const readBytesMax = 65_536;
 /** The flags of `uv_tcp_bind`. */
 const bindFlags = { ipv6Only: 1, reusePort: 2 };
 
@@ -273,7 +276,7 @@ export class StreamHandle extends Handle {
   }
 
   #read(): void {
-    const event = this.reading && this.isOpen && !this.#hasReadEnd ? this.#unread.shift() : undefined;
+    const event = this.reading && this.isOpen && !this.#hasReadEnd ? this.#takeUnread() : undefined;
     if (event === undefined) return;
     const owner = ownerOf(this);
     owner._unrefTimer();
@@ -287,6 +290,22 @@ export class StreamHandle extends Handle {
       owner.read(0);
     }
     this.updateHold();
+  }
+
+  /** Returns the next event. Data that has waited is joined, up to the size of one read. */
+  #takeUnread(): SocketEvent | undefined {
+    const unread = this.#unread;
+    const parts: Uint8Array[] = [];
+    let room = readBytesMax;
+    for (let [next] = unread; next?.type === 'data' && room > 0; [next] = unread) {
+      parts.push(next.bytes.subarray(0, room));
+      if (next.bytes.length > room) unread[0] = { ...next, bytes: next.bytes.subarray(room) };
+      else unread.shift();
+      room -= next.bytes.length;
+    }
+    const [first] = parts;
+    if (first === undefined) return unread.shift();
+    return { type: 'data', socket: this.socket, bytes: parts.length === 1 ? first : concatBytes(parts) };
   }
 
   #push(owner: InternalSocket, bytes: Uint8Array): void {

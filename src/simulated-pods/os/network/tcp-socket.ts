@@ -174,8 +174,11 @@ export class TcpSocket {
 
   /** Returns whether it acknowledges the segment. */
   #receive(segment: Segment | null): boolean {
-    // An orphan has no reader for data, and forgets the connection once it has nothing left to send.
-    const isUnwanted = segment === null ? !this.#sender.isRetransmitting : segment.event.type === 'data';
+    // An orphan has no reader for new data, and forgets the connection once it has nothing left to send.
+    const isUnwanted =
+      segment === null
+        ? !this.#sender.isRetransmitting
+        : segment.event.type === 'data' && segment.sequence >= this.#expectedSequence;
     if (this.#state === 'aborted' || (this.#state === 'orphan' && isUnwanted)) {
       this.#abortWithReset();
       return false;

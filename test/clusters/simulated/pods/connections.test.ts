@@ -69,3 +69,26 @@ test('a pod that is killed with unread bytes resets the connection, also if it w
   await cluster.sleep(1_000);
   expect(await cluster.podLog('writer')).toBe('ECONNRESET\n');
 });
+
+const ticker = `import { connect } from 'node:net';
+  const socket = connect(80, 'reader');
+  let count = 0;
+  setTimeout(() => setInterval(() => ++count <= 10 && socket.write('x'.repeat(10_000)), 50), 1_000);`;
+
+test.each([
+  ['is paused', ''],
+  ['is in a busy loop', 'setTimeout(() => { for (const end = Date.now() + 800; Date.now() < end; ); }, 900)'],
+  [
+    'does not read',
+    'peer._handle.reading = false; setTimeout(() => peer._handle.readStart(peer._handle.reading = true), 3_000)',
+  ],
+])('writes arrive together, 64 KiB at a time, while their reader %s', async (_, hindrance) => {
+  const reader = `import { createServer } from 'node:net';
+    createServer((peer) => { peer.on('data', ({ length }) => console.log(length)); setImmediate(() => { ${hindrance} }); }).listen(80);`;
+  await using cluster = await Cluster.start({ ...withImages({ reader, ticker }), simulated: { seed: 1 } });
+  await deploy(cluster, 'reader', { readinessProbe: undefined });
+  await deploy(cluster, 'ticker', { readinessProbe: undefined });
+  if (hindrance === '') await cluster.faults.run({ steps: [{ pause: 'pod/reader', for: '3s' }] });
+  await cluster.sleep(4_000);
+  expect(await cluster.podLog('reader')).toBe('65536\n34464\n');
+});

@@ -13,12 +13,12 @@ import {
   sigtermProject,
   web,
 } from '../../../support/cases/rollout-cases.ts';
-import { withImages } from './services.ts';
+import { whenListening, withImages } from './services.ts';
 
 const claim = 'no operation fails during a rollout or a drain';
 const rollout = { at: '200ms', rollout: 'deployment/web' };
 const get = () => fetch('http://web', { headers: { connection: 'close' } }).then((response) => response.text());
-const preStop = (hook: object) => ({ lifecycle: { preStop: hook } });
+const preStop = (hook: object) => ({ lifecycle: { preStop: hook }, ...whenListening });
 
 async function run(server: string, manifests: object[], steps: object[], options: object = {}) {
   const verdict = await stress({
@@ -39,7 +39,7 @@ async function run(server: string, manifests: object[], steps: object[], options
 }
 
 test.each(['fast', 'kubernetes'])('with %s, a server that closes at SIGTERM refuses connections', async (profile) => {
-  const { finding } = await run(servers.closing, web(), [rollout], { profile });
+  const { finding } = await run(servers.closing, web(whenListening), [rollout], { profile });
   expect(finding).toMatchObject({ outcome: 'violated', details: [expect.stringContaining('ECONNREFUSED')] });
 });
 
@@ -63,7 +63,7 @@ test('a drain needs a budget if all pods share a node', async () => {
     },
   };
   const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 3, periodSeconds: 1 };
-  const manifests = web({ readinessProbe, ...preStop({ sleep: { seconds: 2 } }) }, { affinity });
+  const manifests = web({ ...preStop({ sleep: { seconds: 2 } }), readinessProbe }, { affinity });
   const drain = [{ at: '200ms', drain: 'node-0', for: '6s' }];
   expect((await run(servers.exiting, manifests, drain)).finding?.outcome).toBe('violated');
   const check = async (cluster: Cluster) => {
@@ -79,7 +79,7 @@ test.each([
   ['a rollout that never begins proves nothing', servers.closing, [{ rollout: 'deployment/wbe' }], 'unknown'],
   ['a status of 503 is a failure', servers.unavailable, [rollout], 'violated'],
 ])('%s', async (_, server, steps, outcome) => {
-  const { verdict, finding } = await run(server, web(), steps);
+  const { verdict, finding } = await run(server, web(whenListening), steps);
   expect(finding?.outcome, verdict.text).toBe(outcome);
 });
 

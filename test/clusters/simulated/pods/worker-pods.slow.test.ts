@@ -44,6 +44,7 @@ async function start(modules: Record<string, string>, { seed = 1, container = {}
       },
       { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { name } }, spec },
     ]);
+    await cluster.waitFor(`pod/${name}`, ({ status }) => status?.phase === 'Running');
     await cluster.sleep(500);
   }
   const after = async (durationMs: number, name = names.at(-1)) => {
@@ -81,9 +82,9 @@ test('each process has its own origin for performance.now and hrtime', async () 
     bootMs: Date.now() - Number(process.hrtime.bigint()) / 1e6,
   }));
   setInterval(() => {}, 60_000);`;
-  const { after } = await start({ one: clocks, other: clocks });
+  const { after } = await start({ sink, one: clocks, other: clocks });
   const [one, other] = [JSON.parse(await after(500, 'one')), JSON.parse(await after(0, 'other'))];
-  expect(Math.max(one.nowMs, other.nowMs)).toBeLessThan(100);
+  expect(Math.max(one.nowMs, other.nowMs)).toBeLessThan(1_100);
   expect(Math.max(one.errorMs, other.errorMs)).toBeLessThan(1);
   expect(Math.abs(one.bootMs - other.bootMs)).toBeGreaterThan(10_000);
 });
@@ -101,7 +102,7 @@ test.each([
   ['killed', (cluster) => cluster.kill('pod/writing'), 'x'],
   ['deleted', (cluster) => cluster.api.delete('pod/writing', { body: { gracePeriodSeconds: 1 } }), ''],
 ])('the held bytes of a %s pod', async (_, end, arrived) => {
-  const writing = client(`if (Date.now() % 1e6 < 2000) setTimeout(() => socket.write('x'), 1000);`);
+  const writing = client(`if (Date.now() % 1e6 < 4000) setTimeout(() => socket.write('x'), 1000);`);
   const { cluster, after } = await start({ sink, writing });
   await cluster.isolate('pod/sink');
   await cluster.sleep(2_000);

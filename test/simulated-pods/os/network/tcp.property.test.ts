@@ -41,3 +41,27 @@ test('each byte arrives once and in order, and the end comes last', () => {
     { numRuns: 500 },
   );
 });
+
+test('a socket that is closed still delivers its reply, although the request comes again', () => {
+  fc.assert(
+    fc.property(fc.nat(), fc.integer({ min: 1, max: 20_000 }), (seed, cutMs) => {
+      const received = [];
+      const hosts = new Hosts(seed, (name, event) => {
+        if (name === 'a' && event.type !== 'connected') received.push(event.type);
+      });
+      const bytes = Uint8Array.of(1);
+      hosts.stacks.b.bind(1, { protocol: 'tcp', host: '::', port: 80 });
+      hosts.stacks.a.handle({ type: 'connect', socket: 1, to: { host: addresses.b, port: 80 }, alpn: false });
+      hosts.wait(10);
+      hosts.network.setRules([{ from: 'b', to: '*', drop: 1 }]);
+      hosts.stacks.a.handle({ type: 'write', socket: 1, bytes });
+      hosts.wait(10);
+      hosts.stacks.b.handle({ type: 'write', socket: -1, bytes });
+      hosts.stacks.b.handle({ type: 'close', socket: -1 });
+      hosts.wait(cutMs);
+      hosts.network.setRules([]);
+      hosts.wait(100_000);
+      expect(received).toEqual(['data', 'end']);
+    }),
+  );
+});

@@ -31,7 +31,7 @@ const commonFrom = 24;
 const stackFrame = /:\d+:\d+$/;
 /** A fault at a request begins this soon after it, also if it waits for the reply or looks up its pods. */
 const triggerWithinMs = 15;
-const processEvents: ReadonlySet<string> = new Set(['starts', 'gets', 'exits']);
+const processEvents: ReadonlySet<string> = new Set(['starts', 'has loaded', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);

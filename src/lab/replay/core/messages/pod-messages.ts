@@ -17,6 +17,7 @@ const connectionEnds: Readonly<Record<string, string>> = {
 };
 const notes: Readonly<Record<string, string>> = {
   start: 'starts',
+  load: 'has loaded',
   signal: 'gets',
   exit: 'exits',
   log: 'logs',
