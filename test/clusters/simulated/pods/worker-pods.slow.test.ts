@@ -44,7 +44,12 @@ async function start(modules: Record<string, string>, { seed = 1, container = {}
       },
       { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { name } }, spec },
     ]);
-    await cluster.waitFor(`pod/${name}`, ({ status }) => status?.phase === 'Running');
+    await cluster.waitFor(
+      `pod/${name}`,
+      ({ status }) =>
+        status?.containerStatuses?.[0].state.waiting?.reason !== 'ContainerCreating' &&
+        status?.containerStatuses !== undefined,
+    );
     await cluster.sleep(500);
   }
   const after = async (durationMs: number, name = names.at(-1)) => {
