@@ -14,8 +14,13 @@ import type { StressOptions } from './options.ts';
 /** The time for the second run of a `setup` that has failed. */
 const dryRunMs = 10_000;
 
-/** Resolves with what is in the way of the pods. Rejects with the error of `setup`. */
+/**
+ * Resolves with what is in the way of the pods, and rejects with the error of `setup`. That is not under test, so its
+ * simulated processes need no time to start.
+ */
 export async function runSetup(cluster: Cluster, options: StressOptions): Promise<Survey> {
+  const { setInstantStarts } = cluster.inspection;
+  setInstantStarts(true);
   try {
     await options.setup?.(cluster);
   } catch (thrown) {
@@ -23,7 +28,9 @@ export async function runSetup(cluster: Cluster, options: StressOptions): Promis
     await addCauses(error, cluster, options);
     throw error;
   }
-  return surveyPods(cluster);
+  const survey = await surveyPods(cluster);
+  setInstantStarts(false);
+  return survey;
 }
 
 /** A `setup` that has waited in vain has not applied its later manifests, so it runs again, without waiting. */
