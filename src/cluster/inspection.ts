@@ -1,4 +1,5 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
+
 import type { Observable } from 'rxjs';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
 import type { ContainerEnd } from '../kubernetes/protocol/container-end.ts';
@@ -8,6 +9,7 @@ import type { Inspector } from '../runtime/host/inspector.ts';
 import type { TimeoutLog } from '../runtime/host/timeout-log.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
+import type { ServerVersions } from '../simulated-pods/servers/catalog.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
 import type { AskListener, CallListener } from './fabric/bridge.ts';
@@ -45,8 +47,8 @@ export interface ClusterView {
   takeLeaks(listener: (leak: Leak) => void): () => void;
   /** The timeouts that pods, actors and clients have set. Null on real threads. */
   readonly timeouts: TimeoutLog | null;
-  /** Returns the version of the PostgreSQL server that pods in simulation have used, if any. */
-  postgresVersion(): string | undefined;
+  /** Returns the versions of the real servers that pods in simulation have used, if any. */
+  serverVersions(): ServerVersions;
   /** Null for a simulated cluster. */
   readonly identity: ClusterIdentity | null;
   /** The path of the data directory, or of the temporary folder. */
@@ -120,7 +122,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .filter(({ name }) => name === (thread ?? name))
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
-    postgresVersion: () => (fabric instanceof SimulatedFabric ? fabric.userCode.pods?.postgres.version : undefined),
+    serverVersions: () => ({ ...(fabric instanceof SimulatedFabric && fabric.userCode.pods?.servers.versions) }),
     takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
     timeouts: fabric instanceof SimulatedFabric ? fabric.userCode.timeouts : null,
     identity,

@@ -2,6 +2,7 @@
 
 import { readFailure } from '../../lab/engine/failure-file.ts';
 import { type Run, replay } from '../../lab/replay/replay.ts';
+import { versionChanges } from '../../simulated-pods/servers/catalog.ts';
 import type { ReplayRequest } from '../core/lab-replay.ts';
 import type { Terminal } from '../terminal.ts';
 import { replayOperator } from './operator.ts';
@@ -26,11 +27,7 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
     terminal.warn(
       `The file is from Node.js ${failure.node}, and this is ${process.versions.node}. Pods can run differently on it.`,
     );
-  const { postgres } = original.verdict;
-  if (!original.isSame && failure.postgres && postgres && failure.postgres !== postgres)
-    terminal.warn(
-      `The file is from PostgreSQL ${failure.postgres}, and this is ${postgres}. Set PG_CONFIG to choose one.`,
-    );
+  if (!original.isSame) for (const change of versionChanges(failure, original.verdict.servers)) terminal.warn(change);
   if (original.search === null && !original.isSame) terminal.print('It still fails with the saved faults.');
   const isUsual = changes.length === 0 && about === null && until === null;
   if (!isUsual && !isDeterministic) terminal.print(original.divergence.join('\n'));

@@ -31,5 +31,5 @@ export const tutorialImages = ['echoserver', 'hello-app', 'hello-app-2', 'hpa-ex
 export const petImages = ['kitten', 'nautilus'] as const;
 
 export const builtInImages = [...ownImages, 'pause', ...singleCommands, ...tutorialImages, ...petImages] as const;
-/** `postgres` runs the machine's own server, and has no name below `threemaster/`. */
-export type BuiltInImage = (typeof builtInImages)[number] | 'postgres';
+/** `server` runs one of the machine's own servers, and has no name below `threemaster/`. */
+export type BuiltInImage = (typeof builtInImages)[number] | 'server';

@@ -41,8 +41,8 @@ export interface NodeStartup {
   readonly project: ProjectPlace | null;
 }
 
-/** The variables of the cluster's process by which the image `postgres` finds its programs and its cache. */
-export type MachineVariables = Readonly<Record<'PATH' | 'PG_CONFIG' | 'HOME' | 'XDG_CACHE_HOME', string>>;
+/** The variables of the cluster's process by which a real server finds its programs and its cache. */
+export type MachineVariables = Readonly<Record<string, string | undefined>>;
 
 export interface ContainerStartup {
   readonly container: string;
@@ -64,8 +64,8 @@ export interface ContainerStartup {
     | { readonly type: 'tool' };
   /** Only for a module. */
   readonly node?: NodeStartup;
-  /** Only for the image `postgres`. */
-  readonly postgres?: { readonly image: string; readonly machine: MachineVariables };
+  /** Only in the container of a real server. */
+  readonly server?: { readonly name: string; readonly image: string; readonly machine: MachineVariables };
   readonly argv: readonly string[];
   readonly workingDirectory: string;
   readonly hostname: string;

@@ -12,8 +12,8 @@ export interface SimulatedPods {
   readonly openListener: OpenPort<ListenerEvent>;
   readonly openEtcd: OpenPort<GrpcEvent, { readonly host: string }>;
   readonly openNames: OpenPort<NameServerEvent>;
-  /** Has the version of the machine's server, once a pod has used it. */
-  readonly postgres: { readonly version: string | undefined };
+  /** Has the versions of the machine's servers that pods have used, by their names. */
+  readonly servers: { readonly versions: Readonly<Record<string, string>> };
   /** Returns the pods that run a program. */
   running(): readonly RealPod[];
   setFaults(faults: PodFaults): void;

@@ -43,11 +43,11 @@ export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'opti
  * Writes the file of a failed trial, and returns its path. A failure can take hours to find: if `file` cannot be
  * written, it goes to a temporary folder.
  */
-export function writeFailure(file: string, { trial, trace, violation, postgres }: FailedTrial): string {
+export function writeFailure(file: string, { trial, trace, violation, servers }: FailedTrial): string {
   const failure = {
     version: packageVersion(),
     node: process.versions.node,
-    ...(postgres && { postgres }),
+    ...servers,
     violated: [violation.claim],
     ...trial,
     trace: trace ?? '',

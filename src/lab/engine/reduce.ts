@@ -1,5 +1,6 @@
 /** Runs the reducer: tries smaller fault plans, and keeps those that still fail. */
 
+import type { ServerVersions } from '../../simulated-pods/servers/catalog.ts';
 import { reduceSteps } from './core/reducer.ts';
 import type { Trial } from './core/trial.ts';
 import type { RunViolation } from './core/violation.ts';
@@ -10,8 +11,8 @@ export interface FailedTrial {
   readonly trial: Trial;
   readonly trace: string | null;
   readonly violation: RunViolation;
-  /** The version of the PostgreSQL server of its pods. */
-  readonly postgres?: string | undefined;
+  /** The versions of the real servers in its pods. */
+  readonly servers?: ServerVersions | undefined;
   readonly coverage?: RecordedTrial['coverage'];
 }
 

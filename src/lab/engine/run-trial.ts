@@ -90,8 +90,9 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
       changesMessages: messageChanges(trial).length > 0,
     });
     const result = await Promise.race([flood, running]);
-    const postgres = cluster.inspection.postgresVersion();
-    const verdict = { profile: cluster.inspection.options.profile, ...(postgres && { postgres }), ...result.verdict };
+    const servers = cluster.inspection.serverVersions();
+    const used = Object.keys(servers).length > 0 && { servers };
+    const verdict = { profile: cluster.inspection.options.profile, ...used, ...result.verdict };
     return { trace: cluster.traceHash(), ...result, verdict };
   } finally {
     // The threads of a flooded cluster are gone, so its stop would wait for ever.

@@ -54,7 +54,7 @@ export class Findings {
       const anchored = anchoredSteps(placed?.steps ?? [], failed.coverage?.hits ?? []);
       const file = writeFailure(wanted, {
         ...failed,
-        postgres: verdict.postgres,
+        servers: verdict.servers,
         trial: { ...failed.trial, ...origin, ...(vitest && { vitest }), ...(anchored && { anchored }) },
       });
       const runs = all.get(kind)?.runs ?? 1;

@@ -79,8 +79,8 @@ export async function stress(
   const [violation] = violationsOf(verdict);
   if (violation === undefined || trace === null) return verdict;
   if (failureFile !== undefined) {
-    const { postgres } = verdict;
-    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation, postgres });
+    const { servers } = verdict;
+    const file = writeFailure(failureFile, { trial: { ...trial, ...testOf(given) }, trace, violation, servers });
     return withAdvice(verdict, replayAdvice(file));
   }
   return canShrink(complete) ? withAdvice(verdict, shrinkingAdvice) : verdict;

@@ -126,7 +126,7 @@ export const internals = {
     sample: () => Object.create(builtIn('node:child_process').ChildProcess.prototype),
   },
   'pipe handles': {
-    neededFor: 'the image postgres',
+    neededFor: 'real servers in pods',
     names: ['fd', 'readStop', 'setBlocking'],
     sample() {
       const socket = builtIn('node:net').connect('/dev/null/none');

@@ -1,9 +1,12 @@
 /** The programs of the built-in images, by the second part of the image name. */
+import { must } from '../../base/assert.ts';
 import { petImages, singleCommands } from '../../kubernetes/ports/built-in-images.ts';
+import { entryPointOf } from '../../simulated-pods/servers/catalog.ts';
 import type { Container, ContainerMain } from '../container/container.ts';
 import { echoServer } from './echo.ts';
 import { keyValueStore } from './kv.ts';
 import { load } from './load.ts';
+import { ownServer } from './own-server.ts';
 import { runTool } from './run-tool.ts';
 import { tutorials } from './tutorials.ts';
 import { web } from './web.ts';
@@ -48,7 +51,7 @@ export const builtIns: Readonly<Record<string, ContainerMain>> = {
   nginx: nginxOrWeb,
   httpd: usually('httpd-foreground'),
   redis: usually('redis-server'),
-  postgres: usually('postgres'),
+  server: (container) => runTool(container, entryPointOf(must(ownServer(), 'the image has a server'), container.args)),
   pause: always('/pause'),
   ...tutorials,
   ...Object.fromEntries(singleCommands.map((name) => [name, always(`/${name}`)])),

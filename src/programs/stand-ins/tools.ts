@@ -3,7 +3,9 @@
  * src/programs/shell are always available. Servers are loaded when they are called, so that a thread for a small tool
  * such as `true` starts quickly.
  */
+
 import { singleCommands } from '../../kubernetes/ports/built-in-images.ts';
+import { servers } from '../../simulated-pods/servers/catalog.ts';
 import type { AsyncTool } from './async-tool.ts';
 import { curl } from './curl.ts';
 import { ip } from './ip.ts';
@@ -20,7 +22,7 @@ function later(load: () => Promise<AsyncTool>): AsyncTool {
 const agnhost = later(async () => (await import('./agnhost/agnhost.ts')).agnhost);
 const alone = (name: string): AsyncTool => later(async () => (await import('./agnhost/agnhost.ts')).alone(name));
 
-export const tools: Readonly<Record<string, AsyncTool>> = {
+const standIns: Readonly<Record<string, AsyncTool>> = {
   ...networkTools,
   ...machineTools,
   curl,
@@ -33,11 +35,17 @@ export const tools: Readonly<Record<string, AsyncTool>> = {
   nginx: later(async () => (await import('./nginx/nginx.ts')).nginx),
   'redis-server': later(async () => (await import('./redis/server.ts')).redisServer),
   'redis-cli': later(async () => (await import('./redis/client.ts')).redisCli),
-  postgres: later(async () => (await import('./postgres.ts')).postgres),
-  pg_isready: later(async () => (await import('./postgres.ts')).isReady),
   pause,
   agnhost,
   // Tests use this name instead of the entry point of the image.
   'agnhost-2': agnhost,
   ...Object.fromEntries(singleCommands.map((name) => [name, alone(name)])),
+};
+
+const ofServer = (name: string): AsyncTool =>
+  later(async () => (await import('./server-tools.ts')).serverTool(name, standIns[name]));
+
+export const tools: Readonly<Record<string, AsyncTool>> = {
+  ...standIns,
+  ...Object.fromEntries(servers.flatMap((server) => server.tools).map((name) => [name, ofServer(name)])),
 };

@@ -2,6 +2,7 @@
  * The Programs port of one node in simulation. It carries out the commands of the container runtime: it starts
  * containers as simulated processes, and serves their volumes, probes and forwarded ports.
  */
+
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { must } from '../../base/assert.ts';
@@ -16,7 +17,7 @@ import {
 } from '../../kubernetes/ports/programs-port.ts';
 import { ConnectionProgram } from '../../platform/io/programs/connection-program.ts';
 import { placeProject, startOfProject } from '../../platform/io/programs/image-project.ts';
-import { findImage, isPostgres } from '../../platform/io/programs/images.ts';
+import { findImage, serverOfImage } from '../../platform/io/programs/images.ts';
 import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { type ContainerOptions, ContainerProcess } from '../nodejs/container-process.ts';
@@ -27,15 +28,16 @@ import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
 import type { NetworkHost } from '../os/network/network.ts';
+import type { NoteContext } from '../servers/server.ts';
 import { NodeRoutes } from './node-routes.ts';
-import type { NoteContext, NoteHead } from './pod-tracer.ts';
+import type { NoteHead } from './pod-tracer.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { postgresCommandOf } from './postgres-pods.ts';
+import { serverCommandOf } from './server-pods.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
 
-type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'>;
+type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'> & { readonly ended?: () => void };
 type Note = (type: NoteHead, text: string, context?: NoteContext) => void;
 
 export interface NodeOptions {
@@ -129,7 +131,7 @@ export class NodePrograms {
         if (command.changes.isLate !== true) this.#world.latestRoutes = this.#routes;
         return this.#routes.apply(command.changes);
       case 'findImage':
-        if (!isPostgres(command.image, this.#node.settings.images)) this.#moduleOf(command.image);
+        if (serverOfImage(command.image, this.#node.settings.images) === null) this.#moduleOf(command.image);
         return this.#emit({ type: 'image', id: command.id, imageId: '', sizeBytes: 0, note: '' });
       case 'readVolumeFile': {
         const mounts = [{ volume: command.volume, containerPath: '/volume', subPath: '', isReadOnly: true }];
@@ -244,13 +246,13 @@ export class NodePrograms {
     const { tracer, simulation } = this.#world;
     if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
     const isExec = spec.image === null;
-    // The system calls of a root belong to one process, and `pg_isready` reads no file.
+    // The system calls of a root belong to one process, and a server's probe reads no file.
     const { files } = isExec
       ? { files: this.#filesOf({ podUid: spec.podUid, mounts: [], files: [] }) }
       : must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
     const note: Note = (...args) => void (isExec || simulation.defer(() => tracer.note(host, ...args)));
-    const launch = this.#launchPostgres(spec, note) ?? this.#launchModule(spec, files);
+    const launch = this.#launchServer(spec, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
     const started = new ContainerProcess({
       spec,
@@ -266,7 +268,7 @@ export class NodePrograms {
       exited: (exitCode) => {
         const message = files.text(spec.messagePath).slice(0, messageBytesMax);
         this.#running.delete(program);
-        if (!isExec) this.#world.postgres.ended(spec.container);
+        launch.ended?.();
         note('exit', `with code ${exitCode}`);
         this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
       },
@@ -286,21 +288,28 @@ export class NodePrograms {
     return { start, place };
   }
 
-  /** Returns null for another image, and for an exec that is not `pg_isready`. */
-  #launchPostgres(spec: ProgramSpec, note: Note): Launch | null {
+  /** Returns null for another image, and for an exec that is no client of the server. */
+  #launchServer(spec: ProgramSpec, note: Note): Launch | null {
     const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
-    if (!isPostgres(spec.image ?? main?.image ?? null, this.#node.settings.images)) return null;
-    const command = postgresCommandOf(spec);
-    const { postgres, random, volumes } = this.#world;
-    const { connectionFrom } = this.#world.tracer;
-    const slowerByMs = (): number => volumes.conditionOf(this.#node.name, spec.podUid).slowerByMs;
-    if (command !== null)
-      return postgres.launch({ ...command, spec, note, connectionFrom, slowerByMs, seed: random.uint32() });
-    if (spec.image === null) return null;
-    throw this.#refusal(
-      `this command of the image "${spec.image}"`,
-      'run postgres or pg_isready, list its container in notSimulated.containers',
-    );
+    const image = spec.image ?? main?.image ?? null;
+    const server = serverOfImage(image, this.#node.settings.images);
+    if (server === null) return null;
+    const command = serverCommandOf(server, spec);
+    if (command === null && spec.image === null) return null;
+    if (command === null)
+      throw this.#refusal(
+        `this command of the image "${image}"`,
+        `run ${server.tools.join(' or ')}, list its container in notSimulated.containers`,
+      );
+    const place = { address: spec.address ?? this.#address, workingDirectory: spec.workingDirectory || '/' };
+    return this.#world.servers.launch({
+      ...command,
+      ...place,
+      image,
+      note,
+      node: this.#node.name,
+      podUid: spec.podUid,
+    });
   }
 
   /** Serves a forwarded port. */

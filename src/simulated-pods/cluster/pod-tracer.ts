@@ -12,16 +12,14 @@ import type { FileOperation } from '../os/disk/change.ts';
 import type { Delivery, NetworkHost, TrafficObserver } from '../os/network/network.ts';
 import { EtcdReader } from '../protocols/etcd-reader.ts';
 import { startsHttp2 } from '../protocols/http2/frame-reader.ts';
-import { PostgresReader, startsPostgres } from '../protocols/postgres-reader.ts';
 import type { ProtocolReader, StreamTraffic } from '../protocols/protocol-reader.ts';
 import { Secrets } from '../protocols/secrets.ts';
 import { TrafficReader } from '../protocols/traffic-reader.ts';
-import { withoutPasswords } from '../servers/postgres/sql-text.ts';
+import { allServers } from '../servers/registry.ts';
+import type { NoteContext } from '../servers/server.ts';
 
 export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
-/** The connection on whose behalf a server does something, and those that it waits for. */
-export type NoteContext = Pick<Traffic, 'connection' | 'blockers'>;
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
 const untraced: ProtocolReader = { read: () => [] };
@@ -98,8 +96,11 @@ export class PodTracer {
   /** Chooses by the first write of a connection. The port of etcd's API also serves health checks over HTTP/1.1. */
   #readerFor(from: NetworkHost, to: NetworkHost, first: Buffer): ProtocolReader {
     if (to.serves === 'etcd' && startsHttp2(first)) return new EtcdReader(this.#secrets);
-    // The hosts of a connection within a pod do not tell its two ends apart. Most of those are probes.
-    if (startsPostgres(first)) return from === to ? untraced : new PostgresReader(this.#secrets);
+    for (const server of allServers) {
+      const ofServer = server.readerFor(first, this.#secrets);
+      // The hosts of a connection within a pod do not tell its two ends apart. Most of those are probes.
+      if (ofServer !== null) return from === to ? untraced : ofServer;
+    }
     const reader = new TrafficReader(this.#secrets);
     const isApiTraffic = from.serves === 'kubernetes' || to.serves === 'kubernetes';
     return {
@@ -119,6 +120,10 @@ export class PodTracer {
     const arrived = (): void => messages.hostInspector(to).handles?.(to, { type: 'tell', body } as never);
     return { isLost: copies === 0, delayMs, arrived };
   }
+}
+
+function withoutPasswords(text: string): string {
+  return allServers.reduce((rest, server) => server.withoutPasswords(rest), text);
 }
 
 /** The messages of one write share their delivery. */

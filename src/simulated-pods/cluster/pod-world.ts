@@ -7,14 +7,14 @@ import type { NetworkHost } from '../os/network/network.ts';
 import type { NodeRoutes } from './node-routes.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
-import type { PostgresPods } from './postgres-pods.ts';
+import type { ServerPods } from './server-pods.ts';
 
 export interface PodWorld {
   readonly simulation: PodSimulation;
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly postgres: PostgresPods;
+  readonly servers: ServerPods;
   readonly faults: PodFaults;
   /** Clients of a test use the routes that have changed last, because a node behind a partition has old ones. */
   latestRoutes: NodeRoutes | undefined;

@@ -27,7 +27,7 @@ import type { NodeRoutes } from './node-routes.ts';
 import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { PostgresPods } from './postgres-pods.ts';
+import { ServerPods } from './server-pods.ts';
 
 export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
   return new Pods(universe, simulation);
@@ -38,7 +38,7 @@ class Pods implements SimulatedPods, PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly postgres: PostgresPods;
+  readonly servers: ServerPods = new ServerPods(this);
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
@@ -58,7 +58,6 @@ class Pods implements SimulatedPods, PodWorld {
     this.random = universe.random;
     this.volumes = new PodVolumes(universe);
     this.tracer = new PodTracer(universe);
-    this.postgres = new PostgresPods(simulation.onLeak);
     const network = new Network<BoundSocket>({
       random: this.random,
       nowMs: simulation.nowMs,
@@ -153,7 +152,7 @@ class Pods implements SimulatedPods, PodWorld {
 
   close(): void {
     if (this.#leave === undefined) return;
-    this.postgres.close();
+    this.servers.close();
     this.#undoChanges();
     inNextTurn(this.#leave);
     this.#leave = undefined;

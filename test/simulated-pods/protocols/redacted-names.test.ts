@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { isTrafficNamed, nameOfTraffic } from '../../../src/cluster/faults/core/requests.ts';
 import type { Traffic } from '../../../src/runtime/host/traffic.ts';
-import { PostgresReader } from '../../../src/simulated-pods/protocols/postgres-reader.ts';
 import { Secrets } from '../../../src/simulated-pods/protocols/secrets.ts';
 import { TrafficReader } from '../../../src/simulated-pods/protocols/traffic-reader.ts';
 import { encode, startMessage } from '../../../src/simulated-pods/servers/postgres/messages.ts';
+import { PostgresReader } from '../../../src/simulated-pods/servers/postgres/reader.ts';
 
 const secrets = new Secrets();
 secrets.add({ stringData: { a: 'orders', b: 'password', c: 'secrets', d: 'POST' } });

@@ -5,16 +5,15 @@
 import { RunningHash } from '../../../base/hash.ts';
 import { quoted } from '../../../base/shell-word.ts';
 import type { FaultPlan } from '../../../cluster/faults/core/plan.ts';
+import type { ServerVersions } from '../../../simulated-pods/servers/catalog.ts';
 import type { MessageChange } from './message-change.ts';
 import type { Trial } from './trial.ts';
 
-export interface Failure extends Trial {
+export interface Failure extends Trial, ServerVersions {
   /** The version of threemaster that ran the test. */
   readonly version: string;
   /** The version of Node.js, on which the run of a pod can depend. Absent in files before 0.6.0. */
   readonly node?: string;
-  /** The version of the PostgreSQL server, if a pod had one. */
-  readonly postgres?: string;
   /** The violated claims, such as `cluster: nobody has two seats`. */
   readonly violated: readonly string[];
   /** The digest of all messages between threads. */

@@ -3,6 +3,7 @@
 import { groupBy } from '../../../base/group-by.ts';
 import type { FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
+import { isServerRead } from '../../../simulated-pods/servers/catalog.ts';
 import { isActor, ofAnySender, roleOf, type UserRequest } from './request-log.ts';
 import type { Services } from './service-log.ts';
 
@@ -37,7 +38,7 @@ export interface RequestKind {
 const handlingMs = { unknown: 10, max: 30 };
 /** The same for pods, which sync files and wait for each other. */
 const podHandlingMs = { unknown: 3, max: 500 };
-const readOfPod = / sends (GET|etcd (Range|Watch)|SQL (login|BEGIN|START|SELECT|SHOW|SET))\b/;
+const readOfPod = / sends (GET|etcd (Range|Watch))\b/;
 
 /** `requests` is the sample of one run, and `spawned` has the names of its actors. */
 export function requestKinds(requests: readonly UserRequest[], spawned: readonly string[]): readonly RequestKind[] {
@@ -73,7 +74,7 @@ export function trafficKinds({ pods, etcdMasters, requests, leaseMs }: Services,
       replyMs: Math.min(sortedMs[sortedMs.length >> 1] ?? podHandlingMs.unknown, podHandlingMs.max),
       slowReplyMs: Math.min(sortedMs[Math.floor(0.9 * sortedMs.length)] ?? podHandlingMs.unknown, podHandlingMs.max),
       ttlMs: leaseMs,
-      isRead: readOfPod.test(when),
+      isRead: readOfPod.test(when) || isServerRead(when.replace(/^.*? sends /, '')),
       canKillSender: when.startsWith('any pod'),
       canDuplicate: false,
       hasConnection: true,

@@ -4,6 +4,7 @@
  */
 
 import { type FaultReport, faultProblem, type InjectedFault } from '../../../cluster/faults/core/report.ts';
+import type { ServerVersions } from '../../../simulated-pods/servers/catalog.ts';
 import { type Conflict, conflictLines } from '../../checks/core/linearizability/conflict.ts';
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
 import { groupBy } from '../../common/core/collections.ts';
@@ -88,8 +89,8 @@ export interface StressVerdict extends TextReport {
   readonly seed: number;
   /** The timing profile of the cluster. */
   readonly profile?: string;
-  /** The version of the PostgreSQL server of pods in simulation. @internal */
-  readonly postgres?: string;
+  /** The versions of the real servers of pods in simulation. @internal */
+  readonly servers?: ServerVersions;
   /** The duration of the load, in cluster time. */
   readonly seconds: number;
   readonly workloads: readonly WorkloadFigures[];

@@ -1,13 +1,15 @@
 /** The variables of programs that are no Linux containers. */
+
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
+import { serverVariables } from '../../../simulated-pods/servers/catalog.ts';
 
 /** The default PATH of a container, if neither its image nor its pod sets one. */
 export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export function machineVariables(): MachineVariables {
-  const { PATH = imagePath, PG_CONFIG = '', HOME = '', XDG_CACHE_HOME = '' } = process.env;
-  return { PATH, PG_CONFIG, HOME, XDG_CACHE_HOME };
+  const others = ['HOME', 'XDG_CACHE_HOME', ...serverVariables].map((name) => [name, process.env[name] ?? '']);
+  return { PATH: process.env['PATH'] ?? imagePath, ...Object.fromEntries(others) };
 }
 
 export function environmentOf(

@@ -1,6 +1,7 @@
 /**
  * The images of the runtime `worker`: built-in programs, well-known names for these programs, and modules of the user.
  */
+
 import {
   type BuiltInImage,
   builtInImages,
@@ -8,6 +9,7 @@ import {
   petImages,
   singleCommands,
 } from '../../../kubernetes/ports/built-in-images.ts';
+import { type ServerFacts, servers } from '../../../simulated-pods/servers/catalog.ts';
 
 /** The images of `library` on Docker Hub, which other registries copy. */
 const library: Readonly<Record<string, BuiltInImage>> = {
@@ -19,7 +21,6 @@ const library: Readonly<Record<string, BuiltInImage>> = {
   nginx: 'nginx',
   httpd: 'httpd',
   redis: 'redis',
-  postgres: 'postgres',
 };
 
 /** The registries and folders with copies of these images. */
@@ -65,7 +66,7 @@ const registriesOfKubernetes =
 const processor = /-(?:amd64|arm|arm64|ppc64le|s390x)$/;
 
 export type FoundImage =
-  | { readonly type: 'builtIn'; readonly name: BuiltInImage; readonly note: string }
+  | { readonly type: 'builtIn'; readonly name: BuiltInImage; readonly note: string; readonly server?: ServerFacts }
   /** Runs a module from a volume of the pod, like the official images of Node.js. */
   | { readonly type: 'node'; readonly note: string }
   | { readonly type: 'module'; readonly url: string; readonly note: string }
@@ -81,18 +82,23 @@ export function findImage(image: string, images: Readonly<Record<string, string>
   if (own !== undefined) return { type: 'builtIn', name: own, note: '' };
   if (bare === 'threemaster/node') return { type: 'node', note: '' };
   if (bare.replace(libraries, '') === 'node') return { type: 'node', note: noteOf('node') };
+  const server = servers.find(({ image: name }) => name === bare.replace(libraries, ''));
+  if (server !== undefined) {
+    const note = `Under the runtime "worker" it stands for the ${server.title} server of this machine.`;
+    return { type: 'builtIn', name: 'server', note, server };
+  }
   const known = wellKnown(bare) ?? sampleOf(image);
   if (known === undefined) return { type: 'unknown', message: listOf(images) };
   return { type: 'builtIn', name: known, note: noteOf(known) };
 }
 
-export function isPostgres(image: string | null, images: Readonly<Record<string, string>>): boolean {
+/** Returns the real server that an image stands for, or null. */
+export function serverOfImage(image: string | null, images: Readonly<Record<string, string>>): ServerFacts | null {
   const found = image === null ? null : findImage(image, images);
-  return found?.type === 'builtIn' && found.name === 'postgres';
+  return (found?.type === 'builtIn' && found.server) || null;
 }
 
 function noteOf(name: string): string {
-  if (name === 'postgres') return 'Under the runtime "worker" it stands for the PostgreSQL server of this machine.';
   return `Under the runtime "worker" it stands for the built-in program threemaster/${name}.`;
 }
 
@@ -121,6 +127,8 @@ function withoutTag(image: string): string {
 
 function listOf(images: Readonly<Record<string, string>>): string {
   const own = [...ownImages, 'node'].map((name) => `threemaster/${name}`);
-  const all = [...own, ...Object.keys(library), ...Object.keys(images)].join(', ');
+  const all = [...own, ...Object.keys(library), ...servers.map(({ image }) => image), ...Object.keys(images)].join(
+    ', ',
+  );
   return `the runtime "worker" runs JavaScript modules; there are ${all}, the images of Kubernetes' own tests, file: URLs of modules, and images whose name includes a registry, as in 127.0.0.1:5000/shop:v1`;
 }

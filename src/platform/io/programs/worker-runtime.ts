@@ -12,7 +12,7 @@ import { environmentOf, imagePath, machineVariables } from './environment.ts';
 import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
-import { findImage, isPostgres } from './images.ts';
+import { findImage, serverOfImage } from './images.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
@@ -26,6 +26,8 @@ export class WorkerRuntime implements ProgramRuntime {
   readonly #images: ImageStore;
   /** The images of containers, if they were pulled. */
   readonly #imageOf = new Map<string, StoredImage>();
+  /** The containers of real servers. An exec does not name their image. */
+  readonly #servers = new Map<string, Pick<ContainerStartup, 'server'>>();
   /** The uids of the pods that have their own network, by address. */
   readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
@@ -80,6 +82,7 @@ export class WorkerRuntime implements ProgramRuntime {
 
   removeFolder(container: string): Promise<void> {
     this.#imageOf.delete(container);
+    this.#servers.delete(container);
     return this.#node.folders.removeRoot(container);
   }
 
@@ -109,7 +112,7 @@ export class WorkerRuntime implements ProgramRuntime {
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         ...(node === undefined ? {} : { node }),
-        ...this.#postgresOf(spec),
+        ...this.#serverOf(spec),
         argv,
         workingDirectory,
         hostname,
@@ -160,9 +163,11 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.connections.removePod(address);
   }
 
-  #postgresOf({ image }: ProgramSpec): Pick<ContainerStartup, 'postgres'> {
-    if (image === null || !isPostgres(image, this.#node.settings.images)) return {};
-    return { postgres: { image, machine: machineVariables() } };
+  #serverOf({ container, image }: ProgramSpec): Pick<ContainerStartup, 'server'> {
+    const name = serverOfImage(image, this.#node.settings.images)?.name;
+    if (image !== null && name !== undefined)
+      this.#servers.set(container, { server: { name, image, machine: machineVariables() } });
+    return this.#servers.get(container) ?? {};
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {

@@ -6,7 +6,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import { packageFolder } from '../../../platform/system/library-files.ts';
-import { PostgresError, PostgresUnavailableError } from './errors.ts';
+import { ServerError } from '../errors.ts';
+import { unavailable } from './errors.ts';
 import { type Folder, serverUser, setAuthMethod, TemporaryFolder } from './folders.ts';
 import type { Installation } from './installation.ts';
 import { checkDeterminism } from './self-test.ts';
@@ -27,7 +28,7 @@ export class BuildCache {
     this.#folder = join(parent, 'threemaster', 'postgres');
   }
 
-  /** Compiles the library. Throws PostgresUnavailableError if that fails, or if the server does not load it. */
+  /** Compiles the library. Throws ServerUnavailableError if that fails, or if the server does not load it. */
   build(installation: Installation): Build {
     const source = join(packageFolder(), 'dist', 'lockstep.c');
     const library = this.#entry('library', [readFileSync(source, 'utf8'), process.arch], (temporary) => {
@@ -37,8 +38,8 @@ export class BuildCache {
         env,
       });
       const remedy = 'install one with the headers of glibc, as with "apt-get install gcc libc6-dev"';
-      if (error !== undefined) throw new PostgresUnavailableError('needs a C compiler, but there is no cc', remedy);
-      if (status !== 0) throw new PostgresUnavailableError('needs a C compiler that works', `${remedy}\n${stderr}`);
+      if (error !== undefined) throw unavailable('needs a C compiler, but there is no cc', remedy);
+      if (status !== 0) throw unavailable('needs a C compiler that works', `${remedy}\n${stderr}`);
       chmodSync(path, 0o755);
       return path;
     });
@@ -68,7 +69,7 @@ export class BuildCache {
     try {
       mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     } catch (error) {
-      throw new PostgresUnavailableError(`needs a cache (${String(error)})`, 'set XDG_CACHE_HOME to a writable folder');
+      throw unavailable(`needs a cache (${String(error)})`, 'set XDG_CACHE_HOME to a writable folder');
     }
     const temporary = new TemporaryFolder(this.#folder);
     try {
@@ -89,12 +90,12 @@ function checkLoading({ folder, library }: Build): void {
   const program = join(folder, 'postgres');
   const { error, status, stderr } = run(program, ['--version'], null, { env, library, ...serverUser() });
   if (error !== undefined)
-    throw new PostgresUnavailableError(
+    throw unavailable(
       `cannot start ${program} (${error.message})`,
       'under root it runs as the user nobody, so install it where all users can read it',
     );
   if (status !== killedExitCode)
-    throw new PostgresUnavailableError(
+    throw unavailable(
       `cannot preload ${library} into ${program}`,
       `use a server that is linked dynamically with glibc, and a cache (XDG_CACHE_HOME) that allows programs\n${stderr}`,
     );
@@ -109,7 +110,7 @@ function initdb({ folder }: Build, data: Folder, args: readonly string[]): void 
     if (status === 0) return;
     problem = stderr;
   }
-  throw new PostgresError(`initdb has failed: ${problem}`);
+  throw new ServerError(`initdb has failed: ${problem}`);
 }
 
 /** Runs a program with the descriptors that a server has. */

@@ -1,10 +1,15 @@
 /** The data directories of simulated servers. The runs of a thread take turns with them. */
 import { rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import type { DataRecipe } from './entry-point.ts';
-import { PostgresUnavailableError } from './errors.ts';
+import { unavailable } from './errors.ts';
 import { type Folder, TemporaryFolder } from './folders.ts';
 import { mirror } from './mirror.ts';
+
+/** How to fill an empty folder. Recipes with the same key give the same data. */
+export interface DataRecipe {
+  readonly key: string;
+  readonly fill: (folder: Folder) => void;
+}
 
 /** The result of a recipe, and its copies that no run uses. */
 interface Original {
@@ -24,14 +29,14 @@ const sharedMemory = { path: '/dev/shm', freeBytesMin: 2 ** 31 };
 const originals = new Map<string, Original>();
 let temporary: TemporaryFolder | undefined;
 
-/** Returns a folder with the result of a recipe. Throws PostgresUnavailableError if the machine has no room for it. */
+/** Returns a folder with the result of a recipe. Throws ServerUnavailableError if the machine has no room for it. */
 export function lendData(recipe: DataRecipe): LentFolder {
   try {
     return lend(recipe);
   } catch (error) {
     const { syscall, message } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;
-    throw new PostgresUnavailableError(
+    throw unavailable(
       `needs a temporary folder (${message})`,
       'set TMPDIR to a writable folder with some hundred MB of free space',
     );

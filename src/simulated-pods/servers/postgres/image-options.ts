@@ -1,6 +1,8 @@
 /** Reads the arguments, variables and files of a container as the official image does. */
+
 import { gunzipSync } from 'node:zlib';
-import { PostgresError } from './errors.ts';
+import { ServerError } from '../errors.ts';
+import { majorOf } from '../version.ts';
 
 export interface ImageInput {
   /** Such as `postgres:16-alpine`. */
@@ -54,12 +56,6 @@ const refusedSettings: readonly (readonly [RegExp, string])[] = [
   [/^include(?:_dir|_if_exists)?=/, 'put all settings into one file'],
 ];
 
-/** Returns null if the tag names no version. */
-export function majorOf(image: string): number | null {
-  const [, major] = /^[^@]*\bpostgres:(\d+)/.exec(image) ?? [];
-  return major === undefined ? null : Number(major);
-}
-
 /** Returns the folder of the data. Version 18 of the image has moved PGDATA and its VOLUME. */
 export function dataPathOf({ image, env, files, warn }: ImageInput): string {
   const major = majorOf(image);
@@ -72,7 +68,7 @@ export function dataPathOf({ image, env, files, warn }: ImageInput): string {
   }
   if (env['PGDATA']) return path;
   if (files.exists(formerData))
-    throw new PostgresError(`${image} does not use the volume at ${formerData}: mount it at ${home}`);
+    throw new ServerError(`${image} does not use the volume at ${formerData}: mount it at ${home}`);
   return `${home}/${major}/docker`;
 }
 
@@ -83,10 +79,10 @@ export async function readArguments({ args, env, files, warn }: ImageInput): Pro
   const settings = [...ofFile, ...given].filter((setting) => !setting.startsWith('config_file='));
   for (const [pattern, remedy] of refusedSettings) {
     const refused = settings.find((setting) => pattern.test(setting));
-    if (refused !== undefined) throw new PostgresError(`the setting ${refused.split('=')[0]} is refused: ${remedy}`);
+    if (refused !== undefined) throw new ServerError(`the setting ${refused.split('=')[0]} is refused: ${remedy}`);
   }
   const port = Number(lastValue(settings, 'port') ?? (env['PGPORT'] || 5_432));
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new PostgresError('the port must be from 1 to 65535');
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new ServerError('the port must be from 1 to 65535');
   for (const name of ['fsync', 'full_page_writes'])
     if (/^(?:of|f|n|0)/i.test(lastValue(settings, name) ?? ''))
       warn(`with ${name}=off, a real power failure can lose or corrupt the database, but this one cannot: leave it on`);
@@ -98,18 +94,18 @@ export async function readArguments({ args, env, files, warn }: ImageInput): Pro
 export async function readInitialData({ env, files }: ImageInput): Promise<InitialData> {
   const variable = async (name: string): Promise<string> => {
     const file = env[`${name}_FILE`];
-    if (file && env[name]) throw new PostgresError(`both ${name} and ${name}_FILE are set: remove one`);
+    if (file && env[name]) throw new ServerError(`both ${name} and ${name}_FILE are set: remove one`);
     return file ? (await textOf(files, file)).replace(/\n+$/, '') : (env[name] ?? '');
   };
   const user = (await variable('POSTGRES_USER')) || 'postgres';
   const password = await variable('POSTGRES_PASSWORD');
   const authMethod = env['POSTGRES_HOST_AUTH_METHOD'] || 'scram-sha-256';
   if (!['trust', 'password', 'md5', 'scram-sha-256'].includes(authMethod))
-    throw new PostgresError(
+    throw new ServerError(
       `POSTGRES_HOST_AUTH_METHOD must be scram-sha-256, md5, password or trust, not "${authMethod}"`,
     );
   if (password === '' && authMethod !== 'trust')
-    throw new PostgresError(
+    throw new ServerError(
       'the database is uninitialized and the superuser has no password: set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust',
     );
   const database = (await variable('POSTGRES_DB')) || user;
@@ -130,9 +126,7 @@ function settingsIn(args: readonly string[]): readonly string[] {
     const setting = letter in shortOptions ? `${shortOptions[letter]}=${value}` : value;
     const [, name, text] = /^([\w.-]+)=(.*)$/s.exec(setting.trimStart()) ?? [];
     if (name === undefined)
-      throw new PostgresError(
-        `the argument "${word.split('=')[0]}" is not supported: give settings as "-c NAME=VALUE"`,
-      );
+      throw new ServerError(`the argument "${word.split('=')[0]}" is not supported: give settings as "-c NAME=VALUE"`);
     settings.push(`${name.replaceAll('-', '_').toLowerCase()}=${text}`);
   }
   return settings;
@@ -143,7 +137,7 @@ function settingsInFile(text: string): readonly string[] {
     if (/^\s*(?:#|$)/.test(line)) return [];
     const [, name, quoted, bare] =
       /^\s*([\w.]+)[\s=]+(?:'((?:[^'\\]|''|\\.)*)'|([^\s#']+))\s*(?:#.*)?$/s.exec(line) ?? [];
-    if (name === undefined) throw new PostgresError(`line ${index + 1} of config_file is not "NAME = VALUE"`);
+    if (name === undefined) throw new ServerError(`line ${index + 1} of config_file is not "NAME = VALUE"`);
     return `${name.toLowerCase()}=${bare ?? quoted?.replace(/['\\](.)/g, '$1')}`;
   });
 }
@@ -163,7 +157,7 @@ function initdbArgsIn(text: string): readonly string[] {
     (word) => !/^(?:-k|--(?:no-)?(?:data-checksums|locale)|--(?:encoding|locale|lc-|icu-).*)$/.test(word),
   );
   if (refused === undefined) return args;
-  throw new PostgresError(`POSTGRES_INITDB_ARGS can choose the encoding, the locale and checksums: remove ${refused}`);
+  throw new ServerError(`POSTGRES_INITDB_ARGS can choose the encoding, the locale and checksums: remove ${refused}`);
 }
 
 async function readScripts(files: ImageInput['files']): Promise<InitialData['scripts']> {
@@ -172,7 +166,7 @@ async function readScripts(files: ImageInput['files']): Promise<InitialData['scr
   for (const name of names.filter((each) => !each.startsWith('.')).sort()) {
     const path = `${scriptsFolder}/${name}`;
     if (/\.(?:sh|sql\.xz|sql\.zst)$/.test(name))
-      throw new PostgresError(`${path} cannot be run: put its statements into a file that ends with .sql or .sql.gz`);
+      throw new ServerError(`${path} cannot be run: put its statements into a file that ends with .sql or .sql.gz`);
     if (/\.sql(?:\.gz)?$/.test(name)) scripts.push({ path, sql: await textOf(files, path) });
   }
   return scripts;
@@ -183,6 +177,6 @@ async function textOf(files: ImageInput['files'], path: string): Promise<string>
     const bytes = await files.readFile(path);
     return new TextDecoder().decode(path.endsWith('.gz') ? gunzipSync(bytes) : bytes);
   } catch (error) {
-    throw new PostgresError(`cannot read ${path}: ${(error as Error).message}`);
+    throw new ServerError(`cannot read ${path}: ${(error as Error).message}`);
   }
 }

@@ -1,5 +1,5 @@
 /** Turns the result of `initdb` into the data directory that the entry point of the official image would create. */
-import { EndlessStatementError, PostgresError } from './errors.ts';
+import { EndlessWorkError, ServerError } from '../errors.ts';
 import { setAuthMethod } from './folders.ts';
 import type { InitialData } from './image-options.ts';
 import { PrivateServer } from './private-server.ts';
@@ -7,7 +7,7 @@ import { stepsOf } from './sql-script.ts';
 
 type Options = Parameters<typeof PrivateServer.use>[0];
 
-/** Throws PostgresError if a statement fails. */
+/** Throws ServerError if a statement fails. */
 export function initialize(options: Options, { user, password, database, authMethod, scripts }: InitialData): void {
   PrivateServer.use(options, (server) => {
     server.connect('postgres', 'postgres');
@@ -36,8 +36,8 @@ function runScript(
       else server.connect((user = step.user ?? user), step.database);
     }
   } catch (error) {
-    if (!(error instanceof PostgresError) || error instanceof EndlessStatementError) throw error;
-    throw new PostgresError(`${path}: ${error.message}`);
+    if (!(error instanceof ServerError) || error instanceof EndlessWorkError) throw error;
+    throw new ServerError(`${path}: ${error.message}`);
   }
 }
 

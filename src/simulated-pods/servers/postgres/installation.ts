@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import { system } from '../../../platform/system/system.ts';
-import { PostgresUnavailableError } from './errors.ts';
+import { unavailable } from './errors.ts';
 
 export interface Installation {
   /** The folder of `postgres` and `initdb`. */
@@ -20,14 +20,14 @@ const majorMin = 15;
 const debianFolder = '/usr/lib/postgresql';
 const install = `install PostgreSQL ${majorMin} or later, as with "apt-get install postgresql", or set PG_CONFIG to its pg_config`;
 
-/** Prefers the version `major`. Throws PostgresUnavailableError if there is no usable one. */
+/** Prefers the version `major`. Throws ServerUnavailableError if there is no usable one. */
 export function findInstallation(variables: MachineVariables, major: number | null): Installation {
   if (!system.canPreloadLibraries)
-    throw new PostgresUnavailableError(
+    throw unavailable(
       `needs Linux, but this is ${system.name}`,
       'run the test in WSL or in a Linux container, or map the image to a module with the option images',
     );
-  const { PG_CONFIG: named } = variables;
+  const { PG_CONFIG: named = '' } = variables;
   const configured = outputOf(named || 'pg_config', '--bindir', variables);
   const others = named === '' && existsSync(debianFolder) ? readdirSync(debianFolder).sort().reverse() : [];
   const folders = new Set([configured, ...others.map((name) => join(debianFolder, name, 'bin'))]);
@@ -37,7 +37,7 @@ export function findInstallation(variables: MachineVariables, major: number | nu
   if (chosen !== undefined) return chosen;
   const where = named === '' ? 'on this machine' : `where PG_CONFIG=${named} points`;
   const what = found[0] === undefined ? 'there is none' : `the newest is version ${found[0].version}`;
-  throw new PostgresUnavailableError(`runs your own PostgreSQL server, but ${what} ${where}`, install);
+  throw unavailable(`runs your own PostgreSQL server, but ${what} ${where}`, install);
 }
 
 function installationIn(folder: string, variables: MachineVariables): Installation | null {

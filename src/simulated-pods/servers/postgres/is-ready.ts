@@ -21,7 +21,7 @@ const options = {
 } as const;
 
 /** `ownAddress` leads to the pod itself, and stands in for its Unix socket. */
-export async function checkReadiness(
+export async function isReady(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
   ownAddress: string,

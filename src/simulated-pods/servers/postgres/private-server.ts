@@ -1,5 +1,5 @@
 /** A server with a clock of its own and a single client, which runs SQL before anybody else can connect. */
-import { PostgresError } from './errors.ts';
+import { ServerError } from '../errors.ts';
 import { encode, errorOf, type Message, MessageReader, startMessage } from './messages.ts';
 import { LockstepServer, type ServerOptions } from './server.ts';
 
@@ -19,7 +19,7 @@ export class PrivateServer {
   #connection = 0;
   #reader = new MessageReader();
 
-  /** Calls `work`, and shuts the server down. Throws PostgresError if the server or a statement fails. */
+  /** Calls `work`, and shuts the server down. Throws ServerError if the server or a statement fails. */
   static use<Result>(options: PrivateOptions, work: (server: PrivateServer) => Result): Result {
     const own = new PrivateServer(options);
     const server = own.#server;
@@ -66,10 +66,10 @@ export class PrivateServer {
     for (let unsent = request; reply.at(-1)?.type !== 'Z' || unsent.length > 0; ) {
       unsent = unsent.subarray(server.write(this.#connection, unsent));
       const bytes = server.read(this.#connection);
-      if (bytes === null) throw new PostgresError(`the server has ended:\n${this.log.trimEnd().slice(-2_000)}`);
+      if (bytes === null) throw new ServerError(`the server has ended:\n${this.log.trimEnd().slice(-2_000)}`);
       if (bytes.length === 0) this.#advance(untilMs);
       for (const message of this.#reader.take(bytes)) {
-        if (message.type === 'E') throw new PostgresError(errorOf(message).text);
+        if (message.type === 'E') throw new ServerError(errorOf(message).text);
         if (message.type !== 'A' && message.type !== 'N') reply.push(message);
       }
     }
@@ -77,7 +77,7 @@ export class PrivateServer {
   }
 
   #advance(untilMs: number): void {
-    if (this.#server.wakeMs > untilMs) throw new PostgresError(`no reply within ${waitMsMax / 60_000} minutes`);
+    if (this.#server.wakeMs > untilMs) throw new ServerError(`no reply within ${waitMsMax / 60_000} minutes`);
     this.#nowMs = Math.max(this.#nowMs, this.#server.wakeMs);
     this.#server.tick();
   }

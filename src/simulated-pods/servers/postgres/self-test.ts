@@ -1,5 +1,5 @@
 /** Notices a build of PostgreSQL that gets time, random bytes or process IDs past the library. */
-import { PostgresUnavailableError } from './errors.ts';
+import { unavailable } from './errors.ts';
 import type { TemporaryFolder } from './folders.ts';
 import { mirror } from './mirror.ts';
 import { PrivateServer } from './private-server.ts';
@@ -13,7 +13,7 @@ const statements = [
   "SELECT *, 'sample'::regclass::oid, pg_current_wal_lsn(), clock_timestamp() FROM sample",
 ];
 
-/** Runs the same statements on two copies of `template`. Throws PostgresUnavailableError if their replies differ. */
+/** Runs the same statements on two copies of `template`. Throws ServerUnavailableError if their replies differ. */
 export function checkDeterminism(build: Build, template: string, temporary: TemporaryFolder): void {
   const data = temporary.add();
   const run = (): readonly string[] => {
@@ -26,7 +26,7 @@ export function checkDeterminism(build: Build, template: string, temporary: Temp
   const first = run();
   const differing = statements[run().findIndex((reply, index) => reply !== first[index])];
   if (differing !== undefined)
-    throw new PostgresUnavailableError(
+    throw unavailable(
       `needs a deterministic server, but PostgreSQL ${build.version} in ${build.folder} gave two results for "${differing}"`,
       "set PG_CONFIG to the pg_config of another build, such as Debian's or conda-forge's",
     );

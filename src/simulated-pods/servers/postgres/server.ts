@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import { blockingDescriptorOf, descriptorOf } from '../../../platform/nodejs/sockets/pipes.ts';
 import type { SocketEnd, TcpOptions } from '../../../platform/nodejs/sockets/socket-handles.ts';
-import { EndlessStatementError, PostgresUnavailableError } from './errors.ts';
+import { endlessStatement, unavailable } from './errors.ts';
 import { type Folder, serverUser } from './folders.ts';
 import type { Installation } from './installation.ts';
 
@@ -147,14 +147,14 @@ export class LockstepServer {
     closeSync(library);
     if (child.pid === undefined) {
       for (const fd of [folder, log]) closeSync(fd);
-      throw new PostgresUnavailableError('could not start its server', 'check the limits of processes and open files');
+      throw unavailable('could not start its server', 'check the limits of processes and open files');
     }
     child.unref();
     this.#control = (child.stdio[3] as Socket).on('error', () => {}).unref();
     this.#controlFd = blockingDescriptorOf(this.#control);
   }
 
-  /** Like all calls that let the server run, this throws EndlessStatementError if it has given up. */
+  /** Like all calls that let the server run, this throws EndlessWorkError if it has given up. */
   boot(): void {
     this.#run(commands.boot, this.#options.seed);
   }
@@ -264,7 +264,7 @@ export class LockstepServer {
     // The postmaster gives up in real time, so its report can come right behind that of another process.
     if (type !== reports.stuck && this.#stuckStatement === null) return;
     this.exitCode = killedExitCode;
-    throw new EndlessStatementError(this.#stuckStatement ?? '');
+    throw endlessStatement(this.#stuckStatement ?? '');
   }
 
   /** Sends a command, and returns the number of fields in the report, or 0 if the server is gone. */

@@ -1,5 +1,5 @@
 /** Splits a file of SQL into what psql would send one by one. */
-import { PostgresError } from './errors.ts';
+import { ServerError } from '../errors.ts';
 
 export type ScriptStep =
   /** `rows` is the data of `COPY ... FROM stdin`. */
@@ -25,7 +25,7 @@ const token = new RegExp(
 /** The commands of psql that have no effect on the database. pg_dump writes the first two. */
 const harmlessCommand = /^\\(?:restrict|unrestrict|echo|timing|set ON_ERROR_STOP (?:on|1|true))\b/;
 
-/** Throws PostgresError for a command that only psql can run. */
+/** Throws ServerError for a command that only psql can run. */
 export function* stepsOf(script: string): Generator<ScriptStep> {
   let sql = '';
   let words: string[] = [];
@@ -80,6 +80,6 @@ function commandOf(line: string): readonly ScriptStep[] {
   if (harmlessCommand.test(line)) return [];
   const [, database, user] = /^\\c(?:onnect)? +("[^"]+"|[\w.][\w.-]*)(?: +("[^"]+"|[\w.-]+))?[;\s]*$/.exec(line) ?? [];
   if (database === undefined)
-    throw new PostgresError(`the command ${line.split(/\s/)[0]} of psql is not supported: use SQL, or "\\c DATABASE"`);
+    throw new ServerError(`the command ${line.split(/\s/)[0]} of psql is not supported: use SQL, or "\\c DATABASE"`);
   return [{ type: 'connect', database: database.replaceAll('"', ''), user: user?.replaceAll('"', '') ?? null }];
 }

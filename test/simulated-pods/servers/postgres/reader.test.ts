@@ -1,8 +1,8 @@
 /** What traces show of the extended protocol, however its bytes are cut. */
 import { expect, test } from 'vitest';
-import { PostgresReader } from '../../../../src/simulated-pods/protocols/postgres-reader.ts';
 import { Secrets } from '../../../../src/simulated-pods/protocols/secrets.ts';
 import { encode, startMessage } from '../../../../src/simulated-pods/servers/postgres/messages.ts';
+import { PostgresReader } from '../../../../src/simulated-pods/servers/postgres/reader.ts';
 
 const counted = (items: readonly string[]): string => `\0${String.fromCharCode(items.length)}${items.join('')}`;
 const values = (...all: readonly string[]): string =>

@@ -2,7 +2,9 @@
  * Chooses the traffic that explains the failure of a service. Most of it repeats, so a trace shows what the violation
  * names, what the faults have touched, and the points at which a sender's requests begin to have another outcome.
  */
+
 import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
+import { isServerRead } from '../../../../simulated-pods/servers/catalog.ts';
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
@@ -189,9 +191,7 @@ function namedIn(
   const about = (term: string): readonly Exchange[] => {
     const found = all.filter((exchange) => isAbout(exchange, term));
     const repeated = groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
-    return [...repeated.values()].flatMap((same) =>
-      same.slice(0, /^(?:GET|SQL SELECT)/.test(same[0]?.[0].type ?? '') ? 1 : 2),
-    );
+    return [...repeated.values()].flatMap((same) => same.slice(0, isRead(same[0]?.[0].type ?? '') ? 1 : 2));
   };
   const groups = termsOf(violation, (term) => about(term).length > 0)
     .map((term) => ({ term, found: about(term) }))
@@ -241,4 +241,8 @@ function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): r
             : '';
       return [message.number, unanswered + (same.length > 2 ? position : '')];
     });
+}
+
+function isRead(request: string): boolean {
+  return request.startsWith('GET') || isServerRead(request);
 }

@@ -1,17 +1,10 @@
 /** Describes the writes of one connection to PostgreSQL: a statement is a request, and its result the response. */
 import { isUtf8 } from 'node:buffer';
-import type { Traffic } from '../../runtime/host/traffic.ts';
-import {
-  errorOf,
-  type Message,
-  MessageReader,
-  startCodeOf,
-  startCodes,
-  startParametersOf,
-} from '../servers/postgres/messages.ts';
-import { abridgedShape, mentionsPassword, nameOfShape, shapeOf } from '../servers/postgres/sql-text.ts';
-import type { ProtocolReader, StreamTraffic } from './protocol-reader.ts';
-import { redacted, type Secrets } from './secrets.ts';
+import type { Traffic } from '../../../runtime/host/traffic.ts';
+import type { ProtocolReader, StreamTraffic } from '../../protocols/protocol-reader.ts';
+import { redacted, type Secrets } from '../../protocols/secrets.ts';
+import { errorOf, type Message, MessageReader, startCodeOf, startCodes, startParametersOf } from './messages.ts';
+import { abridgedShape, mentionsPassword, nameOfShape, shapeOf } from './sql-text.ts';
 
 type Value = string | null;
 

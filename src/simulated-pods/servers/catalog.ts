@@ -1,0 +1,67 @@
+/** The real servers that run in pods: what the rest of the package may know of them without loading their code. */
+
+export interface ServerFacts {
+  /** Also the key of its version in failure files. */
+  readonly name: 'postgres';
+  readonly title: string;
+  /** As on Docker Hub, without a tag. */
+  readonly image: string;
+  /** The programs of the image. The first is the server. */
+  readonly tools: readonly [string, ...string[]];
+  /** Matches a first argument of the container that belongs to the server, and names no other program. */
+  readonly serverArgument: RegExp;
+  /** How a user chooses among the machine's versions. */
+  readonly choice: string;
+  /** The word with which the names of its requests begin, in triggers and traces. */
+  readonly protocol: string;
+  /** Matches the rest of the name if the request changes no data. */
+  readonly reads: RegExp;
+}
+
+/** The versions of the machine's servers that the pods of a run have used. */
+export type ServerVersions = { readonly [Name in ServerFacts['name']]?: string };
+
+export const servers: readonly ServerFacts[] = [
+  {
+    name: 'postgres',
+    title: 'PostgreSQL',
+    image: 'postgres',
+    tools: ['postgres', 'pg_isready'],
+    serverArgument: /^-/,
+    choice: 'set PG_CONFIG to its pg_config',
+    protocol: 'SQL',
+    reads: /^(?:login|BEGIN|START|SELECT|SHOW|SET)\b/,
+  },
+];
+
+/** The variables by which servers find their programs, beside PATH. */
+export const serverVariables: readonly string[] = ['PG_CONFIG'];
+
+export const protocolWords: readonly string[] = [...new Set(servers.map(({ protocol }) => protocol))];
+
+/** Returns the server that has a program. That of the container's own image comes first. */
+export function serverOfTool(tool: string, own: ServerFacts | null = null): ServerFacts | null {
+  return [own ?? [], servers].flat().find(({ tools }) => tools.includes(tool)) ?? null;
+}
+
+/** Returns the command that the entry point of the image makes of its arguments. */
+export function entryPointOf({ tools, serverArgument }: ServerFacts, args: readonly string[]): readonly string[] {
+  return args[0] === undefined || serverArgument.test(args[0]) ? [tools[0], ...args] : args;
+}
+
+/** Returns whether a name such as `SQL SELECT FROM orders` is that of a request which changes no data. */
+export function isServerRead(request: string): boolean {
+  return servers.some(
+    ({ protocol, reads }) => request.startsWith(`${protocol} `) && reads.test(request.slice(protocol.length + 1)),
+  );
+}
+
+/** Returns a sentence for each server of which a replay has another version than the run that was saved. */
+export function versionChanges(saved: ServerVersions, present: ServerVersions = {}): readonly string[] {
+  return servers
+    .filter(({ name }) => saved[name] && present[name] && saved[name] !== present[name])
+    .map(
+      ({ name, title, choice }) =>
+        `The file is from ${title} ${saved[name]}, and this is ${present[name]}. To use that version, ${choice}.`,
+    );
+}

@@ -1,0 +1,19 @@
+/** Compares the version that an image names with that of the machine's server. */
+import type { ToolCall } from './server.ts';
+
+/** Returns null if the tag names no version. */
+export function majorOf(image: string): number | null {
+  const [, major] = /^[^@]*:(\d+)[^/@]*(?:@|$)/.exec(image) ?? [];
+  return major === undefined ? null : Number(major);
+}
+
+/** Records the version for a failure file, and warns if the image asks for another major one. */
+export function reportVersion({ server, image, output, simulation }: ToolCall, version: string): void {
+  const major = majorOf(image ?? '');
+  const warning =
+    major === null || major === Number.parseInt(version, 10)
+      ? ''
+      : `the image ${image} runs this machine's ${server.title} ${version}: install version ${major}, and ${server.choice}`;
+  simulation?.useVersion(version, warning);
+  if (warning !== '') output('stderr', `WARNING:  ${warning}\n`);
+}
