@@ -66,7 +66,7 @@ export interface ToolCall {
 }
 
 /** The connection on whose behalf a server does something, and those that it waits for. */
-export type NoteContext = Pick<Traffic, 'connection' | 'blockers'>;
+export type NoteContext = Pick<Traffic, 'connection' | 'blockers' | 'isServer'>;
 
 export interface ToolSimulation {
   /** Is the same for all programs of one simulation. */
