@@ -20,7 +20,8 @@ import type { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import type { SystemCalls } from '../os/disk/system-calls.ts';
 import { entryPointOf, serverOfTool } from '../servers/catalog.ts';
-import type { PodTracer } from './pod-tracer.ts';
+import type { NoteContext } from '../servers/server.ts';
+import type { NoteHead } from './pod-tracer.ts';
 import type { PodWorld } from './pod-world.ts';
 
 /** What a container and its execs share. */
@@ -38,18 +39,20 @@ export interface ProcessesOptions extends Pick<ContainerOptions, 'output' | 'thr
   readonly image: StartedImage;
   /** The processes of the container itself, if these are those of an exec. */
   readonly container: ContainerProcesses | undefined;
-  readonly note: (...note: Parameters<PodTracer['note']> extends [unknown, ...infer Rest] ? Rest : never) => void;
+  readonly note: (type: NoteHead, text: string, context?: NoteContext) => void;
   readonly newCalls: () => SystemCalls;
   readonly newLoop: () => LoopOptions;
 }
 
 type Request = Omit<ChildRequest, 'inherits'>;
-type Launch = Pick<ContainerOptions, 'start' | 'ownProgram'> & { readonly ended?: () => void; readonly isServer?: boolean };
+type Launch = Pick<ContainerOptions, 'start' | 'ownProgram'> & { readonly ended?: () => void; readonly isServer?: boolean;
+ /** True for the shell and the clients of servers. */
+ readonly startsAtOnce?: boolean };
 type Listener = Pick<ContainerOptions, 'output' | 'exited' | 'wantsInput'>;
 
 export class ContainerProcesses {
   readonly stopSignal: string;
-  /** True if the first process is a real server. */
+  /** True if the image is that of a real server. */
   readonly isServer: boolean;
   readonly #options: ProcessesOptions;
   readonly #files: ContainerFiles;
@@ -68,7 +71,7 @@ export class ContainerProcesses {
     const request = { args: argv, env, workingDirectory: this.#files.workingDirectory, pid: 1, isInit };
     const launch = program === null ? this.#launchShell(request) : this.#launch({ ...request, program }, this.#files);
     this.stopSignal = stopSignal;
-    this.isServer = launch.isServer === true;
+    this.isServer = image.content.type === 'shell' && image.content.server !== null;
     this.#first = this.#spawn(launch, request, this.#files, {
       output: (stream, bytes) => this.#output(launch, stream, bytes),
       exited: (exitCode) => {
@@ -122,7 +125,7 @@ export class ContainerProcesses {
     const server = serverOfTool(tool, own);
     if (server === null) throw new Error(`the entry point of the image runs only ${own?.tools.join(' and ')} here`);
     const place = { image: server === own ? image.name : null, address, workingDirectory, node, podUid: spec.podUid };
-    return { ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }), isServer: true };
+    return { ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }), isServer: true, startsAtOnce: tool !== server.tools[0] };
   }
 
   #launchShell({ args, env, workingDirectory, isInit }: Omit<Request, 'program'>): Launch {
@@ -149,7 +152,7 @@ export class ContainerProcesses {
         return shell.run(() => shell.bell.wait(1));
       };
     };
-    return { start: ownStart(args, env, workingDirectory), ownProgram };
+    return { start: ownStart(args, env, workingDirectory), ownProgram, startsAtOnce: true };
   }
 
   /** Carries out a call of the shell in the next event, after its blocking calls. */
@@ -191,7 +194,7 @@ export class ContainerProcesses {
   }
 
   #spawn(launch: Launch, { pid, isInit }: Pick<Request, 'pid' | 'isInit'>, files: ContainerFiles, listener: Listener): ContainerProcess {
-    const { spec, threw, newLoop } = this.#options;
+    const { world, spec, threw, newLoop, note } = this.#options;
     const process: ContainerProcess = new ContainerProcess({
       spec,
       ...launch,
@@ -200,6 +203,8 @@ export class ContainerProcesses {
       // A server has its handlers from the start.
       isInit: isInit && launch.isServer !== true,
       threw,
+      startMs: spec.image === null || launch.startsAtOnce ? 0 : world.starts.begin(spec.image),
+      loaded: (startMs) => note('load', `its code after ${startMs} ms`),
       ...newLoop(),
       ...listener,
       exited: (exitCode) => {

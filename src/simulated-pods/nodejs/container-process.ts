@@ -1,7 +1,7 @@
 /** The simulated process of a container, from the loading of its main module to its exit code. */
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import type { ProjectPlace } from '../../kubernetes/ports/container-thread.ts';
+import type { ChildProcess, ChildRequest } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
 import type { ProjectStart } from '../../platform/io/programs/image-project.ts';
 import { ContainerModules } from '../../platform/io/user-modules/container/container-modules.ts';
@@ -29,10 +29,9 @@ export type OwnProgram = (modules: {
   readonly process: NodeJS.Process;
 }) => Promise<number>;
 
-export interface ContainerOptions extends LoopOptions, FileListener {
+export interface ContainerOptions extends LoopOptions, FileListener, Pick<ChildRequest, 'pid' | 'isInit'> {
   readonly spec: ProgramSpec;
   readonly start: ProjectStart;
-  readonly place: ProjectPlace;
   readonly files: ContainerFiles;
   /** The time before the program's first statement, and what is called after it unless it is 0. */
   readonly startMs: number;
@@ -40,12 +39,14 @@ export interface ContainerOptions extends LoopOptions, FileListener {
   readonly exited: (exitCode: number) => void;
   /** Takes each uncaught exception and unhandled rejection, even if the program has a handler for these. */
   readonly threw: (error: string) => void;
+  /** Asks for one call of `input`. Without it, the standard input is empty. */
+  readonly wantsInput?: () => void;
   /** Loads what runs in place of the module of `start`. */
   readonly ownProgram?: () => Promise<OwnProgram>;
 }
 
 /** The exit codes of Node.js. */
-const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13, terminated: 143 };
+const exitCodes = { uncaught: 1, inHandler: 7, unsettledAwait: 13 };
 
 /** Without its flag, `localStorage` is undefined, and reading it prints a warning. */
 const hasLocalStorage = `${process.execArgv} ${process.env['NODE_OPTIONS']}`.includes('--localstorage-file');
@@ -55,12 +56,13 @@ export class ContainerProcess {
   readonly #options: ContainerOptions;
   readonly #process = new SimulatedProcess({ isPod: true, builtIn: (url) => builtInOf(this.#parts, url) });
   readonly #parts: ContainerParts;
+  #takeInput: ((bytes: Uint8Array | null) => void) | undefined;
   #isLoaded = false;
   #hasExited = false;
   #isFinishing = false;
 
   constructor(options: ContainerOptions) {
-    const { spec, start, place, files, host, random, output } = options;
+    const { spec, start, files, host, random, output } = options;
     this.#options = options;
     this.#process.env = asEnvironment(start.env);
     this.loop = new EventLoop(options, {
@@ -76,6 +78,8 @@ export class ContainerProcess {
     this.#parts = {
       process: this.#process,
       files,
+      pid: options.pid,
+      readInput: () => this.read(),
       hostname: spec.hostname,
       address: host.address,
       network: this.loop.network,
@@ -83,7 +87,7 @@ export class ContainerProcess {
       execArgv: [...start.execArgv],
       modules: new ContainerModules({
         process: this.#process,
-        disk: diskOf(files, place),
+        disk: diskOf(files, start.place),
         url: start.url,
         refuseAddOn,
       }),
@@ -95,7 +99,7 @@ export class ContainerProcess {
       raise: (signal) => {
         // The code has got this far, so the signal interrupts none of its calls.
         files.calls.mainThread.completeThrough();
-        this.signal(signal);
+        if (!options.isInit || !isUnhandledSigterm(signal, this.#process.events)) this.#deliver(signal);
         this.#parts.assertAlive();
       },
       ...threadPool(files.calls, this.loop, random),
@@ -106,31 +110,36 @@ export class ContainerProcess {
     this.loop.post(() => this.#begin(), options.startMs);
   }
 
-  /** Sends the SIGTERM of the runtime to the container's first process. */
-  terminate(): void {
-    const { sigterm } = this.#options.start;
-    if (sigterm === 'endsShell') this.#die(exitCodes.terminated);
-    else if (sigterm !== 'ignoredByShell') this.signal('SIGTERM');
+  /** Takes a signal from another process. Only the kernel's SIGKILL always reaches PID 1. */
+  signal(signal: string): ReturnType<ChildProcess['signal']> {
+    const effect = this.effectOf(signal);
+    if (effect !== 'ignoredByInit') this.#deliver(signal);
+    return effect;
   }
 
-  /** Says for a trace why SIGTERM would reach no handler now, or returns null. */
-  get sigtermProblem(): string | null {
-    const { sigterm } = this.#options.start;
-    if (sigterm === 'ignoredByShell') return 'which its shell ignores: start the program with exec';
-    if (sigterm === 'endsShell') return 'which ends its shell and reaches no handler: start the program with exec';
-    return this.#ignores('SIGTERM') ? 'and ignores it as PID 1 without a handler' : null;
+  effectOf(signal: string): ReturnType<ChildProcess['signal']> {
+    if (!isFatal(signal, this.#process.events)) return 'handled';
+    return this.#options.isInit && signal !== 'SIGKILL' ? 'ignoredByInit' : 'ends';
   }
 
-  #ignores(signal: string): boolean {
-    return this.#options.start.sigterm === 'needsHandler' && isUnhandledSigterm(signal, this.#process.events);
+  /** Resolves with the next part of the standard input, or with null at its end. Must be called in the process. */
+  async read(): Promise<Uint8Array | null> {
+    const { wantsInput } = this.#options;
+    if (wantsInput === undefined) return null;
+    const release = this.loop.hold('PipeWrap');
+    wantsInput();
+    return new Promise<Uint8Array | null>((resolve) => (this.#takeInput = resolve)).finally(release);
+  }
+
+  input(bytes: Uint8Array | null): void {
+    this.loop.post(() => this.#takeInput?.(bytes));
   }
 
   /** A signal without a listener ends even a paused process. */
-  signal(signal: string): void {
-    if (this.#ignores(signal)) return;
+  #deliver(signal: string): void {
     const target = { events: this.#process.events, die: (code: number) => this.#die(code) };
     if (isFatal(signal, target.events)) deliverSignal(signal, target);
-    else this.loop.post(() => void (this.#ignores(signal) || deliverSignal(signal, target)));
+    else this.loop.post(() => void (this.effectOf(signal) === 'ignoredByInit' || deliverSignal(signal, target)));
   }
 
   #begin(): void {
@@ -239,6 +248,12 @@ export class ContainerProcess {
     this.loop.end();
     this.#options.exited(exitCode);
   }
+}
+
+/** Returns the start of an `ownProgram`. */
+export function ownStart(args: readonly string[], env: ProjectStart['env'], workingDirectory: string): ProjectStart {
+  const place = { folder: '/', alias: null, workingDirectory, formerDirectory: null };
+  return { url: import.meta.url, isMapped: false, env, args, place, execArgv: [], flags: [], preloads: [], ignored: [] };
 }
 
 /** The real `BroadcastChannel` and web storage would be shared by the pods of all clusters. */

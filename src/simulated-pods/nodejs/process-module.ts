@@ -41,12 +41,12 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
     binding: ownBinding,
     argv,
     execArgv,
-    pid: 1,
-    ppid: 0,
+    pid: parts.pid,
+    ppid: parts.pid === 1 ? 0 : 1,
     title: 'node',
     exitCode: undefined as number | undefined,
     send: undefined,
-    stdin: Object.assign(Readable.from([], { objectMode: false }), { fd: 0 }),
+    stdin: Object.assign(Readable.from(inputOf(parts), { objectMode: false }), { fd: 0 }),
     stdout: stream('stdout', 1),
     stderr: stream('stderr', 2),
     cwd: () => files.workingDirectory,
@@ -69,7 +69,7 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
     abort: () => raise('SIGABRT'),
     kill(pid: number, signal?: string | number): true {
       const name = signalName(signal);
-      if (Math.abs(pid) > 1) throw systemError('kill', 'ESRCH');
+      if (Math.abs(pid) > 1 && Math.abs(pid) !== parts.pid) throw systemError('kill', 'ESRCH');
       if (name !== null) raise(name);
       return true;
     },
@@ -82,6 +82,10 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
   for (const key of Object.keys(realProcess))
     if (!Object.hasOwn(own, key)) Object.defineProperty(own, key, memberOf(realProcess, key, own));
   return Object.setPrototypeOf(own, realProcess);
+}
+
+async function* inputOf({ readInput }: ContainerParts): AsyncGenerator<Uint8Array> {
+  for (let bytes = await readInput(); bytes !== null; bytes = await readInput()) yield bytes;
 }
 
 function swapUmask(files: ContainerFiles, mask: Mode | undefined): number {

@@ -12,7 +12,7 @@ import { environmentOf, imagePath, machineVariables } from './environment.ts';
 import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
-import { findImage, isPostgres } from './images.ts';
+import { findImage, serverOfImage } from './images.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
@@ -41,6 +41,8 @@ export class WorkerRuntime implements ProgramRuntime {
   readonly #imageOf = new Map<string, StoredImage>();
   /** The projects of containers whose image is mapped to a folder, for their execs. */
   readonly #projectOf = new Map<string, OpenProject>();
+  /** The containers of real servers. An exec does not name their image. */
+  readonly #servers = new Map<string, Pick<ContainerStartup, 'server'>>();
   /** The uids of the pods that have their own network, by address. */
   readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
@@ -97,6 +99,7 @@ export class WorkerRuntime implements ProgramRuntime {
   removeFolder(container: string): Promise<void> {
     this.#imageOf.delete(container);
     this.#projectOf.delete(container);
+    this.#servers.delete(container);
     return this.#node.folders.removeRoot(container);
   }
 
@@ -145,7 +148,7 @@ export class WorkerRuntime implements ProgramRuntime {
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         ...(node === undefined ? {} : { node }),
-        ...this.#postgresOf(spec),
+        ...this.#serverOf(spec),
         argv,
         workingDirectory,
         hostname,
@@ -196,9 +199,11 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.connections.removePod(address);
   }
 
-  #postgresOf({ image }: ProgramSpec): Pick<ContainerStartup, 'postgres'> {
-    if (image === null || !isPostgres(image, this.#node.settings.images)) return {};
-    return { postgres: { image, machine: machineVariables() } };
+  #serverOf({ container, image }: ProgramSpec): Pick<ContainerStartup, 'server'> {
+    const name = serverOfImage(image, this.#node.settings.images)?.name;
+    if (image !== null && name !== undefined)
+      this.#servers.set(container, { server: { name, image, machine: machineVariables() } });
+    return this.#servers.get(container) ?? {};
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {
