@@ -199,7 +199,12 @@ export type ToContainer =
   /** In a terminal, empty `bytes` stand for Ctrl-D: one read returns the end of the input. */
   | { readonly type: 'input'; readonly id: number; readonly bytes: Uint8Array; readonly isEnd: boolean }
   | { readonly type: 'signal'; readonly signal: string }
-  | { readonly type: 'childOutput'; readonly pid: number; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
+  | {
+      readonly type: 'childOutput';
+      readonly pid: number;
+      readonly stream: 'stdout' | 'stderr';
+      readonly bytes: Uint8Array;
+    }
   | { readonly type: 'childWantsInput'; readonly pid: number }
   | { readonly type: 'childExited'; readonly pid: number; readonly exitCode: number }
   /** Ctrl-C was typed in the terminal. */

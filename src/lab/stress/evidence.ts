@@ -111,10 +111,9 @@ export class Evidence {
 }
 
 export async function listManifests(cluster: Cluster): Promise<Manifests> {
-    const { api } = cluster.inspection.observer;
-    const ofKind = async (kind: (typeof ownerKinds)[number]): Promise<Manifests['owners']> =>
-      (await api.list<PodOwner>(`${kind}s`, { namespace: '' })).map((object) => ({ kind, object }));
-    const [pods, ...owners] = await Promise.all([api.list<Pod>('pods', { namespace: '' }), ...ownerKinds.map(ofKind)]);
-    return { pods, owners: owners.flat() };
-  }
-
+  const { api } = cluster.inspection.observer;
+  const ofKind = async (kind: (typeof ownerKinds)[number]): Promise<Manifests['owners']> =>
+    (await api.list<PodOwner>(`${kind}s`, { namespace: '' })).map((object) => ({ kind, object }));
+  const [pods, ...owners] = await Promise.all([api.list<Pod>('pods', { namespace: '' }), ...ownerKinds.map(ofKind)]);
+  return { pods, owners: owners.flat() };
+}

@@ -14,7 +14,6 @@ import {
   type NeededKind,
   type NeededObject,
   needsOf,
-  type Obstacle,
   type PodGroup,
   podGroupsOf,
   type Survey,
@@ -46,7 +45,10 @@ export async function surveyPods(cluster: Cluster): Promise<Survey> {
     const missing = unmetNeeds(needsOf(group), lookup).map((text) => ({ where: group.title, text, isFinal: false }));
     const isWorker = (group.spec.runtimeClassName ?? options.runtime) === 'worker';
     const containers = isWorker ? containersOf({ spec: group.spec } as Pod) : [];
-    return [...containers.map((each) => surveyContainer(cluster, group, each, lookup)), { ...nothing, obstacles: missing }];
+    return [
+      ...containers.map((each) => surveyContainer(cluster, group, each, lookup)),
+      { ...nothing, obstacles: missing },
+    ];
   });
   const warnings = [...new Set(surveys.flatMap((each) => each.warnings))];
   return { obstacles: surveys.flatMap((each) => each.obstacles), warnings };

@@ -29,8 +29,8 @@ import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
-import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
+import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import {
   type CheckResult,
   type Finding,

@@ -39,12 +39,15 @@ export function readDockerfile(text: string, path: string): DockerfileImage | In
   const read: (DockerfileStage | InvalidInput)[] = [];
   for (const [index, stage] of split.stages.entries()) {
     const { base } = stage;
-    const below = base.type === 'stage' ? read[base.stage] : baseStage(base.type === 'image' ? base.image : 'scratch', path);
+    const below =
+      base.type === 'stage' ? read[base.stage] : baseStage(base.type === 'image' ? base.image : 'scratch', path);
     const context = { given: {}, globals: split.globals, before: split.stages.slice(0, index) };
     if (below === undefined || 'type' in below) read.push(below ?? { type: 'invalid', message: 'a stage is missing' });
     else {
       const plan = planStage(stage, context, below.config);
-      read.push(plan.type === 'invalid' ? plan : { ...below, config: plan.config, steps: [...below.steps, ...plan.steps] });
+      read.push(
+        plan.type === 'invalid' ? plan : { ...below, config: plan.config, steps: [...below.steps, ...plan.steps] },
+      );
     }
   }
   const last = must(read.at(-1), 'a Dockerfile has a stage');

@@ -113,7 +113,8 @@ class PackageScripts {
     const withArguments = (line: string): string => [line, ...args.map((word) => quoted(word))].join(' ');
     const scripts = new Map(Object.entries(found?.manifest.scripts ?? {}));
     const line = verb === 'exec' ? undefined : (scripts.get(name) ?? (name === 'start' ? 'node server.js' : undefined));
-    const isBin = verb === 'exec' || (line === undefined && manager !== 'npm' && (name === 'node' || view.binNamed(name) !== null));
+    const isBin =
+      verb === 'exec' || (line === undefined && manager !== 'npm' && (name === 'node' || view.binNamed(name) !== null));
     if (isBin) return yield* runLine(withArguments(quoted(name.replace(/(?<=.)@[^/]*$/, ''))), {});
     if (found === null) throw new UnsupportedError('there is no package.json in the working directory');
     if (line === undefined && isOptional) return 0;
@@ -155,12 +156,25 @@ function requestOf(manager: Manager, words: readonly string[]): ScriptRequest {
   const [first = 'install'] = operands;
   const hasVerb = /^(?:run|run-script|exec|x)$/.test(first);
   if (!hasVerb && (notAtRunTime.test(first) || (manager === 'npm' && !/^(?:start|test|stop)$/.test(first))))
-    throw new UnsupportedError(`"${manager} ${first}" is not supported: prepare the project before, and only run its scripts`);
-  const [name = '', ...args] = [...operands.slice(hasVerb ? 1 : 0), ...(manager !== 'pnpm' && rest[0] === '--' ? rest.slice(1) : rest)];
-  return { verb: /^(?:exec|x)$/.test(first) ? 'exec' : 'run', name, args, prefix, isOptional: words.includes('--if-present') };
+    throw new UnsupportedError(
+      `"${manager} ${first}" is not supported: prepare the project before, and only run its scripts`,
+    );
+  const [name = '', ...args] = [
+    ...operands.slice(hasVerb ? 1 : 0),
+    ...(manager !== 'pnpm' && rest[0] === '--' ? rest.slice(1) : rest),
+  ];
+  return {
+    verb: /^(?:exec|x)$/.test(first) ? 'exec' : 'run',
+    name,
+    args,
+    prefix,
+    isOptional: words.includes('--if-present'),
+  };
 }
 
 function variablesOf({ name, version }: PackageManifest, event: string): Variables {
   const all = { npm_lifecycle_event: event, npm_package_name: name, npm_package_version: version };
-  return Object.fromEntries(Object.entries(all).filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
+  return Object.fromEntries(
+    Object.entries(all).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
+  );
 }

@@ -84,7 +84,12 @@ const tools = /^(?:sleep|echo|true|false|cat|tail|ls|cp|mv|rm|mkdir|touch|chmod|
  * Plans the command of an image that is mapped to a file. `folders` is the value of PATH. A message names at most the
  * program and its file, because the other words can have the value of a Secret.
  */
-export function planMappedLaunch(asked: LaunchRequest, main: string, view: ProjectView, folders: string): ProjectLaunch | Refusal {
+export function planMappedLaunch(
+  asked: LaunchRequest,
+  main: string,
+  view: ProjectView,
+  folders: string,
+): ProjectLaunch | Refusal {
   const args = [...asked.command, ...asked.args];
   const mapped: ProjectLaunch = { type: 'module', path: main, args, execArgv: [] };
   const [name] = args;
@@ -120,7 +125,10 @@ export function afterEntryPoint(args: readonly string[], view: ProjectView): rea
   return isForNode || (first === '.' && view.moduleAt(first) !== null) ? ['node', ...args] : args;
 }
 
-export function planNode(words: readonly string[], view: ProjectView): Exclude<ProjectLaunch, { type: 'command' }> | Refusal {
+export function planNode(
+  words: readonly string[],
+  view: ProjectView,
+): Exclude<ProjectLaunch, { type: 'command' }> | Refusal {
   const split = splitNodeArguments(words);
   if (split.type === 'refused') return split;
   const found = fileOf(split.path, view);
@@ -142,12 +150,17 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
   const interpreter = line.startsWith('#!') ? line.slice(2).trim().split(/\s+/) : line.includes('\0') ? [] : ['sh'];
   if (!interpreter.some((word) => shells.test(baseName(word))))
     return refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
-  return { type: 'script', argv: [...interpreter, own ?? found.path], isOfVolume: view.originOf(own ?? '') === 'volume' };
+  return {
+    type: 'script',
+    argv: [...interpreter, own ?? found.path],
+    isOfVolume: view.originOf(own ?? '') === 'volume',
+  };
 }
 
 /** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
 export function missingProgram(name: string, view: ProjectView | null): string {
-  if (view === null) return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
+  if (view === null)
+    return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
   if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
   return `"${name}" is no bin of the project, and no tool of the built-in shell: install its package in the project, or set a command that does without it`;
 }

@@ -31,7 +31,8 @@ export interface ProjectLayout {
 }
 
 /** An image has other files in these, too, so a copy adds to them. */
-export const systemFolders = /^\/(?:tmp|etc|dev|proc|root|home|opt|var|var\/tmp|run|(?:usr\/)?(?:local\/)?s?bin|usr(?:\/local)?)?\/?$/;
+export const systemFolders =
+  /^\/(?:tmp|etc|dev|proc|root|home|opt|var|var\/tmp|run|(?:usr\/)?(?:local\/)?s?bin|usr(?:\/local)?)?\/?$/;
 
 /** `aliasFor` returns the path at which the project can be shown, if the image has it at another or the same one. */
 export function layoutOf(
@@ -46,19 +47,24 @@ export function layoutOf(
   const root = (around.findLast(({ source }) => source === '/') ?? folders.at(-1))?.path ?? workingDirectory;
   const alias = aliasFor(root);
   const moved = (path: string): string => (alias !== null && isWithin(path, root) ? rebased(path, root, alias) : path);
-  const wanted = [...all, ...all.flatMap((copy) => (moved(copy.path) === copy.path ? [] : { ...copy, path: moved(copy.path) }))];
+  const wanted = [
+    ...all,
+    ...all.flatMap((copy) => (moved(copy.path) === copy.path ? [] : { ...copy, path: moved(copy.path) })),
+  ];
   const sources = new Map<string, string>();
   const add = (path: string, source: string): void => {
     const isTaken = systemFolders.test(path) || (sources.get(path) ?? source) !== source;
     if (!isTaken || context.typeOf(source) === 'file') sources.set(path, source);
     else for (const name of context.namesIn(source)) add(joinPath(path, name), joinPath(source, name));
   };
-  for (const { path, source, isImplied } of wanted) if (isImplied && !systemFolders.test(path)) sources.set(path, source);
+  for (const { path, source, isImplied } of wanted)
+    if (isImplied && !systemFolders.test(path)) sources.set(path, source);
   for (const { path, source, isImplied } of wanted) if (!isImplied) add(path, source);
   const copies: Copy[] = [];
   for (const [path, source] of [...sources].toSorted(([left], [right]) => left.length - right.length)) {
     const outer = copies.findLast((each) => isWithin(path, each.path)) ?? { path: alias ?? '', source: '/' };
-    const isSame = outer.path !== '' && isWithin(path, outer.path) && rebased(path, outer.path, outer.source) === source;
+    const isSame =
+      outer.path !== '' && isWithin(path, outer.path) && rebased(path, outer.path, outer.source) === source;
     if (!isSame) copies.push({ path, source });
   }
   const unbuilt = all.map(({ source }) => source).filter((source) => context.typeOf(source) === null);
@@ -118,7 +124,8 @@ class StageCopies {
   #matches(pattern: string, known: readonly Copy[]): readonly string[] {
     const inFolder = (folder: string, part: string): readonly string[] => {
       const source = hasWildcard(part) ? this.#sourceOf(folder, known) : null;
-      const names = source === null ? [part] : this.#context.namesIn(source).filter((name) => matchesPattern(name, part));
+      const names =
+        source === null ? [part] : this.#context.namesIn(source).filter((name) => matchesPattern(name, part));
       return names.map((name) => joinPath(folder, name));
     };
     return partsOf(pattern).reduce((folders, part) => folders.flatMap((folder) => inFolder(folder, part)), ['/']);
@@ -127,9 +134,10 @@ class StageCopies {
   /** The latest copy that has the file counts. A file that none has is expected beside the package.json. */
   #sourceOf(path: string, known: readonly Copy[]): string | null {
     const around = known.filter((each) => isWithin(path, each.path));
-    const sources = [...around.filter(({ isImplied }) => isImplied), ...around.filter(({ isImplied }) => !isImplied)].map(
-      (each) => rebased(path, each.path, each.source),
-    );
+    const sources = [
+      ...around.filter(({ isImplied }) => isImplied),
+      ...around.filter(({ isImplied }) => !isImplied),
+    ].map((each) => rebased(path, each.path, each.source));
     return sources.findLast((source) => this.#context.typeOf(source) !== null) ?? sources[0] ?? null;
   }
 }

@@ -73,7 +73,13 @@ function unchangingFiles(look: Rehearsal['look'], folder: string): Files {
   };
   const stat = (path: string): FileStats => {
     const content = found(path);
-    return { type: typeof content === 'string' ? 'file' : 'folder', size: content.length, mode: 0o755, modifiedAtMs: 0, links: 1 };
+    return {
+      type: typeof content === 'string' ? 'file' : 'folder',
+      size: content.length,
+      mode: 0o755,
+      modifiedAtMs: 0,
+      links: 1,
+    };
   };
   const nothing = (): void => {};
   return {

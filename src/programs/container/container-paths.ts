@@ -34,7 +34,10 @@ export class ContainerPaths {
   readonly #onlyWritableFile: string | null;
   readonly #overlay: Overlay;
 
-  constructor({ root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>, overlay: Overlay = () => null) {
+  constructor(
+    { root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>,
+    overlay: Overlay = () => null,
+  ) {
     this.#overlay = overlay;
     this.#root = root;
     this.#onlyWritableFile = onlyWritableFile;

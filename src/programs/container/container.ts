@@ -16,11 +16,7 @@ import { constants } from 'node:os';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { interruptedExitCode } from '../../base/line-discipline.ts';
-import type {
-  ContainerStartup,
-  FromContainer,
-  ToContainer,
-} from '../../kubernetes/ports/container-thread.ts';
+import type { ContainerStartup, FromContainer, ToContainer } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 import { system } from '../../platform/system/system.ts';
 import { exitCodeAfter, ignoredByNode } from '../shell/process.ts';

@@ -68,7 +68,8 @@ export class ShellFiles implements Files {
 
   mkdir(path: string, { recursive }: { readonly recursive: boolean }): void {
     // An existing folder is not created again, because its parent may be read-only.
-    const isThere = recursive && this.#fs.statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
+    const isThere =
+      recursive && this.#fs.statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
     if (!isThere) reported(path, () => this.#fs.mkdirSync(this.#writable(path), { recursive }));
   }
 

@@ -19,9 +19,9 @@ import { BrokenPipe, Held, Pipe, readerOf, type Streams, writerTo } from './stre
 import type { Command, Item, Pipeline, Redirect, Script, Word } from './syntax.ts';
 import { breath, ended, type Job, type Task } from './tasks.ts';
 import {
+  type Closing,
   Leave,
   type Machine,
-  type Closing,
   type Placement,
   passesThrough,
   type Shell,
@@ -143,7 +143,9 @@ export class Interpreter implements Expander, Shell {
       const script = [{ pipelines, isBackground: false }];
       copy.#last = lastCommandOf(script, false);
       // Old jobs are removed, because a script can start many without waiting for them.
-      state.backgrounds = state.backgrounds.filter(({ job }, index, all) => !job.isOver || index >= all.length - tasksMax);
+      state.backgrounds = state.backgrounds.filter(
+        ({ job }, index, all) => !job.isOver || index >= all.length - tasksMax,
+      );
       state.backgrounds.push({ pid: process.pid, job: machine.tasks.start(process.run(copy.runScript(script))) });
       state.lastJob = process.pid;
       // The job has started its program before the next command can signal it.
@@ -414,7 +416,12 @@ export class Interpreter implements Expander, Shell {
   }
 
   /** Runs a command that a tool has called. */
-  *#runInner(argv: readonly string[], streams: Streams, env: Readonly<Record<string, string | null>>, { process, folder }: Placement = {}): Task<number> {
+  *#runInner(
+    argv: readonly string[],
+    streams: Streams,
+    env: Readonly<Record<string, string | null>>,
+    { process, folder }: Placement = {},
+  ): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
     if (process !== undefined) copy.state.process = process;
     if (folder !== undefined) copy.state.files = copy.state.files.at(folder);

@@ -75,7 +75,12 @@ export interface ToolCall extends Streams {
   /** Its memory account, which is closed when it ends. */
   readonly memory: CommandMemory;
   /** Runs another command in the same environment. `env` contains changed variables; null removes a variable. */
-  run(argv: readonly string[], streams: Streams, env?: Readonly<Record<string, string | null>>, placement?: Placement): Task<number>;
+  run(
+    argv: readonly string[],
+    streams: Streams,
+    env?: Readonly<Record<string, string | null>>,
+    placement?: Placement,
+  ): Task<number>;
   /** Creates a shell that is independent of the one that has called the tool. */
   newShell(state: ShellState, streams: Streams): Shell;
 }

@@ -60,7 +60,9 @@ async function start(
         ? await mainOf(how.url, must(node, 'a module has options'), load)
         : how.type === 'tool'
           ? runTool
-          : how.type === 'shell' ? projectShell(startup, how, port) : builtIns[how.name];
+          : how.type === 'shell'
+            ? projectShell(startup, how, port)
+            : builtIns[how.name];
     setImmediate(() => port.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);

@@ -29,7 +29,8 @@ export class ContainerShell extends ShellMachine {
     this.#host = host;
     this.#streams = this.streams();
     // The number 1 of an exec belongs to the container.
-    this.#first = host.init === undefined ? new Process(1, this.tasks.processes, host.signals === 'init') : this.tasks.fork();
+    this.#first =
+      host.init === undefined ? new Process(1, this.tasks.processes, host.signals === 'init') : this.tasks.fork();
     this.programs = new ContainerPrograms({
       ...host,
       streams: this.#streams,

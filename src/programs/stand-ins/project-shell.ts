@@ -22,7 +22,8 @@ export function projectShell(startup: ContainerStartup, own: ShellStartup, port:
   return (container: Container) => {
     const { project, stopSignal } = own;
     const children = new Map<number, ChildEvents>();
-    const tell = (message: ProcessMessage): void => port.postMessage({ type: 'process', message } satisfies FromContainer);
+    const tell = (message: ProcessMessage): void =>
+      port.postMessage({ type: 'process', message } satisfies FromContainer);
     const onMachine = machinePathsOf(project.place, startup.mounts);
     const paths = new ContainerPaths(startup, projectOverlay(startup, own));
     const shell = new ContainerShell({

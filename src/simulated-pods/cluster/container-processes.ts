@@ -45,9 +45,12 @@ export interface ProcessesOptions extends Pick<ContainerOptions, 'output' | 'thr
 }
 
 type Request = Omit<ChildRequest, 'inherits'>;
-type Launch = Pick<ContainerOptions, 'start' | 'ownProgram'> & { readonly ended?: () => void; readonly isServer?: boolean;
- /** True for the shell and the clients of servers. */
- readonly startsAtOnce?: boolean };
+type Launch = Pick<ContainerOptions, 'start' | 'ownProgram'> & {
+  readonly ended?: () => void;
+  readonly isServer?: boolean;
+  /** True for the shell and the clients of servers. */
+  readonly startsAtOnce?: boolean;
+};
 type Listener = Pick<ContainerOptions, 'output' | 'exited' | 'wantsInput'>;
 
 export class ContainerProcesses {
@@ -100,7 +103,9 @@ export class ContainerProcesses {
     if (image.content.type === 'project') {
       const plan = planContainer(image.content, spec, (path) => this.#files.textIfFile(path));
       const launch = checkedLaunch(plan);
-      return launch.type === 'module' ? { ...plan, argv: launch.args, program: launch } : { ...plan, argv: launch.argv, program: null };
+      return launch.type === 'module'
+        ? { ...plan, argv: launch.args, program: launch }
+        : { ...plan, argv: launch.argv, program: null };
     }
     const plan = planShellImage(image.content, spec);
     if (plan.type === 'refused') throw new Error(`cannot run the command: ${plan.message}`);
@@ -121,11 +126,16 @@ export class ContainerProcesses {
     }
     const own = content.type === 'shell' ? content.server : null;
     const isTool = serverOfTool(program.name, own) !== null;
-    const [tool = '', ...args] = isTool || own === null ? [program.name, ...request.args] : entryPointOf(own, request.args);
+    const [tool = '', ...args] =
+      isTool || own === null ? [program.name, ...request.args] : entryPointOf(own, request.args);
     const server = serverOfTool(tool, own);
     if (server === null) throw new Error(`the entry point of the image runs only ${own?.tools.join(' and ')} here`);
     const place = { image: server === own ? image.name : null, address, workingDirectory, node, podUid: spec.podUid };
-    return { ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }), isServer: true, startsAtOnce: tool !== server.tools[0] };
+    return {
+      ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }),
+      isServer: true,
+      startsAtOnce: tool !== server.tools[0],
+    };
   }
 
   #launchShell({ args, env, workingDirectory, isInit }: Omit<Request, 'program'>): Launch {
@@ -193,7 +203,12 @@ export class ContainerProcesses {
     };
   }
 
-  #spawn(launch: Launch, { pid, isInit }: Pick<Request, 'pid' | 'isInit'>, files: ContainerFiles, listener: Listener): ContainerProcess {
+  #spawn(
+    launch: Launch,
+    { pid, isInit }: Pick<Request, 'pid' | 'isInit'>,
+    files: ContainerFiles,
+    listener: Listener,
+  ): ContainerProcess {
     const { world, spec, threw, newLoop, note } = this.#options;
     const process: ContainerProcess = new ContainerProcess({
       spec,

@@ -11,7 +11,8 @@ import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { Leak } from '../../runtime/ports/actor-scopes.ts';
 
 /** A name such as `shop.staging` or `db-0.db` also gets here, while its Service or its pod does not exist. */
-const publicName = /\.(?:com|net|org|edu|gov|info|biz|app|dev|cloud|tech|xyz|services|internal|example|invalid|[a-z]{2})$/;
+const publicName =
+  /\.(?:com|net|org|edu|gov|info|biz|app|dev|cloud|tech|xyz|services|internal|example|invalid|[a-z]{2})$/;
 const podName = /^[^.]+-\d+\.[^.]+$/;
 
 export class SimulatedNameServer {

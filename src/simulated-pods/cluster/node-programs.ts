@@ -17,21 +17,21 @@ import {
 import { ConnectionProgram } from '../../platform/io/programs/connection-program.ts';
 import { warnOfDockerfile } from '../../platform/io/programs/container-check.ts';
 import { openProject } from '../../platform/io/programs/image-project.ts';
+import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
 import { type SimulatedImage, simulatedImageOf } from '../../platform/io/programs/simulated-images.ts';
 import type { SignalEffect } from '../../programs/shell/process.ts';
-import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { putFile } from '../nodejs/files/project-files.ts';
 import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
-import type { NetworkHost } from '../os/network/network.ts';
 import type { SystemCalls } from '../os/disk/system-calls.ts';
+import type { NetworkHost } from '../os/network/network.ts';
+import { ContainerProcesses, type ProcessesOptions, type StartedImage } from './container-processes.ts';
 import { NodeRoutes } from './node-routes.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { ContainerProcesses, type ProcessesOptions, type StartedImage } from './container-processes.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
 

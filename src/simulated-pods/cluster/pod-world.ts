@@ -7,8 +7,8 @@ import type { NetworkHost } from '../os/network/network.ts';
 import type { NodeRoutes } from './node-routes.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
-import type { StartTimes } from './start-times.ts';
 import type { ServerPods } from './server-pods.ts';
+import type { StartTimes } from './start-times.ts';
 
 export interface PodWorld {
   readonly simulation: PodSimulation;

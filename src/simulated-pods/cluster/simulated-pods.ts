@@ -27,8 +27,8 @@ import type { NodeRoutes } from './node-routes.ts';
 import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { StartTimes } from './start-times.ts';
 import { ServerPods } from './server-pods.ts';
+import { StartTimes } from './start-times.ts';
 
 export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
   return new Pods(universe, simulation);

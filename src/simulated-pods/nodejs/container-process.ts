@@ -253,7 +253,17 @@ export class ContainerProcess {
 /** Returns the start of an `ownProgram`. */
 export function ownStart(args: readonly string[], env: ProjectStart['env'], workingDirectory: string): ProjectStart {
   const place = { folder: '/', alias: null, workingDirectory, formerDirectory: null };
-  return { url: import.meta.url, isMapped: false, env, args, place, execArgv: [], flags: [], preloads: [], ignored: [] };
+  return {
+    url: import.meta.url,
+    isMapped: false,
+    env,
+    args,
+    place,
+    execArgv: [],
+    flags: [],
+    preloads: [],
+    ignored: [],
+  };
 }
 
 /** The real `BroadcastChannel` and web storage would be shared by the pods of all clusters. */

@@ -7,7 +7,7 @@ import { undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
 import { isGap } from '../../stress/core/evidence/rule.ts';
-import { warningSeparator, escapesOf } from '../../stress/core/leaks.ts';
+import { escapesOf, warningSeparator } from '../../stress/core/leaks.ts';
 import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';

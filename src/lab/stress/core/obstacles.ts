@@ -66,20 +66,33 @@ export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
 
 /** Returns the objects without which the pods do not start. */
 export function needsOf({ spec, ownClaims }: PodGroup): readonly Need[] {
-  type Reference = { readonly name?: string | undefined; readonly key?: string; readonly optional?: boolean | undefined };
+  type Reference = {
+    readonly name?: string | undefined;
+    readonly key?: string;
+    readonly optional?: boolean | undefined;
+  };
   const need = (kind: NeededKind, { name, key, optional }: Reference = {}): readonly Need[] =>
     name === undefined || optional === true ? [] : [{ kind, name, ...(key !== undefined && { key }) }];
   const ofContainers = containersOf({ spec } as Pod).flatMap(({ env = [], envFrom = [] }) => [
     ...envFrom.flatMap((each) => [...need('ConfigMap', each.configMapRef), ...need('Secret', each.secretRef)]),
-    ...env.flatMap(({ valueFrom: from }) => [...need('ConfigMap', from?.configMapKeyRef), ...need('Secret', from?.secretKeyRef)]),
+    ...env.flatMap(({ valueFrom: from }) => [
+      ...need('ConfigMap', from?.configMapKeyRef),
+      ...need('Secret', from?.secretKeyRef),
+    ]),
   ]);
   const ofVolumes = (spec.volumes ?? []).flatMap(({ name, configMap, secret, projected, persistentVolumeClaim }) => [
     ...need('ConfigMap', configMap),
     ...need('Secret', { name: secret?.secretName, optional: secret?.optional }),
     ...need('PersistentVolumeClaim', { name: persistentVolumeClaim?.claimName, optional: ownClaims.includes(name) }),
-    ...(projected?.sources ?? []).flatMap((each) => [...need('ConfigMap', each.configMap), ...need('Secret', each.secret)]),
+    ...(projected?.sources ?? []).flatMap((each) => [
+      ...need('ConfigMap', each.configMap),
+      ...need('Secret', each.secret),
+    ]),
   ]);
-  const account = need('ServiceAccount', { name: spec.serviceAccountName, optional: spec.serviceAccountName === 'default' });
+  const account = need('ServiceAccount', {
+    name: spec.serviceAccountName,
+    optional: spec.serviceAccountName === 'default',
+  });
   return [...ofContainers, ...ofVolumes, ...account];
 }
 
@@ -101,8 +114,13 @@ export function unmetNeeds(needs: readonly Need[], lookup: Lookup): readonly str
 export function variablesOf({ env = [], envFrom = [] }: Container, lookup: Lookup): { name: string; value: string }[] {
   const placeholder = '1';
   const imported = envFrom.flatMap(({ prefix = '', configMapRef, secretRef }) => {
-    const source = configMapRef ? lookup('ConfigMap', configMapRef.name ?? '') : lookup('Secret', secretRef?.name ?? '');
-    return Object.entries(source?.data ?? {}).map(([key, value]) => ({ name: prefix + key, value: configMapRef ? value : placeholder }));
+    const source = configMapRef
+      ? lookup('ConfigMap', configMapRef.name ?? '')
+      : lookup('Secret', secretRef?.name ?? '');
+    return Object.entries(source?.data ?? {}).map(([key, value]) => ({
+      name: prefix + key,
+      value: configMapRef ? value : placeholder,
+    }));
   });
   const own = env.map(({ name, value = '', valueFrom }) => {
     const { name: map = '', key = '' } = valueFrom?.configMapKeyRef ?? {};
@@ -112,18 +130,29 @@ export function variablesOf({ env = [], envFrom = [] }: Container, lookup: Looku
 }
 
 /** Returns the files of the ConfigMaps that a container mounts, by their paths. */
-export function mountedFiles({ volumeMounts = [] }: Container, { spec }: PodGroup, lookup: Lookup): Record<string, string> {
+export function mountedFiles(
+  { volumeMounts = [] }: Container,
+  { spec }: PodGroup,
+  lookup: Lookup,
+): Record<string, string> {
   const files = volumeMounts.flatMap(({ name, mountPath, subPath }) => {
     const source = spec.volumes?.find((volume) => volume.name === name)?.configMap;
     return Object.entries(lookup('ConfigMap', source?.name ?? '')?.data ?? {}).flatMap(([key, text]) => {
       const path = source?.items?.find((item) => item.key === key)?.path ?? key;
-      return subPath && subPath !== path ? [] : [[subPath ? mountPath : `${mountPath.replace(/\/$/, '')}/${path}`, text]];
+      return subPath && subPath !== path
+        ? []
+        : [[subPath ? mountPath : `${mountPath.replace(/\/$/, '')}/${path}`, text]];
     });
   });
   return Object.fromEntries(files);
 }
 
-export function execsOf({ startupProbe, readinessProbe, livenessProbe, lifecycle }: Container): readonly (readonly string[])[] {
+export function execsOf({
+  startupProbe,
+  readinessProbe,
+  livenessProbe,
+  lifecycle,
+}: Container): readonly (readonly string[])[] {
   return [startupProbe, readinessProbe, livenessProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap((each) =>
     each?.exec?.command === undefined ? [] : [each.exec.command],
   );
@@ -136,7 +165,10 @@ export function obstaclesText(obstacles: readonly Obstacle[]): string {
     const places = new Set(obstacles.filter((each) => each.text === text).map(({ where }) => where));
     return `${index + 1}. ${[...places].join('; ')}\n   ${text}`;
   });
-  return [`${texts.length} ${texts.length === 1 ? 'obstacle is' : 'obstacles are'} in the way of the pods:`, ...items].join('\n');
+  return [
+    `${texts.length} ${texts.length === 1 ? 'obstacle is' : 'obstacles are'} in the way of the pods:`,
+    ...items,
+  ].join('\n');
 }
 
 /** Returns whether the run would prove nothing. */

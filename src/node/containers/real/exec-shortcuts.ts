@@ -14,13 +14,20 @@ export function successAfterMs({ config }: ProgramContainer, command: readonly s
 }
 
 /** Returns the simple commands at the top level of a script, or else the command itself. */
-function commandsIn(command: readonly string[], env: ProgramContainer['config']['env']): readonly (readonly string[])[] {
+function commandsIn(
+  command: readonly string[],
+  env: ProgramContainer['config']['env'],
+): readonly (readonly string[])[] {
   const [program = '', ...args] = command;
   const { script, isFile } = shellArguments(program, args);
   if (!/^(?:ba|a|da)?sh$/.test(baseName(program)) || script === null || isFile) return [command];
   const valueOf = (name: string): string => env.findLast((each) => each.name === name)?.value ?? '';
   const textOf = (word: Word): string =>
-    word.map((part) => (part.type === 'text' ? part.text : part.type === 'variable' ? valueOf(part.name) || textOf(part.word) : '')).join('');
+    word
+      .map((part) =>
+        part.type === 'text' ? part.text : part.type === 'variable' ? valueOf(part.name) || textOf(part.word) : '',
+      )
+      .join('');
   try {
     return (parseLines(script, true) ?? [])
       .flatMap(({ pipelines }) => pipelines.flatMap(({ pipeline }) => pipeline.commands))

@@ -14,7 +14,13 @@ import { findImage } from './images.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
 import type { ContainerCommand } from './project-place.ts';
 import { projectPathOf, type ReadFile, readIfFile, viewOf } from './project-view.ts';
-import { missingImage, planShellImage, serverCommandsOf, simulatedImageOf, unmappedRemedy } from './simulated-images.ts';
+import {
+  missingImage,
+  planShellImage,
+  serverCommandsOf,
+  simulatedImageOf,
+  unmappedRemedy,
+} from './simulated-images.ts';
 
 export interface CheckedContainer extends ContainerCommand {
   readonly image: string;
@@ -53,7 +59,8 @@ export function checkContainer(
 ): ContainerCheck {
   const { image } = container;
   const found = findImage(image, images);
-  if (found.type === 'module' && !existsSync(fileURLToPath(found.url))) return refusing(missingImage(found.url).message);
+  if (found.type === 'module' && !existsSync(fileURLToPath(found.url)))
+    return refusing(missingImage(found.url).message);
   if (found.type === 'module') {
     try {
       return checkProject(openProject(found.url, container, container.mounts), container, isSimulated);
@@ -129,14 +136,27 @@ function projectOutlook(opened: OpenProject, spec: ContainerCommand, container: 
   const workingDirectory = asShellPath(place.workingDirectory);
   if (launch.type === 'refused') return { ...plan, refusal: launch.message, started: [], problems: [] };
   if (launch.type === 'module')
-    return { ...plan, refusal: null, started: [{ program: launch, args: launch.args, env, workingDirectory }], problems: [] };
+    return {
+      ...plan,
+      refusal: null,
+      started: [{ program: launch, args: launch.args, env, workingDirectory }],
+      problems: [],
+    };
   const look: Rehearsal['look'] = (given) => {
     const path = projectPathOf(place, '/', given);
     if (!isWithin(path, place.folder)) return inVolume(container, given);
     return existsSync(path) && statSync(path).isDirectory() ? readdirSync(path) : read(path);
   };
-  const programs = { dialect, viewAt: (folder: string) => viewOf(project, folder, read), serverCommands: serverCommandsOf(null) };
-  return { ...plan, refusal: null, ...rehearse({ argv: launch.argv, env, workingDirectory, tools: networkCommands, look, ...programs }) };
+  const programs = {
+    dialect,
+    viewAt: (folder: string) => viewOf(project, folder, read),
+    serverCommands: serverCommandsOf(null),
+  };
+  return {
+    ...plan,
+    refusal: null,
+    ...rehearse({ argv: launch.argv, env, workingDirectory, tools: networkCommands, look, ...programs }),
+  };
 }
 
 type Volumes = Pick<CheckedContainer, 'mounts' | 'files'>;
@@ -152,7 +172,8 @@ function readerOf({ project: { place } }: OpenProject, { mounts, files }: Volume
     mounts: mounts.map(pathOf).filter((mount) => !isWithin(place.folder, mount)),
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [pathOf(path), text])),
   };
-  return (path) => own.files[path] ?? readIfFile(path) ?? (basename(path) === 'package.json' ? null : inVolume(own, path));
+  return (path) =>
+    own.files[path] ?? readIfFile(path) ?? (basename(path) === 'package.json' ? null : inVolume(own, path));
 }
 
 /** Warns the user if an image is mapped to a module, although its Dockerfile would start it in another way. */

@@ -20,7 +20,8 @@ const spareAliases = ['/app', '/srv/app'];
 
 /** Returns whether the value of the option `images` is a folder or a Dockerfile, and not a module. */
 export function isBuildable(path: string): boolean {
-  const isDockerfile = /(?:^|\.)(?:docker|container)file(?:$|[.-])/i.test(basename(path)) && !/\.[cm]?[jt]s$/.test(path);
+  const isDockerfile =
+    /(?:^|\.)(?:docker|container)file(?:$|[.-])/i.test(basename(path)) && !/\.[cm]?[jt]s$/.test(path);
   return isDockerfile || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
@@ -74,5 +75,8 @@ function contextIn(folder: string): BuildContext {
     const path = join(folder, source);
     return !existsSync(path) ? null : statSync(path).isDirectory() ? 'folder' : 'file';
   };
-  return { typeOf, namesIn: (source) => (typeOf(source) === 'folder' ? readdirSync(join(folder, source)).toSorted() : []) };
+  return {
+    typeOf,
+    namesIn: (source) => (typeOf(source) === 'folder' ? readdirSync(join(folder, source)).toSorted() : []),
+  };
 }

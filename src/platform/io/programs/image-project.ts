@@ -3,7 +3,12 @@ import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
-import type { ChildRequest, ContainerProject, ModuleProgram, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import type {
+  ChildRequest,
+  ContainerProject,
+  ModuleProgram,
+  ProjectPlace,
+} from '../../../kubernetes/ports/container-thread.ts';
 import { commandLineOf } from '../../../node/images/launch.ts';
 import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../../node/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../../node/images/project-launch.ts';
@@ -48,7 +53,9 @@ export function planContainer({ project, config }: OpenProject, spec: ContainerC
   const folders = env['PATH'] ?? '';
   const argv = config === null || spec.image === null ? spec.command : commandLineOf(config, spec);
   const launch =
-    view.main === null || spec.image === null ? planCommand(argv, view, folders) : planMappedLaunch(spec, view.main, view, folders);
+    view.main === null || spec.image === null
+      ? planCommand(argv, view, folders)
+      : planMappedLaunch(spec, view.main, view, folders);
   return { launch, env, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 
@@ -67,7 +74,8 @@ export function startOfModule(
 ): ProjectStart {
   if (warning !== undefined) warnOnce(warning);
   const workingDirectory = resolve(shared.folder, directory);
-  const place = workingDirectory === shared.workingDirectory ? shared : { ...shared, workingDirectory, formerDirectory: null };
+  const place =
+    workingDirectory === shared.workingDirectory ? shared : { ...shared, workingDirectory, formerDirectory: null };
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
   return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options };

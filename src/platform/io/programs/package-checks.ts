@@ -7,13 +7,16 @@ import { manifestIn, readIfFile } from './project-view.ts';
 /** The bins of these do their work in child processes. */
 const spawners =
   /.*[/\\]node_modules[/\\](nodemon|pm2|forever|concurrently|npm-run-all2?|ts-node-dev|dotenv-cli|env-cmd|prisma|turbo|nx|lerna|@nestjs[/\\]cli|@babel[/\\]node)[/\\]/;
-const addOnHelpers = /^(?:node-gyp-build.*|node-addon-api|nan|bindings|prebuild-install|@mapbox\/node-pre-gyp)$|linux-x64/;
+const addOnHelpers =
+  /^(?:node-gyp-build.*|node-addon-api|nan|bindings|prebuild-install|@mapbox\/node-pre-gyp)$|linux-x64/;
 const ofThreads = 'or leave out the option simulated';
 
 export function installProblems(folder: string): readonly string[] {
   const missing = dependenciesOf(folder).filter((name) => installed(name, folder) === undefined);
   const names = [...missing.slice(0, 3), ...(missing.length > 3 ? [`${missing.length - 3} more`] : [])];
-  return missing.length === 0 ? [] : [`its packages are not installed (${names.join(', ')}): install them in ${folder}`];
+  return missing.length === 0
+    ? []
+    : [`its packages are not installed (${names.join(', ')}): install them in ${folder}`];
 }
 
 /** Only the project's own dependencies count, because others mostly have an add-on as an option. */

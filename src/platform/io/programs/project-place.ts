@@ -9,7 +9,10 @@ import { systemFolders } from '../../../node/images/project-layout.ts';
 import { asShellPath, foldersAround, isWithin, packageFolderOf } from '../../nodejs/project-paths.ts';
 
 /** The part of a container that decides what it starts. */
-export type ContainerCommand = Pick<ProgramSpec, 'image' | 'command' | 'args' | 'env' | 'workingDirectory' | 'hostname'>;
+export type ContainerCommand = Pick<
+  ProgramSpec,
+  'image' | 'command' | 'args' | 'env' | 'workingDirectory' | 'hostname'
+>;
 
 /** Finds the project of a mapped file, and where a container sees it. `mounts` has the paths of its volumes. */
 export function placeProject(url: string, spec: ContainerCommand, mounts: readonly string[]): ProjectPlace {

@@ -26,7 +26,9 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
   const pathOf = (path: string): string => projectPathOf(place, directory, path);
   const packageAround: ProjectView['package'] = () => {
     for (const folder of foldersAround(resolve(place.folder, directory))) {
-      const manifest = isOwn(pathOf(folder)) ? manifestIn(pathOf(folder), read, pathOf(join(folder, 'package.json'))) : null;
+      const manifest = isOwn(pathOf(folder))
+        ? manifestIn(pathOf(folder), read, pathOf(join(folder, 'package.json')))
+        : null;
       if (manifest !== null) return { folder: asShellPath(folder), manifest };
     }
     return null;
@@ -40,7 +42,8 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     hasShell: dialect !== null,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
     moduleInProject: (path) => moduleAt(join(place.folder, path), read),
-    moduleAt: (path) => extensions.map((each) => pathOf(path + each)).find((file) => read(file) !== null) ?? moduleAt(pathOf(path), read),
+    moduleAt: (path) =>
+      extensions.map((each) => pathOf(path + each)).find((file) => read(file) !== null) ?? moduleAt(pathOf(path), read),
     originOf(given) {
       const path = pathOf(given);
       if (!isOwn(path) || read(path) === null) return null;

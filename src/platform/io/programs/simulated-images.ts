@@ -23,10 +23,13 @@ export const entryPointName = 'docker-entrypoint.sh';
 /** The message of a refusal has the remedy. */
 export function simulatedImageOf(image: string, images: Readonly<Record<string, string>>): SimulatedImage | Refusal {
   const found = findImage(image, images);
-  if (found.type === 'module') return existsSync(fileURLToPath(found.url)) ? { type: 'mapped', url: found.url } : missingImage(found.url);
+  if (found.type === 'module')
+    return existsSync(fileURLToPath(found.url)) ? { type: 'mapped', url: found.url } : missingImage(found.url);
   if (found.type === 'builtIn' && (found.name === 'shell' || found.server !== undefined))
     return { type: 'shell', dialect: /alpine|busybox/.test(image) ? 'busybox' : 'dash', server: found.server ?? null };
-  return refused(`a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image)}, or leave out the option simulated`);
+  return refused(
+    `a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image)}, or leave out the option simulated`,
+  );
 }
 
 export function missingImage(url: string): Refusal {
@@ -54,6 +57,7 @@ export function planShellImage(
   const argv = server !== null && isEntryPoint ? entryPointOf(server, given.slice(Math.min(1, command.length))) : given;
   const [name = 'sh'] = argv;
   const isServer = serverCommandsOf(server).includes(baseName(name));
-  if (isServer || isTool(name) || name.includes('/')) return { type: 'command', argv: [name, ...argv.slice(1)], isServer };
+  if (isServer || isTool(name) || name.includes('/'))
+    return { type: 'command', argv: [name, ...argv.slice(1)], isServer };
   return refused(missingProgram(name, null));
 }

@@ -8,19 +8,19 @@ import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
+import { warnOfDockerfile } from './container-check.ts';
+import type { OpenProject } from './dockerfile-project.ts';
 import { environmentOf, imagePath, machineVariables } from './environment.ts';
 import { markVariable } from './guard.ts';
 import { filesOf, layOutFiles } from './image-files.ts';
 import { nodeImage, startOfImage, withImageVolumes } from './image-launch.ts';
+import { openProject } from './image-project.ts';
 import { findImage, serverOfImage } from './images.ts';
 import type { FindImage, FoundImage, MakeFolder, NodeParts, ProgramRuntime } from './program-runtime.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 import { SharedMemory } from './shared-memory.ts';
 import { startWithTerminal } from './terminal-program.ts';
 import { WorkerChildren } from './worker-children.ts';
-import { warnOfDockerfile } from './container-check.ts';
-import type { OpenProject } from './dockerfile-project.ts';
-import { openProject } from './image-project.ts';
 import { type StartThread, WorkerProcesses } from './worker-processes.ts';
 import { type ThreadListener, WorkerProgram } from './worker-program.ts';
 import { inProject, inPulledImage, moduleInProject, type WorkerStart } from './worker-start.ts';
@@ -114,7 +114,8 @@ export class WorkerRuntime implements ProgramRuntime {
     const { start, argv, startError } = first;
     if (spec.image !== null && image === undefined) {
       // Tools in the same container find the command line of the program in this file.
-      const line = start.type === 'builtIn' ? [start.name, ...argv] : start.type === 'module' ? ['node', ...argv] : argv;
+      const line =
+        start.type === 'builtIn' ? [start.name, ...argv] : start.type === 'module' ? ['node', ...argv] : argv;
       layOutFiles(folders.root(container), { 'proc/1/cmdline': line.join('\0') }, folders.mounts(container));
     }
     if (address !== null) this.#podAt.set(boundAddress(address), podUid);
@@ -122,7 +123,11 @@ export class WorkerRuntime implements ProgramRuntime {
       const place = { spec, config, workingDirectory, id: `${program}/` };
       if (child?.program.type !== 'module' || start.type !== 'shell') return this.#startThread(place, first, own);
       const started = moduleInProject(start.project, child.program, child, folders.mounts(container), true);
-      return this.#startThread({ ...place, spec: { ...spec, stdin: true }, id: `${program}/${child.pid}/` }, started, own);
+      return this.#startThread(
+        { ...place, spec: { ...spec, stdin: true }, id: `${program}/${child.pid}/` },
+        started,
+        own,
+      );
     };
     const told = startError === '' ? listener : { ...listener, startFailed: () => listener.startFailed(startError) };
     return startWithTerminal(tty, told, (own) =>
@@ -223,7 +228,11 @@ export class WorkerRuntime implements ProgramRuntime {
     if (running !== undefined) return inProject(running, spec, mounts, 'gentle');
     const start = this.#startOf(spec, root);
     if (start.type !== 'module') return { start, argv: [...command, ...args], startError: '', env };
-    const opened = openProject(start.url, spec, mounts.map(({ containerPath }) => containerPath.text));
+    const opened = openProject(
+      start.url,
+      spec,
+      mounts.map(({ containerPath }) => containerPath.text),
+    );
     if (opened.config !== null) this.#projectOf.set(container, opened);
     warnOfDockerfile(opened, spec);
     const { hasContainerSignals = false } = this.#node.settings;

@@ -2,13 +2,19 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { ChildRequest, ContainerProject, ModuleProgram, NodeStartup, ShellStartup } from '../../../kubernetes/ports/container-thread.ts';
+import type {
+  ChildRequest,
+  ContainerProject,
+  ModuleProgram,
+  NodeStartup,
+  ShellStartup,
+} from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { NodeOptions, Variables } from '../../../node/images/node-options.ts';
 import { withoutAlias } from '../../nodejs/project-paths.ts';
 import { ContainerPath, type MountPoint, machinePathOf, withPathAsText } from '../../system/container-path.ts';
-import type { ImageStart } from './image-launch.ts';
 import type { OpenProject } from './dockerfile-project.ts';
+import type { ImageStart } from './image-launch.ts';
 import { checkedLaunch, checkedOptions, planContainer, startOfModule } from './image-project.ts';
 import { machinePathsOf, readIfFile } from './project-view.ts';
 
@@ -38,7 +44,13 @@ export function inProject(
   const launch = checkedLaunch(plan);
   const { env, stopSignal } = plan;
   if (launch.type === 'command')
-    return { start: { type: 'shell', project, env, stopSignal, signals }, argv: launch.argv, startError: '', env: {}, stopSignal };
+    return {
+      start: { type: 'shell', project, env, stopSignal, signals },
+      argv: launch.argv,
+      startError: '',
+      env: {},
+      stopSignal,
+    };
   const own = { args: launch.args, env, workingDirectory: project.place.workingDirectory, isInit: signals === 'init' };
   return { stopSignal, ...moduleInProject(project, launch, own, mounts, false) };
 }

@@ -8,11 +8,11 @@ import fs from 'node:fs';
 import { join, relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { callbackify } from 'node:util';
+import type { Access } from '../../../programs/container/container-paths.ts';
 import { globFunctions } from '../glob.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
-import type { Access } from '../../../programs/container/container-paths.ts';
 
 type Call = (...args: unknown[]) => unknown;
 

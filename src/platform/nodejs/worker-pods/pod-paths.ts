@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import { dirname, isAbsolute, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import type { Access } from '../../../programs/container/container-paths.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { foldersAround, formerPathOf, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
-import type { Access } from '../../../programs/container/container-paths.ts';
 import { ProjectLayer } from './project-layer.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
