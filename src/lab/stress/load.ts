@@ -1,11 +1,13 @@
-/** Runs the clients of all workloads: for the seconds of the test, during rollouts and drains, and until they recover. */
+/** Runs the clients of the workloads: for the seconds of the test, and again if they have yet to recover. */
 import type { Cluster } from '../../cluster/cluster.ts';
+import { withinTime } from '../../runtime/fabric/deadline.ts';
+import { poll } from '../common/attempt.ts';
 import { runClient } from './clients.ts';
-import { type CheckResult, notApplied } from './core/verdict.ts';
+import { recoveryFindings } from './core/evidence/recovery.ts';
+import type { Finding } from './core/verdict.ts';
 import type { FaultTimes } from './fault-times.ts';
 import type { MaintenanceWatch } from './maintenance-watch.ts';
 import type { StressOptions } from './options.ts';
-import { progressClaim, Recovery } from './recovery.ts';
 import { maxWaitMs, type Workload } from './workload.ts';
 import { Own } from './workloads/own.ts';
 
@@ -21,6 +23,7 @@ interface LoadParts {
 
 const secondsDefault = 10;
 const stepMs = 500;
+const recoveryPauseMs = 50;
 /** How long clients go on for rollouts and drains. That is longer than either waits for its pods. */
 const overtimeMs = 360_000;
 
@@ -28,31 +31,27 @@ export class Load {
   /** It grows while a rollout or a drain is in progress. */
   durationMs: number;
   readonly #cluster: Cluster;
-  readonly #options: StressOptions;
+  readonly #settleMs: number;
   readonly #parts: LoadParts;
-  readonly #recovery: Recovery;
   /** The time until the last client of each workload had its reply. */
   readonly #workedMs = new Map<Workload, number>();
-  #repeated: readonly Own[] = [];
 
-  constructor(cluster: Cluster, options: StressOptions, parts: LoadParts) {
+  constructor(cluster: Cluster, { seconds = secondsDefault, settleMs = 0 }: StressOptions, parts: LoadParts) {
     this.#cluster = cluster;
-    this.#options = options;
     this.#parts = parts;
-    this.#recovery = new Recovery(cluster, parts.faultTimes);
-    this.durationMs = (options.seconds ?? secondsDefault) * 1_000;
+    this.#settleMs = settleMs;
+    this.durationMs = seconds * 1_000;
   }
 
   /** Returns a promise for each workload, which resolves when its clients have ended. */
   start(startMs: number): readonly Promise<void>[] {
-    const { workloads, rates } = this.#parts;
-    // A client with a single operation may be a script that cannot run twice.
-    const isRepeated = ({ clients }: Workload, index: number): boolean =>
-      (clients * 1_000) / (rates[index] ?? Infinity) < this.durationMs;
-    this.#repeated = workloads.filter(isRepeated).filter((each) => each instanceof Own);
-    if (this.#options.liveness !== true)
-      for (const { name, progress } of this.#repeated) this.#recovery.follow(name, progress);
-    return workloads.map((workload, index) => this.#runClients(workload, rates[index] ?? null, startMs));
+    const { workloads, maintenance } = this.#parts;
+    const endMs = (): number =>
+      Math.max(startMs + this.durationMs, maintenance.isInProgress ? this.#cluster.nowMs() + stepMs : 0);
+    return workloads.map(async (workload) => {
+      await this.#runClients(workload, endMs);
+      this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
+    });
   }
 
   /** Resolves when the time for faults is over. */
@@ -66,39 +65,56 @@ export class Load {
     }
   }
 
-  /** Resolves when the clients may stop. If a workload has yet to recover, it first calls `heal`. */
-  async recover(heal: () => Promise<unknown>): Promise<void> {
-    if (!this.#recovery.isPending()) return;
-    await heal();
-    const { heldUntilMs } = this.#cluster.inspection.faults;
-    const heldMs = Math.min(Math.max(0, heldUntilMs - this.#cluster.nowMs()), 2 * maxWaitMs);
-    // The backoff after an outage is about as long as the outage.
-    const withinMs = Math.max(maxWaitMs, this.#options.settleMs ?? 0) + this.durationMs + heldMs;
-    await this.#recovery.wait(withinMs, this.#parts.hasEnded);
-  }
-
-  /** Judges the progress of the workloads. Must be called when their clients have ended. */
-  results(): readonly CheckResult[] {
-    return this.#repeated.flatMap(({ name }) =>
-      this.#options.liveness === true
-        ? notApplied(name, progressClaim, 'liveness keeps the faults in force until the clients have stopped')
-        : this.#recovery.results(name),
-    );
-  }
-
   workedMsOf(workload: Workload): number {
     return this.#workedMs.get(workload) ?? this.durationMs;
   }
 
-  async #runClients(workload: Workload, rate: number | null, startMs: number): Promise<void> {
+  /**
+   * Runs the workloads of the user again, until each has made progress since the last fault. Must be called after the
+   * check of the final state, because a further operation can repair what a fault has damaged.
+   */
+  async recover(): Promise<readonly Finding[]> {
+    const { workloads, faultTimes, hasEnded } = this.#parts;
+    // Clients that are still waiting have a finding already.
+    if (this.#workedMs.size < workloads.length) return [];
+    const repeated = workloads.filter((each) => each instanceof Own).filter((each) => this.#isRepeated(each));
+    const awaited = repeated.filter(({ progress }) => progress.hasBegun);
+    faultTimes.look();
+    const healedMs = faultTimes.lastMs;
+    const isOver = (): boolean => hasEnded() || awaited.every(({ progress }) => progress.hasRecovered(healedMs));
+    // The backoff after an outage is about as long as the outage.
+    const withinMs = Math.max(maxWaitMs, this.#settleMs) + this.durationMs;
+    const fromMs = this.#cluster.nowMs();
+    if (isOver() || (await this.#resume(repeated, isOver, withinMs))) return [];
+    const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce() };
+    return awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
+  }
+
+  /** All workloads resume, because one may need another. Resolves with whether `isOver` came true in time. */
+  async #resume(workloads: readonly Own[], isOver: () => boolean, withinMs: number): Promise<boolean> {
+    const cluster = this.#cluster;
+    const over = new AbortController();
+    const endMs = (): number => cluster.nowMs() + (over.signal.aborted ? 0 : stepMs);
+    for (const workload of workloads) workload.resume(over.signal);
+    const working = Promise.all(workloads.map((workload) => this.#runClients(workload, endMs)));
+    const hasRecovered = await poll(cluster, isOver, Boolean, withinMs, recoveryPauseMs).finally(() => over.abort());
+    await withinTime<unknown>(cluster.inspection.clock, working, maxWaitMs, null);
+    return hasRecovered;
+  }
+
+  /** A client with a single operation may be a script that cannot run twice. */
+  #isRepeated(workload: Workload): boolean {
+    return (workload.clients * 1_000) / (this.#rateOf(workload) ?? Infinity) < this.durationMs;
+  }
+
+  #rateOf(workload: Workload): number | null {
+    return this.#parts.rates[this.#parts.workloads.indexOf(workload)] ?? null;
+  }
+
+  async #runClients(workload: Workload, endMs: () => number): Promise<void> {
     const { maintenance, hasEnded } = this.#parts;
-    const { clients, signal } = workload;
-    const endMs = (): number => {
-      const nowMs = this.#cluster.nowMs();
-      const dueMs = startMs + this.durationMs;
-      const goesOn = maintenance.isInProgress || (nowMs >= dueMs && !signal.aborted && this.#recovery.isPending());
-      return Math.max(dueMs, goesOn ? nowMs + stepMs : 0);
-    };
+    const { clients } = workload;
+    const pace = { endMs, rate: this.#rateOf(workload) };
     // The clients of a run that has ended early do nothing more.
     const operate = (client: number): ReturnType<Workload['operate']> => {
       if (hasEnded()) return new Promise(() => {});
@@ -107,13 +123,7 @@ export class Load {
       return operation;
     };
     const run = (_: unknown, client: number): Promise<void> =>
-      runClient(
-        this.#cluster,
-        () => operate(client),
-        { endMs, rate },
-        { client, clients, arrivals: workload.arrivalsOf(client) },
-      );
+      runClient(this.#cluster, () => operate(client), pace, { client, clients, arrivals: workload.arrivalsOf(client) });
     await Promise.all(Array.from({ length: clients }, run)).catch((error) => hasEnded() || Promise.reject(error));
-    this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
   }
 }

@@ -70,10 +70,7 @@ export interface StressOptions {
    * also gives the workloads more time to recover from the faults.
    */
   readonly settleMs?: number;
-  /**
-   * How long clients start new operations, in cluster time. They go on during a rollout or a drain, and until your
-   * workloads have recovered from the faults. Default: 10.
-   */
+  /** How long clients start new operations, in cluster time. They go on during a rollout or a drain. Default: 10. */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
   readonly faults?: StressFaults;

@@ -25,6 +25,7 @@ import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
 import { idleSteps } from './core/evidence/plan.ts';
+import { stillWaiting } from './core/evidence/recovery.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
@@ -48,7 +49,6 @@ import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
 import { PodCrashes } from './pod-crashes.ts';
-import { stillWaiting } from './recovery.ts';
 import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
@@ -207,13 +207,9 @@ export class StressRun {
     await this.#load.untilDue();
     this.#maintenance.close();
     if (this.#hasEnded) return undefined;
+    this.#over.abort();
     this.#conduct.onFaultTime?.(false);
     this.#judgeService();
-    await this.#load.recover(() => {
-      this.#faultsOver.abort();
-      return this.#inTime(failing);
-    });
-    this.#over.abort();
     if (this.#options.liveness === true) this.#add(...(await this.#convergence().results(true)));
     this.#faultsOver.abort();
     const report = await this.#finish(working, failing);
@@ -228,7 +224,8 @@ export class StressRun {
     const cluster = this.#cluster;
     const { faults, zeroDowntime } = this.#options;
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const stalls = this.#load.results();
+    const checked = await this.#check();
+    const stalls = checked.some(({ outcome }) => outcome !== 'holds') ? [] : await this.#load.recover();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#conduct.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
@@ -237,10 +234,8 @@ export class StressRun {
       if (zeroDowntime === true) this.#maintenance.judge(workload, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
-    await this.#check();
+    this.#add(...checked, ...stalls);
     await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
-    // The check of the user says more about a failure than its symptom does.
-    this.#add(...stalls);
     if (faults && this.#conduct.placed === null)
       this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
     if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
@@ -256,10 +251,10 @@ export class StressRun {
   }
 
   /** Repeats the user's check of the final state until it passes. */
-  async #check(): Promise<void> {
+  async #check(): Promise<readonly Finding[]> {
     const cluster = this.#cluster;
     const { check, settleMs = maxWaitMs } = this.#options;
-    if (check === undefined || this.#hasEnded) return;
+    if (check === undefined || this.#hasEnded) return [];
     const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
     const look = () => this.#inTime(attempt(async () => check(cluster)));
     // The time to settle begins when the last held request has arrived, unless that is held for good.
@@ -268,7 +263,7 @@ export class StressRun {
     if (outcome === null) invariant.doubt = 'the check timed out';
     else if (outcome.type !== 'done')
       invariant.note(String(outcome.error), { source: sourceOf(outcome.error), values: comparedValues(outcome.error) });
-    this.#add(invariant.finding());
+    return [invariant.finding()];
   }
 
   /** For workloads. A failure counts, even if the cluster converges later. */

@@ -54,7 +54,7 @@ export abstract class Workload {
   readonly prefix: string;
   readonly clients: number;
   /** Aborted when clients must not start new operations. */
-  readonly signal: AbortSignal;
+  signal: AbortSignal;
   /** Waits until the cluster has converged. Resolves with false if it does not, which the verdict then reports. */
   readonly hasConverged: () => Promise<boolean>;
   readonly isSimulated: boolean;

@@ -115,6 +115,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   ),
   'a Secret with the word of a trigger': violated(
     {
+      protocol: 'fetch',
       manifests: [secret('orders')],
       steps: [{ when: 'any client sends POST /orders', skip: 2, pause: pause.pause, for: pause.for }],
       handler: `assert(!wasPaused, 'no lamp')`,
@@ -174,7 +175,7 @@ const servers: Readonly<Record<Protocol, string>> = {
     response.writeHead(200, { 'content-type': 'application/grpc' }).end();
   }))`,
   tcp: `createServer((socket) =>
-    socket.on('error', () => {}).on('data', (path) => serve(String(path), (status) => socket.end(String(status)))))`,
+    socket.on('error', () => {}).on('data', ([byte]) => serve(byte ? '/orders' : '/stock', (status) => socket.end(Buffer.of(status / 100)))))`,
 };
 
 const overHttp2 = (headers: string, status: string): string => `{
@@ -194,8 +195,8 @@ const clients: Readonly<Record<Protocol, string>> = {
   ),
   tcp: `{
     const socket = connect(port, host);
-    socket.write(path);
-    try { return Number((await once(socket, 'data', { signal }))[0]); } finally { socket.destroy(); }
+    socket.write(Buffer.of(path === '/orders'));
+    try { return 100 * (await once(socket, 'data', { signal }))[0][0]; } finally { socket.destroy(); }
   }`,
 };
 

@@ -29,7 +29,7 @@ export interface OwnWorkloadContext {
   readonly client: number;
   /** Seeded random numbers. */
   readonly random: Random;
-  /** Aborted at the end of the run. The current call should then end. */
+  /** Aborted when the clients stop, and the current call should then end. Calls after `check` get a new signal. */
   readonly signal: AbortSignal;
   /**
    * Runs and records a call that reads or writes one value. The history of all recorded calls must be linearizable.
@@ -60,6 +60,7 @@ export class Own extends Workload {
   /** The number of HTTP requests by status. */
   readonly statuses = new Map<number | null, number>();
   hasUsedCluster = false;
+  #isResumed = false;
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
   /** The reason in the verdict for each status code. */
@@ -102,11 +103,7 @@ export class Own extends Workload {
     };
     const run = (): Promise<unknown> => this.#run({ cluster, client, random, signal, record });
     const startMs = this.cluster.nowMs();
-    const outcome = await this.measure(
-      () => asClient(owner, run),
-      (each) => this.#judged(each),
-      ({ type }) => (type === 'done' || type === 'conflict') && requests.totalFailure === null,
-    );
+    const outcome = await this.#attempt(() => asClient(owner, run), requests);
     this.#onOperation?.(lane, this.cluster.nowMs() - startMs, {
       text: `${name}-${client}: ${outcome.type === 'done' ? 'done' : errorText(outcome.error)}`,
       result: resultOf(outcome.type),
@@ -114,8 +111,24 @@ export class Own extends Workload {
     const { lastFailure } = requests;
     if (outcome.type === 'done' && lastFailure !== null)
       this.firstFailure ??= { atMs: this.cluster.nowMs(), text: lastFailure };
-    this.#noteProgress(outcome, requests);
+    this.#noteProgress(outcome, requests, startMs);
     return this.#take(outcome);
+  }
+
+  /** Prepares further operations after the load. They count for all checks, but not for the figures. */
+  resume(signal: AbortSignal): void {
+    this.signal = signal;
+    this.#isResumed = true;
+    this.progress.resume(this.cluster.nowMs());
+  }
+
+  async #attempt(run: () => Promise<unknown>, requests: OperationRequests): Promise<Judged<unknown>> {
+    if (this.#isResumed) return this.#judged(await attempt(run));
+    return this.measure(
+      run,
+      (each) => this.#judged(each),
+      ({ type }) => (type === 'done' || type === 'conflict') && requests.totalFailure === null,
+    );
   }
 
   #follow(request: string, requests: OperationRequests): (status: number | null) => void {
@@ -129,16 +142,12 @@ export class Own extends Workload {
     };
   }
 
-  /** A refusal by the API is a reply like any other. An operation that ignores all its failures makes no progress. */
-  #noteProgress(outcome: Attempt<unknown>, requests: OperationRequests): void {
-    const nowMs = this.cluster.nowMs();
-    if (outcome.type === 'done')
-      return this.progress.noteOperation(nowMs, requests.hasSuccess ? null : requests.totalFailure);
-    const { type, error } = outcome;
-    if (this.signal.aborted && isAbort(error)) return;
-    const isReply =
-      type === 'conflict' || type === 'failed' || (error instanceof StatusError && (error.status.code ?? 0) < 500);
-    this.progress.noteOperation(nowMs, isReply ? null : errorText(error));
+  #noteProgress(outcome: Attempt<unknown>, requests: OperationRequests, startMs: number): void {
+    const endMs = this.cluster.nowMs();
+    const failure = stallOf(outcome, requests);
+    if (!this.signal.aborted) this.progress.noteOperation(startMs, endMs, failure);
+    else if (outcome.type === 'done' || !isAbort(outcome.error))
+      this.progress.noteLastOperation(startMs, endMs, failure);
   }
 
   /** Independent users do not take turns, so their operations overlap without any fault. */
@@ -191,6 +200,14 @@ export class Own extends Workload {
     this.#refusals.set(code, reason);
     this.#invariant.skip(reason);
   }
+}
+
+/** Returns why an operation has made no progress, or null. A refusal by the API is a reply like any other. */
+function stallOf(outcome: Attempt<unknown>, requests: OperationRequests): string | null {
+  if (outcome.type === 'done') return requests.hasSuccess ? null : requests.totalFailure;
+  const { type, error } = outcome;
+  const isRefusal = error instanceof StatusError && (error.status.code ?? 0) < 500;
+  return type === 'conflict' || type === 'failed' || isRefusal ? null : errorText(error);
 }
 
 function outcomeOfClass(given: keyof typeof outcomesByClass): (typeof outcomesByClass)[typeof given] {

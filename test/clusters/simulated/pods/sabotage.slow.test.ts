@@ -28,21 +28,21 @@ test.each(Object.entries(sabotagesOfTest).map((entry, index) => [...entry, first
 
 describe('a search', () => {
   const careless = { protocol: 'fetch', isCareless: true } as const;
-  const search = (change = {}) => {
+  const search = (runs: number, change = {}) => {
     const module = build({ ...careless, ...change });
-    return fuzz(module, { runs: 6, threads: 1, failuresMax: 1, folder: dirname(module) });
+    return fuzz(module, { runs, threads: 1, failuresMax: 1, folder: dirname(module) });
   };
 
   test('passes without a sabotage', async () => {
-    const { outcome, text } = await search();
+    const { outcome, text } = await search(30);
     expect(outcome, text).toBe('ok');
   });
 
   const sabotages = Object.entries({ ...sabotagesOfTest, ...sabotagesOfTraffic }).filter(([, each]) => !each.isOfPlan);
   test.each(sabotages)(
     '%s',
-    async (_, { change, says }) => {
-      const { outcome, text } = await search(change);
+    async (_, { change, says, outcome: expected }) => {
+      const { outcome, text } = await search(expected === 'violated' ? 30 : 3, change);
       expect(outcome, text).not.toBe('ok');
       expect(text).toMatch(says);
     },

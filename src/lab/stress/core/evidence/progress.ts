@@ -26,8 +26,8 @@ export interface Stall {
 
 const operation = 'operation';
 const kindsMax = 200;
-/** Fewer attempts do not show that the workload repeats a request. */
-const repeatsMin = 3;
+/** Fewer failures in a row can be bad luck. */
+const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
 const intervalsMax = 10;
 /** An operation that takes longer, such as that of a leader, shows its progress by the replies that it gets. */
@@ -38,17 +38,35 @@ export class Progress {
   #operations = 0;
   #endedMs = -Infinity;
   #servedMs = -Infinity;
+  #hasBegun = false;
+  #isResumed = false;
 
+  /** False for a workload that never succeeds, or whose operations last until they are told to end. */
   get hasBegun(): boolean {
-    return this.#servedMs > -Infinity;
+    return this.#hasBegun;
   }
 
-  /** `failure` is null for a success. */
-  noteOperation(nowMs: number, failure: string | null): void {
-    this.#note(operation, nowMs, failure);
-    this.#operations += 1;
+  resume(nowMs: number): void {
+    this.#isResumed = true;
     this.#endedMs = nowMs;
-    if (failure === null) this.#servedMs = nowMs;
+  }
+
+  /** `failure` is null for a success, which only speaks for the time when the operation began. */
+  noteOperation(startMs: number, endMs: number, failure: string | null): void {
+    this.#hasBegun ||= failure === null;
+    this.#end(startMs, endMs, failure);
+  }
+
+  /** Takes an operation that has ended after it was told to. */
+  noteLastOperation(startMs: number, endMs: number, failure: string | null): void {
+    this.#end(this.#isResumed ? endMs : startMs, endMs, failure);
+  }
+
+  #end(servedMs: number, endMs: number, failure: string | null): void {
+    this.#note(operation, endMs, failure);
+    this.#operations += 1;
+    this.#endedMs = endMs;
+    if (failure === null) this.#servedMs = Math.max(this.#servedMs, servedMs);
   }
 
   noteRequest(kind: string, nowMs: number, failure: string | null): void {
@@ -58,13 +76,13 @@ export class Progress {
 
   /** Takes a successful reply of any server. */
   noteReply(nowMs: number): void {
-    if (!this.hasBegun || nowMs - this.#endedMs < longOperationMs) return;
+    if (!this.#hasBegun || nowMs - this.#endedMs < longOperationMs) return;
     this.#note(operation, nowMs, null);
     this.#servedMs = nowMs;
   }
 
   isServedSince(healedMs: number): boolean {
-    return this.#servedMs > healedMs;
+    return this.#servedMs >= healedMs;
   }
 
   /** Returns whether it has been served since that time, and nothing that it repeats is failing. */
@@ -75,7 +93,7 @@ export class Progress {
   /** Returns what has failed again and again, and still did after that time. A request comes before its operation. */
   stallAfter(afterMs: number): Stall | null {
     const stalls = this.#failing().flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
-      failures !== null && failures.count >= repeatsMin && lastMs > afterMs
+      failures !== null && failures.count >= failuresMin && lastMs > afterMs
         ? { subject: `every ${kind}`, fromMs: failures.fromMs, text: failures.text, hasSucceeded }
         : [],
     );
@@ -86,7 +104,7 @@ export class Progress {
     return [...this.#attempts].filter(([kind, { failures, count, firstOperation, lastOperation }]) => {
       if (failures === null || kind === operation) return failures !== null;
       const interval = Math.max(1, (lastOperation - firstOperation) / (count - 1));
-      return count >= repeatsMin && this.#operations - lastOperation <= intervalsMax * interval;
+      return count > 1 && this.#operations - lastOperation <= intervalsMax * interval;
     });
   }
 

@@ -1,0 +1,30 @@
+/** Judges a workload of the user that has not recovered from the faults in the time that it was given. */
+import { type Finding, findingOf, unknownFinding } from '../verdict.ts';
+import type { Progress } from './progress.ts';
+import { gapsOf } from './rule.ts';
+
+export const stillWaiting =
+  'some clients are still waiting for a response. A machine that loses power closes no connection, ' +
+  'so give each request a timeout, such as signal: AbortSignal.timeout(1_000)';
+
+const claim = 'it makes progress after the faults';
+
+/** The time in which the clients have worked again. */
+export interface RecoveryTime {
+  readonly healedMs: number;
+  readonly fromMs: number;
+  readonly withinMs: number;
+  /** The test itself has injected a fault, and has not healed it. */
+  readonly isFaultInForce: boolean;
+}
+
+export function recoveryFindings(name: string, progress: Progress, time: RecoveryTime): readonly Finding[] {
+  const stall = progress.stallAfter(time.fromMs + time.withinMs / 2);
+  if (stall === null) return progress.isServedSince(time.healedMs) ? [] : [unknownFinding(name, claim, stillWaiting)];
+  const { subject, text, fromMs, hasSucceeded } = stall;
+  if (!hasSucceeded) return gapsOf('work', name, [`${subject} has failed: ${text}. Correct it, or send it from check`]);
+  const failed = `${subject} still fails after ${Math.round(time.withinMs / 1_000)} s`;
+  if (time.isFaultInForce)
+    return [unknownFinding(name, claim, `${failed}, but a fault is still in force. Heal it before the run ends`)];
+  return [{ ...findingOf(name, claim, [`${failed} without a fault: ${text}`]), seen: [{ atMs: fromMs, names: [] }] }];
+}
