@@ -19,7 +19,7 @@ integration=(test -name '*.integration.*')
 need_programs() {
   need kubectl:kubernetes-client etcd:etcd-server etcdctl:etcd-client curl:curl chromium:chromium runc:runc nft:nftables \
     /usr/lib/cni/bridge:containernetworking-plugins redis-cli:redis-tools nginx:nginx h2load:nghttp2-client \
-    pg_createcluster:postgresql cc:build-essential
+    pg_createcluster:postgresql cc:build-essential tini:tini dumb-init:dumb-init
   # Tests copy busybox into an image, so it must be static.
   if ! command -v busybox > /dev/null || ldd "$(command -v busybox)" &> /dev/null; then install_packages busybox-static; fi
   need_peers kubernetes helm

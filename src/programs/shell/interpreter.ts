@@ -7,6 +7,7 @@ import { assign } from './assignments.ts';
 import { builtInCommand } from './built-in-commands.ts';
 import { isMet } from './conditions.ts';
 import { type Expander, expandPattern, expandText, expandWords, sumOf } from './expand.ts';
+import { lastCommandsOf } from './last-commands.ts';
 import { capturedBytesMax, shellDepthMax, tasksMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
 import { parseScript } from './parser.ts';
@@ -45,8 +46,8 @@ export class Interpreter implements Expander, Shell {
   #streams: Streams;
   /** True while the exit code of a command is used as a condition, so that `set -e` does not apply. */
   #isTested = false;
-  /** The command after which the shell has nothing left to do, so that it replaces the shell unless that has a trap. */
-  #last: Command | undefined;
+  /** The commands that replace the shell, unless it has a trap. */
+  #last: readonly Command[] = [];
   /** Set by `exec` without a command. */
   #keepsStreams = false;
 
@@ -66,7 +67,7 @@ export class Interpreter implements Expander, Shell {
   *runText(text: string, execsLast = false): Task<number> {
     try {
       const script = parseScript(text, this.state.isBash);
-      if (execsLast) this.#last = lastCommandOf(script, this.state.isBash);
+      if (execsLast) this.#last = lastCommandsOf(script, this.state.isBash);
       return yield* this.run(script);
     } catch (error) {
       return yield* this.left(error);
@@ -141,7 +142,7 @@ export class Interpreter implements Expander, Shell {
       const copy = this.subshell({ ...this.#streams, stdin: readerOf(utf8('')) });
       const { process } = copy.state;
       const script = [{ pipelines, isBackground: false }];
-      copy.#last = lastCommandOf(script, false);
+      copy.#last = lastCommandsOf(script, false);
       // Old jobs are removed, because a script can start many without waiting for them.
       state.backgrounds = state.backgrounds.filter(
         ({ job }, index, all) => !job.isOver || index >= all.length - tasksMax,
@@ -318,7 +319,7 @@ export class Interpreter implements Expander, Shell {
       if (argv.length > 0) {
         const values: [string, string][] = [];
         for (const { name, value } of assignments) values.push([name, yield* expandText(this, value)]);
-        const isExec = command === this.#last && this.state.traps.size === 0;
+        const isExec = this.#last.includes(command) && this.state.traps.size === 0;
         const code = yield* this.#redirected(redirects, () => this.runArgv(argv, Object.fromEntries(values), isExec));
         for (const array of arrays) yield* assign(this, array);
         return code;
@@ -483,12 +484,4 @@ export class Interpreter implements Expander, Shell {
   *#reportError(error: unknown): Task<void> {
     yield* this.#streams.stderr.write(`${this.state.name}: ${(error as Error).message}\n`);
   }
-}
-
-/** Returns the simple command at the end of a script. Bash stays as the parent of one with a redirection. */
-function lastCommandOf(script: Script, isBash: boolean): Command | undefined {
-  const item = script.at(-1);
-  const pipeline = item?.isBackground === false ? item.pipelines.at(-1)?.pipeline : undefined;
-  const [only] = pipeline?.isNegated === false && pipeline.commands.length === 1 ? pipeline.commands : [];
-  return only?.type === 'simple' && !(isBash && only.redirects.length > 0) ? only : undefined;
 }

@@ -1,5 +1,6 @@
 /** The command `sh`. It runs a script from `-c`, a file or the standard input. In a terminal, it is interactive. */
 import { interruptedExitCode } from '../../base/line-discipline.ts';
+import { execsLastCommand } from './last-commands.ts';
 import { openCommandCharactersMax } from './limits.ts';
 import { parseLines, parseScript } from './parser.ts';
 import { baseName } from './paths.ts';
@@ -58,8 +59,7 @@ export function exitCodeOf(job: Job<number>): number {
 
 function* runIn(shell: Shell, call: ToolCall, script: string | null, isFile: boolean): Task<number> {
   if (script !== null && isFile) return yield* shell.runText(yield* textOf(call, script));
-  // Debian has removed this optimization from its dash.
-  if (script !== null) return yield* shell.runText(script, shell.state.dialect !== 'dash');
+  if (script !== null) return yield* shell.runText(script, execsLastCommand(shell.state.dialect, script));
   return yield* call.machine.tty ? converse(shell, call) : follow(shell, call);
 }
 

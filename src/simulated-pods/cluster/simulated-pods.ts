@@ -34,6 +34,12 @@ export function openSimulatedPods(universe: Universe, simulation: ScopeSimulatio
   return new Pods(universe, simulation);
 }
 
+/**
+ * A Service gets its endpoints and names a moment after its pod is Ready. That race is not under test in a `setup`, so
+ * its queries wait for a step, and its connections until the Service has an endpoint.
+ */
+const catchUpMs = { step: 20, max: 1_500 };
+
 class Pods implements SimulatedPods, PodWorld {
   readonly simulation: PodSimulation;
   readonly random: Random;
@@ -141,7 +147,9 @@ class Pods implements SimulatedPods, PodWorld {
 
   fromClient(client: SocketClient, command: SocketCommand): void {
     const stack = this.#clients.get(client.number) ?? this.#addClient(client);
-    this.#calls.ofClients.push(() => stack.handle(command));
+    const handle = (): void => stack.handle(command);
+    const catchesUp = command.type === 'query' && this.starts.areInstant;
+    this.#calls.ofClients.push(catchesUp ? () => this.#universe.schedule(catchUpMs.step, handle) : handle);
   }
 
   deliver(): void {
@@ -178,10 +186,20 @@ class Pods implements SimulatedPods, PodWorld {
   #addClient(client: SocketClient): SocketStack {
     const { number, name } = client;
     const host = { address: addressIn('10.2', number), end: name, name: `main/${name}` };
-    const router: Router = (protocol, to, found) =>
+    const route: Router = (protocol, to, found) =>
       this.latestRoutes === undefined
         ? found(this.simulation.network.hosts.has(to.host) ? [to] : [])
         : this.latestRoutes.route(host.address, protocol, to, found);
+    const router: Router = (protocol, to, found) => {
+      const untilMs = this.simulation.nowMs() + catchUpMs.max;
+      const tryRoute = (): void =>
+        route(protocol, to, (endpoints) =>
+          endpoints?.length === 0 && this.starts.areInstant && this.simulation.nowMs() < untilMs
+            ? void this.#universe.schedule(catchUpMs.step, tryRoute)
+            : found(endpoints),
+        );
+      tryRoute();
+    };
     const stack = new SocketStack(this.simulation.network, host, router, (event) => this.toClient(client, event));
     this.#lastClient = Math.max(this.#lastClient, number);
     this.#clients.set(number, stack);

@@ -1,29 +1,45 @@
 /** What the command of a mapped image starts. */
 import { describe, expect, test } from 'vitest';
 import { nodeOptionsOf } from '../../../src/node/images/node-options.ts';
-import { type ProjectView, planProjectLaunch } from '../../../src/node/images/project-launch.ts';
-import { simpleCommandOf } from '../../../src/node/images/simple-command.ts';
+import { type ProjectView, planMappedLaunch } from '../../../src/node/images/project-launch.ts';
+import { rehearse } from '../../../src/node/images/rehearsal.ts';
 
 const scripts = {
   start: 'NODE_ENV=production node -r dotenv/config server.js',
   serve: 'cross-env A=1 next start -p ${PORT:-80}',
   again: 'npm run serve -- --fast',
   loop: 'npm run loop',
-  both: 'node a.js && node b.js',
-  job: 'node server.js',
-  prejob: 'node a.js',
 };
-const firstLines: Record<string, string> = { '/p/run.sh': '#!/bin/sh', '/bins/next': '#!/usr/bin/env node' };
+const firstLines: Record<string, string> = { '/p/run.py': '#!/usr/bin/python3', '/bins/next': '#!/usr/bin/env node' };
+const moduleAt = (path: string) =>
+  /^(\.\/)?(server\.js|run\.py|a\.ts)$/.test(path) ? `/p/${path.replace('./', '')}` : null;
 const view: ProjectView = {
   main: '/p/main.js',
+  unbuilt: [],
+  hasShell: true,
   readsArguments: () => false,
   moduleInProject: (path) => (path === 'server.js' ? '/p/server.js' : null),
-  moduleAt: (path) => (/^(\.\/)?(server\.js|run\.sh|a\.ts)$/.test(path) ? `/p/${path.replace('./', '')}` : null),
+  moduleAt,
+  originOf: (path) => moduleAt(path) && 'project',
   binNamed: (name) => (name === 'next' ? '/bins/next' : null),
   firstLineOf: (file) => firstLines[file] ?? '',
-  manifest: () => ({ name: 'shop', version: '1.2.3', scripts }),
+  package: () => ({ folder: '/p', manifest: { name: 'shop', version: '1.2.3', scripts } }),
 };
-const plan = (command: string[], args: string[] = []) => planProjectLaunch({ command, args }, {}, view);
+
+/** Returns the first module that the command leads to, or its first problem. */
+function plan(command: string[], args: string[] = [], own = view) {
+  const launch = planMappedLaunch({ command, args }, own.main, own, '');
+  if (launch.type !== 'command') return launch;
+  const place = { env: {}, workingDirectory: '/p', look: () => null, viewAt: () => own };
+  const { started, problems } = rehearse({
+    argv: launch.argv,
+    dialect: 'dash',
+    tools: [],
+    serverCommands: [],
+    ...place,
+  });
+  return problems.length > 0 ? { type: 'refused', message: problems[0] } : { ...started[0], ...started[0]?.program };
+}
 
 test.each<[string[], string[], object]>([
   [[], [], { path: '/p/main.js', args: [] }],
@@ -48,7 +64,7 @@ test.each<[string[], string[], object]>([
 
 test.each([
   [['python3', 'a.py'], '"python3" is no bin of the project'],
-  [['./run.sh'], '"./run.sh" is no program of Node.js'],
+  [['./run.py'], '"./run.py" is no program of Node.js'],
   [['node', 'lost.js'], "cannot find module 'lost.js'"],
   [['node', '/app/lost.js'], "cannot find module '/app/lost.js'"],
   [['serve'], '"serve" is no bin of the project'],
@@ -57,8 +73,6 @@ test.each([
   [['npm', 'start', '--workspace=a'], 'is not supported'],
   [['npm', 'run', 'constructor'], 'no script "constructor"'],
   [['npm', 'run', 'loop'], 'runs itself'],
-  [['npm', 'run', 'both'], 'needs a shell for "&&"'],
-  [['npm', 'run', 'job'], 'the script "prejob"'],
 ])('%j is refused by name', (command, message) => {
   expect(plan(command)).toEqual({ type: 'refused', message: expect.stringContaining(message) });
 });
@@ -74,38 +88,21 @@ test.each<[string[], string[], string, string]>([
 
 test('a module that reads its arguments gets a plain word, but no other program', () => {
   const reading = { ...view, readsArguments: () => true };
-  const planned = (command: string[], args: string[]) => planProjectLaunch({ command, args }, {}, reading);
+  const planned = (command: string[], args: string[]) => plan(command, args, reading);
   const warning = expect.stringContaining('"serve"');
   expect(planned(['serve'], ['x'])).toMatchObject({ path: '/p/main.js', args: ['serve', 'x'], warning });
   expect(planned(['next'], [])).toMatchObject({ path: '/bins/next' });
   for (const name of ['python3', 'yarn', 'bash', 'sleep', 'job.sh'])
-    expect(planned([name], ['x']).type).toBe('refused');
+    expect(planned([name], ['x'])).not.toHaveProperty('path');
   expect(planned([], ['yarn', 'migrate']).type).toBe('refused');
 });
 
 test.each([
   [['sh', '-c', 'node a.js --key=hunter2 && b']],
-  [['npm', 'exec', 'hunter2']],
-  [['npm', 'start', '--key=hunter2']],
+  [['npm', 'publish', 'hunter2']],
+  [['npm', 'start', '--workspace=hunter2']],
 ])('the refusal of %j has no argument', (command) => {
   expect(plan(command)).toEqual({ type: 'refused', message: expect.not.stringContaining('hunter2') });
-});
-
-describe('a line of the shell', () => {
-  const env = { TWO: 'a b', EVIL: '; $(x) "' };
-
-  test.each([
-    [`x $TWO "$TWO" '$TWO' \\$TWO`, ['x', 'a', 'b', 'a b', '$TWO', '$TWO']],
-    ['x $NONE "" --a=${NONE:-1} "\\"\\n" $toString', ['x', '', '--a=1', '"\\n']],
-    [`x a#b '#' \\# # it's; a comment`, ['x', 'a#b', '#', '#']],
-    ['x "$EVIL" A=1', ['x', '; $(x) "', 'A=1']],
-  ])('%s has the words of sh', (line, argv) => {
-    expect(simpleCommandOf(line, env)).toMatchObject({ argv });
-  });
-
-  test.each(['a | b', 'a; b', 'a\nb', 'a > b', 'a $(b)', 'a "`b`"', 'a *.js', 'a "b'])('%j is refused', (line) => {
-    expect(simpleCommandOf(line, env).type).toBe('refused');
-  });
 });
 
 describe('the options of Node.js', () => {

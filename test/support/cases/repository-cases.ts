@@ -1,0 +1,178 @@
+/** Repositories with their Dockerfiles and start scripts, which run in simulation and on threads. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { type Files, temporaryProject } from '../../platform/io/user-modules/projects.ts';
+import { podLog } from '../pod-log.ts';
+
+interface RepositoryCase {
+  readonly files: Files;
+  /** What the image is mapped to. Default: the folder. */
+  readonly mapped?: string;
+  readonly container?: object;
+  readonly log: string | RegExp;
+  readonly exitCode?: number;
+}
+
+const show =
+  "console.log(require('node:path').basename(__filename), process.cwd(), ...process.argv.slice(2), process.env.MODE ?? '-');";
+const reads = (path: string): string => `console.log(require('node:fs').readFileSync('${path}', 'utf8').trim());`;
+const docker = (...lines: readonly string[]): string =>
+  ['FROM node:24', 'WORKDIR /app', 'COPY . .', ...lines].join('\n');
+const scripts = (all: object): string => JSON.stringify({ name: 'shop', version: '1.2.3', scripts: all });
+const bin = {
+  'node_modules/tool/package.json': '{ "name": "tool", "bin": "cli.js" }',
+  'node_modules/tool/cli.js': show,
+};
+const common = { 'package.json': scripts({}), 'server.js': show, 'migrate.js': show };
+const entry = docker('ENTRYPOINT ["node", "server.js"]', 'CMD ["default"]', 'ENV MODE=image');
+const line = (script: string): object => ({ command: ['sh', '-c', script] });
+
+const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
+  'ENV, ARG and WORKDIR of the last stage and its base apply': {
+    files: {
+      Dockerfile: `ARG VERSION=24\nFROM --platform=$BUILDPLATFORM node:$VERSION AS base\nARG NAME=shop\nENV MODE=$NAME-mode\nWORKDIR /srv/$NAME
+        FROM base AS test\nENV MODE=test\nONBUILD RUN false
+        FROM base\nRUN --mount=type=cache,target=/x false\nCOPY --chmod=+x . .\nCMD ["server.js", "a"]`,
+    },
+    log: 'server.js /srv/shop a shop-mode\n',
+  },
+  'args replace CMD, and env replaces ENV': {
+    files: { Dockerfile: entry },
+    container: { args: ['b'], env: [{ name: 'MODE', value: 'pod' }], imagePullPolicy: 'Never' },
+    log: 'server.js /app b pod\n',
+  },
+  'command replaces ENTRYPOINT and CMD': {
+    files: { Dockerfile: entry },
+    container: { command: ['node', '/app/migrate.js'] },
+    log: 'migrate.js /app image\n',
+  },
+  'without a Dockerfile, npm start runs with its hooks': {
+    files: {
+      'package.json': scripts({ prestart: 'node migrate.js', start: 'MODE=$npm_package_version node server.js' }),
+    },
+    log: 'migrate.js /app -\nserver.js /app 1.2.3\n',
+  },
+  'the output of a build stage is found in the project': {
+    files: {
+      Dockerfile: `FROM node AS build\nWORKDIR /src\nCOPY package*.json ./\nCOPY src ./src\nRUN npm run build
+        FROM gcr.io/distroless/nodejs22\nWORKDIR /app\nCOPY --from=build /src/package.json .\nCOPY --from=build /src/dist ./\nCMD ["main"]`,
+      'src/main.ts': '',
+      'dist/main.js': `${reads('views/page.txt')} ${reads('/app/package.json')}`,
+      'dist/views/page.txt': 'page',
+    },
+    log: /^page\n\{"name":"shop"/,
+  },
+  'a missing build is named': {
+    files: { Dockerfile: `${docker()}\nFROM node\nWORKDIR /app\nCOPY --from=0 /app/dist dist\nCMD node dist/main.js` },
+    log: /cannot find module 'dist\/main.js'.* lacks dist, .*build it first/,
+    exitCode: 1,
+  },
+  'the context of a monorepo is found': {
+    files: {
+      'services/api/Dockerfile':
+        'FROM node\nWORKDIR /app\nCOPY services/api/package.json .\nCOPY services/api .\nCOPY shared /shared\nCMD npm start',
+      'services/api/package.json': scripts({ start: 'node api.js' }),
+      'services/api/api.js': reads('/shared/word.txt'),
+      'shared/word.txt': 'shared',
+    },
+    mapped: 'services/api',
+    log: 'shared\n',
+  },
+  'a Dockerfile can be mapped, and need no WORKDIR': {
+    files: { 'docker/prod.Dockerfile': 'FROM node\nCOPY . .\nCMD node /migrate.js && node server.js' },
+    mapped: 'docker/prod.Dockerfile',
+    log: /^migrate.js .*\nserver.js /,
+  },
+  'an entry point in PATH prepares files for its command, and leaves the project alone': {
+    files: {
+      Dockerfile: docker(
+        'COPY ops/docker-entrypoint.sh /usr/local/bin',
+        'ENTRYPOINT ["tini", "--", "docker-entrypoint.sh"]',
+        'CMD ["node", "read.js"]',
+      ),
+      'ops/docker-entrypoint.sh':
+        '#!/usr/bin/env bash\nset -euo pipefail\nrm server.js\nnode write.js\necho "$(cat made.txt) $(node migrate.js)" > made.txt\nexec gosu node "$@"',
+      'write.js': "require('node:fs').writeFileSync('made.txt', 'first');",
+      'read.js': `require('node:fs').writeFileSync('other.txt', ''); ${reads('made.txt')} ${reads('package.json')}`,
+    },
+    log: /^first migrate.js \/app -\n\{"name"/,
+  },
+  'a failed step ends the line with its exit code': {
+    files: { 'fail.js': 'process.exit(3);' },
+    container: line('node fail.js && node server.js'),
+    log: '',
+    exitCode: 3,
+  },
+  'yarn, pnpm and npx run scripts and bins': {
+    files: { ...bin, 'package.json': scripts({ start: 'cross-env MODE=x tool' }), 'sub/note.txt': '' },
+    container: line(
+      'yarn -s start --a && pnpm run start b && npx --yes tool -c && yarn tool d && cd sub && npm start -- e',
+    ),
+    log: 'cli.js /app --a x\ncli.js /app b x\ncli.js /app -c -\ncli.js /app d -\ncli.js /app e x\n',
+  },
+  'a pipe connects two processes': {
+    files: { 'upper.js': "process.stdin.on('data', (bytes) => process.stdout.write(String(bytes).toUpperCase()));" },
+    container: line('node server.js | node upper.js'),
+    log: 'SERVER.JS /APP -\n',
+  },
+  'tools wait for a server in the background': {
+    files: {
+      'web.js':
+        "setTimeout(() => require('node:http').createServer((_, reply) => reply.end('up ')).listen(8080), 300);",
+    },
+    container: line(`node web.js & until nc -z localhost 8080 2> /dev/null; do sleep 0.1; done
+      wget -qO- localhost:8080; curl -s localhost:8080; bash -c 'echo > /dev/tcp/localhost/8080' && kill $!; wait $!; echo $?`),
+    log: 'up up 143\n',
+  },
+  'a missing command has its remedy': {
+    files: {},
+    container: line('python3 job.py'),
+    log: /"python3" is no bin of the project.*set a command/,
+    exitCode: 127,
+  },
+  'a script that runs itself ends': {
+    files: { 'package.json': scripts({ start: 'npm start' }) },
+    log: /runs itself/,
+    exitCode: 1,
+  },
+  'a mapped module has the shell, too': {
+    files: {},
+    mapped: 'server.js',
+    container: { ...line('node migrate.js; node server.js'), workingDir: '/app' },
+    log: 'migrate.js /app -\nserver.js /app -\n',
+  },
+  'a hook has the files and variables of the image': {
+    files: {
+      Dockerfile: docker(
+        'ENV MODE=image',
+        'CMD until [ -f hook.txt ] && grep image hook.txt; do sleep 0.1; done; sleep 1',
+      ),
+    },
+    container: { lifecycle: { postStart: { exec: line('node migrate.js > hook.txt') } } },
+    log: 'migrate.js /app image\n',
+  },
+};
+
+/** Runs all cases in one cluster. */
+export async function checkRepositories(mode: ClusterOptions): Promise<void> {
+  const cases = Object.entries(repositoryCases).map(([title, each], index) => ({
+    ...each,
+    title,
+    name: `case-${index}`,
+    folder: temporaryProject({ ...common, ...each.files }),
+  }));
+  const images = Object.fromEntries(cases.map(({ name, folder, mapped = '' }) => [name, join(folder, mapped)]));
+  await using cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', images, ...mode });
+  for (const { title, name, folder, container, log, exitCode = 0 } of cases) {
+    const spec = { restartPolicy: 'Never', containers: [{ name, image: name, ...container }] };
+    await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+    const pod = await cluster.waitFor(`pod/${name}`, ({ status }) => /Succeeded|Failed/.test(status.phase));
+    const { terminated } = pod.status.containerStatuses[0].state;
+    const actual = { log: (await podLog(cluster, name)) + (terminated.message ?? ''), exitCode: terminated.exitCode };
+    expect.soft(actual, title).toEqual({ log: typeof log === 'string' ? log : expect.stringMatching(log), exitCode });
+    expect(readFileSync(join(folder, 'server.js'), 'utf8')).toBe(show);
+    expect(['made.txt', 'hook.txt'].filter((file) => existsSync(join(folder, file)))).toEqual([]);
+  }
+}
