@@ -3,6 +3,7 @@
 import { progressText } from '../../lab/fuzz/core/report.ts';
 import { fuzz } from '../../lab/fuzz/fuzz.ts';
 import { logPace } from '../../lab/reports/core/log-pace.ts';
+import { performance } from '../../waiting/real-timers.ts';
 import type { FuzzRequest } from '../core/lab-fuzz.ts';
 import { EndSignals } from '../end-signals.ts';
 import type { Terminal } from '../terminal.ts';
@@ -15,6 +16,7 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
   const interrupt = new AbortController();
   void signals.asked.then(() => interrupt.abort());
   const isDue = logPace();
+  const beganMs = performance.now();
   const report = await fuzz(module, {
     signal: interrupt.signal,
     minutes,
@@ -25,6 +27,12 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
     wholeCluster,
     ...(failuresMax === null ? {} : { failuresMax }),
     onProgress: (figures) => terminal.progress(progressText(figures), isDue(figures.seconds)),
+    onFound(text) {
+      terminal.progress('');
+      terminal.warn(text);
+    },
+    onShrinking: (line, isSmaller) =>
+      terminal.progress(line, isDue((performance.now() - beganMs) / 1_000) || isSmaller),
   }).finally(() => signals.close());
   await printReport(report, terminal);
   return report.ok ? 0 : 1;

@@ -3,9 +3,8 @@
 import { callback } from '../../base/argument-checks.ts';
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
-import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
 import { checkArguments } from '../common/argument-checks.ts';
-import { reduce } from './reduce.ts';
+import { isPlan, reduce } from './reduce.ts';
 
 /**
  * Shrinks a failing fault plan. Resolves with a plan that fails, but passes if any step is removed or any of its times
@@ -25,15 +24,4 @@ export async function shrink(
   const failsWith = (steps: FaultPlan['steps']): boolean | Promise<boolean> =>
     isPlan({ ...plan, steps }) && fails({ ...plan, steps });
   return { ...plan, steps: await reduce(plan.steps, failsWith) };
-}
-
-/** A plan needs a step, and a removed step may have been named by another one. */
-function isPlan(plan: FaultPlan): boolean {
-  try {
-    parseFaultPlan(plan);
-    return true;
-  } catch (error: unknown) {
-    if (error instanceof FaultPlanError) return false;
-    throw error;
-  }
 }

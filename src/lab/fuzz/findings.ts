@@ -5,16 +5,25 @@ import { clusterFaults, layersOf } from '../engine/core/trial.ts';
 import { isOfAudit, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { writeFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
-import { type FailedTrial, type ReduceOptions, reduceTrial } from '../engine/reduce.ts';
+import { type FailedTrial, type ReducedTrial, type ReduceOptions, reduceTrial } from '../engine/reduce.ts';
 import { rerunFailure } from '../engine/rerun.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { anchoredSteps } from './core/anchors.ts';
-import type { Found } from './core/report.ts';
+import { type Found, foundNote, shrinkingText } from './core/report.ts';
 
 export interface FailureDestination extends Pick<Trial, 'inline' | 'vitest'> {
   /** The beginning of the paths of the files. */
   readonly files: string;
 }
+
+export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShorten'> {
+  /** Takes the description of a new failure, as soon as its file exists. */
+  readonly onFound?: ((text: string) => void) | undefined;
+  /** Takes a line after each run that shrinks a failure, and whether that run has made it smaller. */
+  readonly onShrinking?: ((line: string, isSmaller: boolean) => void) | undefined;
+}
+
+type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
 
 export class Findings {
   /** By the kind of failure. */
@@ -22,10 +31,10 @@ export class Findings {
   readonly undecided = new Map<string, Found>();
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
-  readonly #options: ReduceOptions;
+  readonly #options: FindingsOptions;
   #reduced: Promise<void> = Promise.resolve();
 
-  constructor(destination: FailureDestination, runner: TrialRunner, options: ReduceOptions) {
+  constructor(destination: FailureDestination, runner: TrialRunner, options: FindingsOptions) {
     this.#destination = destination;
     this.#runner = runner;
     this.#options = options;
@@ -47,7 +56,7 @@ export class Findings {
     if (known !== undefined) return void all.set(kind, { ...known, runs: known.runs + 1 });
     const { files, vitest, ...origin } = this.#destination;
     const wanted = `${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
-    const save = (failed: FailedTrial, story: readonly string[] = []): void => {
+    const save: Save = (failed, story = []) => {
       const { claim, text, source } = failed.violation;
       const wrong = isViolated && trial.subject === 'workloads' ? {} : { wrong: text };
       const placed = clusterFaults(failed.trial);
@@ -58,7 +67,7 @@ export class Findings {
         trial: { ...failed.trial, ...origin, ...(vitest && { vitest }), ...(anchored && { anchored }) },
       });
       const runs = all.get(kind)?.runs ?? 1;
-      all.set(kind, {
+      const found = {
         claim,
         runs,
         firstRun: run,
@@ -69,27 +78,42 @@ export class Findings {
         story,
         layers: layersOf(trial),
         file,
+        stoppedAfter: failed.stoppedAfter,
         ...origin,
-      });
+      };
+      all.set(kind, found);
+      return found;
     };
-    // The file exists even if the process ends during the reduction.
     const first = { trial, trace, violation, coverage };
-    save(first);
+    const found = save(first);
     if (!isViolated) return;
-    this.#reduced = this.#reduced.then(async () => save(...(await this.#reduce(first))));
+    this.#options.onFound?.(foundNote(found));
+    this.#reduced = this.#reduced.then(() => this.#reduce(first, found, save));
     // The caller of `reduced` gets the error.
     this.#reduced.catch(() => {});
   }
 
-  async #reduce(failed: FailedTrial): Promise<readonly [FailedTrial, story: readonly string[]]> {
+  /** The file always has the smallest plan so far, because the process can end at any moment. */
+  async #reduce(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     const runner = this.#runner;
-    const trustsCluster = !isOfAudit(failed.violation);
+    const { signal, mayShorten, onShrinking } = this.#options;
+    const trustsCluster = !isOfAudit(first.violation);
     const run = (trial: Trial) => runner.run({ trial, record: 'coverage', trustsCluster });
-    const reduced = await reduceTrial(failed, run, this.#options);
-    const isAborted = (): boolean => this.#options.signal?.aborted === true;
-    if (isAborted() || reduced.trace === null) return [reduced, []];
-    const { failed: shown, recorded, notes } = await rerunFailure(reduced, runner);
-    if (isAborted()) return [reduced, []];
-    return [shown, [...notes, ...(recorded?.log === undefined ? [] : traceOf(recorded.log, shown.violation).lines)]];
+    let saved = { failed: first, found: firstFound };
+    const onRun: ReduceOptions['onRun'] = (runs, failed) => {
+      const isSmaller = failed !== saved.failed;
+      if (isSmaller) saved = { failed, found: save(failed) };
+      onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
+    };
+    const reduced = await reduceTrial(first, run, { signal, mayShorten, onRun });
+    save(reduced);
+    if (signal?.aborted || reduced.trace === null) return;
+    const rerun = await rerunFailure(reduced, runner).catch((error) =>
+      signal?.aborted ? null : Promise.reject(error),
+    );
+    if (rerun === null || signal?.aborted) return;
+    const { failed: shown, recorded, notes } = rerun;
+    const lines = recorded?.log === undefined ? [] : traceOf(recorded.log, shown.violation).lines;
+    save({ ...shown, stoppedAfter: reduced.stoppedAfter }, [...notes, ...lines]);
   }
 }

@@ -35,7 +35,7 @@ import { Fuzzer } from './core/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from './core/report.ts';
 import { fuzzReport } from './core/report.ts';
 import { checkDeterminism, type FinishedRun } from './determinism-check.ts';
-import { type FailureDestination, Findings } from './findings.ts';
+import { type FailureDestination, Findings, type FindingsOptions } from './findings.ts';
 import { generatorFor } from './setups.ts';
 
 export interface FuzzOptions {
@@ -64,6 +64,10 @@ export interface FuzzOptions {
   readonly wholeCluster?: boolean;
   /** Called after each run. It must not throw. */
   readonly onProgress?: (progress: FuzzProgress) => void;
+  /** @internal */
+  readonly onFound?: FindingsOptions['onFound'];
+  /** @internal */
+  readonly onShrinking?: FindingsOptions['onShrinking'];
   /** Stops the search immediately. The report contains what was found until then. */
   readonly signal?: AbortSignal;
 }
@@ -81,6 +85,8 @@ const fuzzOptions: Check = options({
   bugs,
   wholeCluster: trueOrFalse,
   onProgress: callback,
+  onFound: callback,
+  onShrinking: callback,
 } satisfies Fields<FuzzOptions>);
 
 /**
@@ -114,7 +120,7 @@ export async function fuzzWith(
   const runner = tolerating(trials, signal);
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
-  const findings = new Findings(destination, runner, { signal, mayShorten: generator.choosesLength });
+  const findings = new Findings(destination, runner, { ...options, mayShorten: generator.choosesLength });
   const startedMs = performance.now();
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;

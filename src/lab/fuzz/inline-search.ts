@@ -77,7 +77,8 @@ async function runSearch({
   const onProgress = (progress: FuzzProgress): void => {
     if (isDue(progress.seconds)) onNote?.(`${name}: ${progressText(progress)}`);
   };
-  const options = { runs: runs - saved.length * variations, failuresMax: 1, signal, onProgress };
+  const onFound = (text: string): void => onNote?.(`${name}: ${text}`);
+  const options = { runs: runs - saved.length * variations, failuresMax: 1, signal, onProgress, onFound };
   const report = await fuzzWith(generator, runner, destination, options);
   signal.throwIfAborted();
   const [failure] = [...report.failures, ...report.undecided];

@@ -1,5 +1,7 @@
 /** A fault plan that causes a violation is reduced to the necessary faults. */
 import { expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
+import { faultKinds, faultNames } from '../../../src/cluster/faults/core/kinds.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../../src/cluster/faults/core/plan.ts';
 import { shrink } from '../../../src/lab/engine/shrink.ts';
@@ -26,9 +28,38 @@ test('steps are left out, repeated less often and shortened, as long as the plan
   });
   expect(smallest.steps).toEqual([
     { name: 'cut', at: '15ms', isolate: 'leader', for: '1000ms' },
-    { after: 'cut', kill: 'leader', for: '15ms', times: 2, every: '1s' },
+    { after: 'cut', kill: 'leader', for: '15ms', times: 2, every: '15ms' },
   ]);
   expect(tried).toBeLessThan(100);
+});
+
+test.for(faultNames)('each time of %s shrinks', async (name) => {
+  const step = { ...faultKinds[name].draw('master-0', '8s', new Random(1, name)), at: '1m', times: 2, every: '9s' };
+  const [smallest] = (await shrink({ steps: [step] }, () => true)).steps;
+  // Of `slow`, the whole period must stay longer than its part.
+  for (const value of Object.values(smallest).flat())
+    expect(String(value)).not.toMatch(/^-?([\d.]+[smh]|([4-9]\d|\d{3,})ms)$/);
+  expect(smallest).not.toHaveProperty('every');
+});
+
+test('a delay, a range and a negative offset shrink as far as they can', async () => {
+  const steps = [
+    { when: 'any client sends POST /a', delay: 'that request', by: '8s' },
+    { delay: 'leader', by: ['1s', '8s'], for: '10ms' },
+    { skewClock: 'leader', by: '-8s', for: '10ms' },
+  ] as const;
+  const isLong = ({ by }): boolean => Math.abs(Number.parseInt([by].flat().at(-1))) >= 100 || /8s/.test(by);
+  const smallest = await shrink({ steps }, (tried) => tried.steps.filter(isLong).length === 3);
+  expect(smallest.steps.map(({ by }) => by)).toEqual(['125ms', ['15ms', '125ms'], '-125ms']);
+});
+
+test('a repeated step keeps only the stretch of occurrences that matters', async () => {
+  const step = { when: 'any client sends POST /a', drop: 'that request', times: 40 } as const;
+  const smallest = await shrink(
+    { steps: [step] },
+    ({ steps: [{ skip = 0, times }] }) => skip <= 17 && skip + times > 22,
+  );
+  expect(smallest.steps).toEqual([{ ...step, skip: 17, times: 6 }]);
 });
 
 test('a plan that does not fail is refused', async () => {

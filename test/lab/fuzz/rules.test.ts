@@ -87,7 +87,7 @@ test('a run has at most eight duplicates, however many messages it has', () => {
 test('the steps of a rule shrink together to the request that matters', async () => {
   const series = { when: vote.when, skip: 3, times: 40 };
   const steps = [
-    { ...series, delay: 'that request', by: '1s' },
+    { ...series, delay: 'that request', by: '10ms' },
     { ...series, kill: 'that member', for: '10ms' },
   ];
   let runs = 0;

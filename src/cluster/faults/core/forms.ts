@@ -27,6 +27,8 @@ export interface Form<Value> {
   /** The expected value in words. */
   readonly expected: string;
   readonly schema: object;
+  /** True for a time, a duration, or a range of them. */
+  readonly isTime?: true;
   /** Takes a value that has passed the check. */
   readonly convert: (value: unknown) => Value;
 }
@@ -52,11 +54,15 @@ function numberForm(expected: string, bounds: Bounds): Form<number> {
 
 function durationForm(expected: string, pattern: RegExp, lowest: Bounds): Form<number> {
   const { check, schema } = numberForm(expected, { ...lowest, maximum: daysMs });
-  return form(
+  return timeForm(
     either(expected, check, textMatching(pattern, expected)),
     { anyOf: [schema, { type: 'string', pattern: pattern.source }] },
     (value: number | string) => (typeof value === 'string' ? msOf(value) : value),
   );
+}
+
+function timeForm<Value, Given>(check: Check, schema: object, convert: (value: Given) => Value): Form<Value> {
+  return { isTime: true, ...form(check, schema, convert) };
 }
 
 /** The form of the text was checked before. A string that is not a positive duration is zero. */
@@ -118,7 +124,7 @@ export const target = reference('target');
 export const trigger = reference('trigger');
 export const offset = durationForm('a duration such as 500ms or -30s', signedForm, { minimum: -daysMs });
 
-export const durations: Form<readonly [number, number]> = form(
+export const durations: Form<readonly [number, number]> = timeForm(
   either('a duration such as 50ms, or a range [min, max]', duration.check, listBetween(2, 2, moment.check)),
   { anyOf: [duration.schema, { type: 'array', items: moment.schema, minItems: 2, maxItems: 2 }] },
   (value: unknown) => {

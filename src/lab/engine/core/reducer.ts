@@ -1,13 +1,20 @@
 /** Shrinks a fault plan that causes a failure, by delta debugging. */
-import { parseDurationMs } from '../../../base/duration.ts';
 import { groupBy } from '../../../base/group-by.ts';
+import { offset, timingFields } from '../../../cluster/faults/core/forms.ts';
+import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultTiming } from '../../../cluster/faults/core/plan.ts';
 
 /** Yields smaller plans. The caller says whether each one still fails. */
 type Reduction<Step> = Generator<readonly Step[], readonly Step[], boolean>;
 
-/** The times of a step that can be shortened. */
-const timesOfStep = ['for', 'at', 'within'] as const;
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The fields in which any kind of fault has a time. Other steps have theirs in a field that ends with `Ms`. */
+const timeFields: ReadonlySet<string> = new Set(
+  Object.values(faultKinds)
+    .flatMap(({ needs, may, ofRequest }) => Object.entries({ ...timingFields, ...needs, ...may, ...ofRequest?.needs }))
+    .flatMap(([name, { isTime }]) => (isTime ? name : [])),
+);
 /** The limit for shortened times. */
 const shortestMs = 10;
 
@@ -60,28 +67,59 @@ function halvesOf({ when, skip = 0, times = 1, every, within }: FaultTiming): Fa
   ];
 }
 
+/** Shrinks each step by itself: first its repetitions, and then each of its times. */
 function* withShorterSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {
   let steps = all;
   for (const [index, step] of all.entries()) {
-    const untried = smallerSteps(step);
-    for (let smaller = untried.shift(); smaller !== undefined; smaller = untried.shift()) {
-      const shorter = steps.with(index, smaller);
-      if (!(yield shorter)) continue;
-      steps = shorter;
-      untried.splice(0, untried.length, ...smallerSteps(smaller));
+    const times = Object.keys(step).filter((name) => timeFields.has(name) || name.endsWith('Ms'));
+    for (const variantsOf of [withoutLastFaults, withoutFirstFaults, withoutRepetition, ...times.map(halvingsOf)]) {
+      const known = steps;
+      const variants = variantsOf(known[index] as Fields);
+      steps = (yield* lastFailing(variants.map((variant) => known.with(index, variant as Step)))) ?? known;
     }
   }
   return steps;
 }
 
-function smallerSteps<Step extends object>(step: Step): Step[] {
-  const fields = step as Readonly<Record<string, unknown>>;
-  const times = Number(fields['times'] ?? 1);
-  const fewer = times > 1 ? [...new Set([Math.floor(times / 2), times - 1])] : [];
-  const shorter = timesOfStep.flatMap((name) => {
-    const value = fields[name];
-    const halfMs = Math.floor((typeof value === 'string' ? (parseDurationMs(value) ?? 0) : Number(value ?? 0)) / 2);
-    return halfMs < shortestMs ? [] : [{ ...step, [name]: `${halfMs}ms` }];
-  });
-  return [...fewer.map((count) => ({ ...step, times: count })), ...shorter];
+/** Bisects plans that get smaller and smaller. The first one is tried first, because mostly even that one passes. */
+function* lastFailing<Plan>(plans: readonly Plan[]): Generator<Plan, Plan | undefined, boolean> {
+  let failing = -1;
+  for (let passing = plans.length, next = 0; next > failing && next < passing; next = (failing + passing) >> 1) {
+    if (yield plans[next] as Plan) failing = next;
+    else passing = next;
+  }
+  return plans[failing];
+}
+
+function withoutLastFaults(step: Fields): readonly Fields[] {
+  const times = Number(step['times'] ?? 1);
+  return Array.from({ length: times - 1 }, (_, index) => ({ ...step, times: times - 1 - index }));
+}
+
+/** The remaining faults keep their moments. Those of `within` are random, so they have no order. */
+function withoutFirstFaults(step: Fields): readonly Fields[] {
+  const { times = 1, skip = 0, at = 0, every, within } = step as FaultTiming;
+  const later = (count: number): FaultTiming =>
+    every === undefined ? { skip: skip + count } : { at: `${offset.convert(at) + count * offset.convert(every)}ms` };
+  const length = within === undefined ? times - 1 : 0;
+  return Array.from({ length }, (_, index) => ({ ...step, ...later(index + 1), times: times - 1 - index }));
+}
+
+function withoutRepetition({ times, every, within, ...single }: Fields): readonly Fields[] {
+  return times === 1 && (every ?? within) !== undefined ? [single] : [];
+}
+
+/** Halves a time again and again. It can be negative, or a range. */
+function halvingsOf(name: string): (step: Fields) => readonly Fields[] {
+  return (step) => {
+    const value = step[name] ?? 0;
+    const variants: Fields[] = [];
+    const halved = (ends: readonly number[]): readonly number[] => ends.map((ms) => Math.trunc(ms / 2));
+    const isLongEnough = (ms: number): boolean => Math.abs(ms) >= shortestMs;
+    for (let ends = halved([value].flat().map(offset.convert)); ends.some(isLongEnough); ends = halved(ends)) {
+      const written = ends.map((ms) => (timeFields.has(name) ? `${ms}ms` : ms));
+      variants.push({ ...step, [name]: Array.isArray(value) ? written : written[0] });
+    }
+    return variants;
+  };
 }

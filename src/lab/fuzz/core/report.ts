@@ -93,8 +93,25 @@ export interface FuzzProgress {
   readonly failures: number;
 }
 
-/** `layers` is the part of the cluster that the run had. Default: all. */
-export type Found = Omit<FuzzFailure, 'text'> & { readonly layers?: Layers };
+export interface Found extends Omit<FuzzFailure, 'text'> {
+  /** The part of the cluster that the run had. Default: all. */
+  readonly layers?: Layers;
+  /** The number of runs after which shrinking was given up. */
+  readonly stoppedAfter?: number | undefined;
+}
+
+/** Describes a failure that has just been found. */
+export function foundNote({ claim, firstRun, error, file }: Found): string {
+  const saved = `Saved as ${file}, which keeps the smallest fault plan while it shrinks.`;
+  return [`Run ${firstRun} has failed: ${claim}`, ...errorLines(error), saved].join('\n');
+}
+
+export function shrinkingText({ file, placed }: Found, runs: number): string {
+  const steps = placed?.steps ?? [];
+  const [only] = steps;
+  const plan = only !== undefined && steps.length === 1 ? stepText(only) : countText(steps.length, 'step');
+  return `Shrinking ${file}, ${countText(runs, 'run')}: ${plan}`;
+}
 
 export function fuzzReport(
   violated: readonly Found[],
@@ -167,14 +184,18 @@ export function layersNote(layers: Layers = 'all'): readonly string[] {
   return [`For speed, this run had ${had}, since the test needs only the store (see the option wholeCluster).`];
 }
 
-function failureOf({ layers: _, ...found }: Found, text: string): FuzzFailure {
+function failureOf({ layers: _, stoppedAfter: __, ...found }: Found, text: string): FuzzFailure {
   return { ...found, text };
 }
 
 function violationText(found: Found): string {
-  const { placed, wrong, error, source } = found;
+  const { placed, wrong, error, source, stoppedAfter } = found;
   if (wrong !== undefined && source === undefined) return foundText('VIOLATED', found, `Final state: ${wrong}`);
-  const cause = wrong === undefined ? planLines(placed).join('\n') : '';
+  const stopped =
+    stoppedAfter === undefined || placed === null
+      ? []
+      : [`Shrinking stopped after ${countText(stoppedAfter, 'run')}, so a smaller plan may fail too.`];
+  const cause = wrong === undefined ? [...planLines(placed), ...stopped].join('\n') : '';
   return [...errorLines(error), ...excerptOf(source), foundText('VIOLATED', found, cause)].join('\n');
 }
 

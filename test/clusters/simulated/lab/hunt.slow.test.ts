@@ -52,7 +52,7 @@ test('fuzz finds the fault that a controller does not survive, and its file repe
 });
 
 test('faults are left out as long as the run fails in the same way', async () => {
-  const steps = Array.from({ length: 12 }, (_, index) => ({ message: index, kill: 'leader', for: '1s' }));
+  const steps = Array.from({ length: 12 }, (_, index) => ({ message: index + 1, kill: 'leader', for: '1s' }));
   const needed = steps.filter(({ message }) => message === 2 || message === 9);
   const run = async (trial: Trial) => {
     const fails = needed.every((step) => trial.steps.includes(step));
@@ -73,7 +73,7 @@ test.each([
   { mayShorten: true, atMs: 30_000, neededSeconds: 1, seconds: 40 },
   { mayShorten: false, atMs: 150_000, neededSeconds: 1, seconds: 80 },
 ])('a failing run of 80 s is shortened if the search chose its length: %j', async (given) => {
-  const steps = [{ kill: 'leader' }];
+  const steps = [{ kill: 'leader', for: '10ms' }];
   const run = async (trial: Trial) => {
     const fails = trial.steps.length > 0 && Number(trial.options['seconds']) >= given.neededSeconds;
     return { trace: '', verdict: bareVerdict([findingOf('a', 'b', fails ? ['no'] : [])], 1, 0) };

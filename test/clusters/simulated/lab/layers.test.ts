@@ -1,5 +1,5 @@
 /** A search leaves out Kubernetes for a test that does not use it, and for no other test. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -80,9 +80,35 @@ test('the search goes on while a failure is reduced, and costly runs end the red
     order.push(isNew ? 'search' : 'reduce');
     await new Promise(setImmediate);
     const verdict = bareVerdict([findingOf('a', 'claim', isNew ? ['wrong'] : [])], 1, 0);
-    return { verdict, trace: '', coverage: { ...coverage, messages: 50_000 } };
+    return { verdict, trace: '', coverage: { ...coverage, messages: 150_000 } };
   };
   await fuzzWith(generator, { threads: 1, run }, { files: join(folder, 'a') }, { runs: 5 });
   expect(order.filter((each) => each === 'reduce')).toHaveLength(3);
   expect(order.indexOf('search', 1)).toBeLessThan(order.lastIndexOf('reduce'));
+});
+
+test('a failure is told and saved before it shrinks, and an interruption keeps the smallest plan', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'layers-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const steps = Array.from({ length: 8 }, (_, at) => ({ at, kill: 'leader', for: '1s' }));
+  const generator = { aims: [], next: () => ({ ...trial, steps }), learn() {} };
+  const interrupt = new AbortController();
+  const run = async (task) => {
+    const { length } = task.trial.steps;
+    if (length === 2) interrupt.abort();
+    interrupt.signal.throwIfAborted();
+    return { verdict: bareVerdict([findingOf('a', 'claim', length > 0 ? ['wrong'] : [])], 1, 0), trace: '', coverage };
+  };
+  const told: unknown[] = [];
+  const tell = (text: string) =>
+    told.push([text, JSON.parse(readFileSync(join(folder, 'a-1.json'), 'utf8')).steps.length]);
+  const options = { runs: 1, signal: interrupt.signal, onFound: tell, onShrinking: tell };
+  const report = await fuzzWith(generator, { threads: 1, run }, { files: join(folder, 'a') }, options);
+  expect(told).toEqual([
+    [expect.stringMatching(/^Run 1 has failed: a: claim\nwrong\nSaved as .*a-1.json/), 8],
+    [expect.stringMatching(/^Shrinking .*, 1 run: 8 steps$/), 8],
+    [expect.stringMatching(/^Shrinking .*, 2 runs: 4 steps$/), 4],
+  ]);
+  expect(report.failures[0]?.placed?.steps).toHaveLength(4);
+  expect(report.text).toContain('Shrinking stopped after 2 runs');
 });
