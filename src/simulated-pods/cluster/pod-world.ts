@@ -7,7 +7,7 @@ import type { NetworkHost } from '../os/network/network.ts';
 import type { NodeRoutes } from './node-routes.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
-import type { PostgresPods } from './postgres-pods.ts';
+import type { ServerPods } from './server-pods.ts';
 import type { StartTimes } from './start-times.ts';
 
 export interface PodWorld {
@@ -15,8 +15,8 @@ export interface PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly postgres: PostgresPods;
   readonly starts: StartTimes;
+  readonly servers: ServerPods;
   readonly faults: PodFaults;
   /** Clients of a test use the routes that have changed last, because a node behind a partition has old ones. */
   latestRoutes: NodeRoutes | undefined;
