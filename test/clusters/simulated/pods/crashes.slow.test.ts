@@ -40,20 +40,34 @@ test.each([
   expect(details).toMatch(text);
 });
 
-test('a TypeError is counted during a fault, and is a violation long after it', async () => {
-  const faults = { steps: [{ at: '200ms', pause: 'master-0', for: '1s' }] };
-  const crashAt = (count: number) => ({
-    web: server(
-      `if (count === ${count} && !fs.existsSync('/data/x')) { fs.writeFileSync('/data/x', ''); ${typeError} }`,
-    ),
+const pauseMaster = { faults: { steps: [{ at: '200ms', pause: 'master-0', for: '1s' }] }, seconds: 4 };
+const onceAt = (count: number, code: string) => ({
+  web: server(`if (count === ${count} && !fs.existsSync('/data/x')) { fs.writeFileSync('/data/x', ''); ${code} }`),
+});
+
+test('an exception during a fault is a violation, and the verdict shows how to allow it', async () => {
+  const result = await run(onceAt(4, typeError), pauseMaster);
+  expect(result).toMatchObject({ outcome: 'violated', source: { line: 5 } });
+  const [, advice] = /classifyCrash: (.*)/.exec(result.details) ?? [];
+  const allowed = await run(onceAt(4, typeError), {
+    ...pauseMaster,
+    classifyCrash: new Function(`return ${advice}`)(),
   });
-  const during = await run(crashAt(4), { faults, seconds: 4 });
-  expect(during.verdict.outcome, during.verdict.text).toBe('ok');
-  expect(during.verdict.text).toMatch(/1 case: container web exited with code 1 during or after a fault: TypeError/);
-  const later = await run(crashAt(16), { faults, seconds: 4 });
-  expect(later).toMatchObject({ outcome: 'violated', source: { line: 5 } });
-  const forbidden = await run(crashAt(4), { faults, seconds: 4, classifyCrash: () => 'violation' });
-  expect(forbidden.outcome).toBe('violated');
+  expect(allowed.verdict.outcome, allowed.verdict.text).toBe('ok');
+  expect(allowed.verdict.text).toMatch(/1 case: container web exited with code 1 as the test expects: TypeError/);
+});
+
+test('a deliberate exit during a fault is counted, unless the test forbids it', async () => {
+  const modules = onceAt(4, `console.error(new Error('lost the lease')); process.exit(1)`);
+  const { verdict } = await run(modules, pauseMaster);
+  expect(verdict.outcome, verdict.text).toBe('ok');
+  expect(verdict.text).toMatch(/1 case: container web exited with code 1 during or after a fault: Error: lost/);
+  expect((await run(modules, { ...pauseMaster, classifyCrash: () => 'violation' })).outcome).toBe('violated');
+});
+
+test('an exception that a handler survives is no crash', async () => {
+  const web = server(`if (count === 4) ${typeError}`, `process.on('uncaughtException', console.error)`);
+  expect((await run({ web }, { faults: killWeb })).verdict.outcome).toBe('ok');
 });
 
 test('a kill, a completed Job and an exit code on SIGTERM are no crashes', async () => {
@@ -87,14 +101,12 @@ test('a failed liveness probe needs a fault', async () => {
 });
 
 test('a crash loop that a fault has begun must end', async () => {
-  const locked = `if (Date.now() < since + 12_000) throw new Error('the lock is held')`;
+  const exit = `{ console.error(new Error('the lock is held')); process.exit(1) }`;
+  const locked = `if (Date.now() < since + 12_000) ${exit}`;
   const recovering = await run({ web: server('', atRestarts(locked)) }, { faults: killWeb });
   expect(recovering.outcome, recovering.verdict.text).toBe('holds');
   expect(recovering.counted).toContainEqual(expect.stringMatching(/again at its restart.*the lock is held/));
-  const endless = await run(
-    { web: server('', atRestarts(`throw new Error('the lock is held')`)) },
-    { faults: killWeb },
-  );
+  const endless = await run({ web: server('', atRestarts(exit)) }, { faults: killWeb });
   expect(endless.details).toMatch(/keeps crashing after the last fault.*the lock is held/);
   const damaged = await run({ web: server('', atRestarts(`JSON.parse('{')`)) }, { faults: killWeb });
   expect(damaged.details).toMatch(/SyntaxError/);

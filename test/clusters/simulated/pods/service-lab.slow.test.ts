@@ -60,7 +60,7 @@ test('a trace has watch events and log lines, but no token and no value of a Sec
         check() { throw new Error('planted'); },
       };`,
   });
-  using run = await failedRun(join(folder, 'test.mjs'), {});
+  using run = await failedRun(join(folder, 'test.mjs'), { seconds: 2 });
   expect(run.about('pod/leaky').text).toMatch(/logs password <redacted> token <redacted> end.*watch event.*MODIFIED/s);
   const traffic = JSON.stringify(run.messages.filter(({ traffic }) => traffic));
   for (const secret of ['hunter', 'swordfish'])

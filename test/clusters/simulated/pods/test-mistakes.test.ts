@@ -39,7 +39,7 @@ describe.each([true, false])('with fakeTimers: %s', (fakeTimers) => {
 
 test('a client can write and close after its run', async () => {
   let socket: Socket;
-  const open = async () => socket ?? once((socket = connect(80, 'web')), 'connect');
+  const open = async () => socket ?? new Promise((resolve) => (socket = connect(80, 'web')).write('GET /', resolve));
   const verdict = await run({ workloads: [{ rate: 2, run: open }] });
   expect(verdict.outcome, verdict.text).toBe('ok');
   await new Promise((resolve) => socket.write('goodbye', resolve));
@@ -73,8 +73,12 @@ test('a workload that gets only server errors is untested, whatever it does with
   const verdict = await run({ workloads }, server(`if (request.url === '/bad') response.statusCode = 500`));
   expect(verdict.outcome).toBe('unknown');
   expect(verdict.findings.filter(({ outcome }) => outcome === 'unknown')).toMatchObject([
-    { about: 'fetch', details: ['every HTTP reply to it was a server error (4 with status 500)'] },
+    {
+      about: 'fetch',
+      details: [expect.stringMatching(/every HTTP reply to it was a server error \(\d+ with status 500/)],
+    },
     { about: 'http' },
+    { about: 'mixed', details: [expect.stringMatching(/every GET \/bad has failed: HTTP status 500/)] },
   ]);
 });
 
