@@ -296,7 +296,7 @@ export const clusterOptions = {
   images: {
     check: recordOf(pathOrUrl, 'an object with the module of each image'),
     default: {},
-    help: 'the ES module of each image, for the runtime `worker`',
+    help: 'the folder, Dockerfile or module of each image, for the runtime `worker`',
     page: 'runtimes.md',
   },
   notSimulated: notSimulatedRow,

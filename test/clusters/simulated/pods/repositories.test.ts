@@ -127,8 +127,11 @@ describe('the list of obstacles', () => {
     const verdict = await stress(given);
     expectAll(verdict.text);
     expect([verdict.outcome, operations]).toEqual(['unknown', 0]);
-    const { simulated: _, ...searched } = given;
-    const report = await fuzz({ ...searched, runs: 50, threads: 1 });
+    const manifests = JSON.stringify([secret, ...service('mongo'), ...service('web', container)]);
+    const module = `export default { nodes: 1, runtime: 'worker', images: ${JSON.stringify(given.images)},
+      setup: (cluster) => cluster.apply(${manifests}), workloads: [{ run() {} }] };`;
+    const folder = temporaryProject({ 'test.mjs': module });
+    const report = await fuzz(join(folder, 'test.mjs'), { runs: 50, threads: 1, folder });
     expectAll(report.text);
     expect(report.runs).toBeLessThan(5);
   });
