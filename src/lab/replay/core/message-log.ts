@@ -198,6 +198,7 @@ export class MessageLog extends Recorder {
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
       ...(traffic && { traffic: traffic.type }),
       ...(traffic?.connection && { connection: traffic.connection }),
+      ...(traffic?.name && { requestName: traffic.name }),
       ...(traffic?.blockers && { blockers: traffic.blockers }),
       ...(traffic?.isHeld && { heldUntilMs: null }),
       ...(reason === undefined ? {} : { reason }),

@@ -44,6 +44,8 @@ export interface RunMessage {
   readonly traffic?: Traffic['type'];
   /** The connection that carries it, or for which a server acts, if its protocol has sessions. @internal */
   readonly connection?: Connection;
+  /** What triggers call it, if that is not its type. @internal */
+  readonly requestName?: string;
   /** For a server's wait for a lock. @internal */
   readonly blockers?: Blockers;
   /** For traffic behind a partition: when it arrived, or null if it never did. @internal */

@@ -170,7 +170,13 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
     repeatedEvent.test(text) &&
     !(about.startsWith('pod/') && text.startsWith('pause')) &&
     !(text.startsWith('delay') && about.split(', ').some(isProgram));
-  const past = events.filter((event) => event.atMs <= untilMs && !isTold(event) && !isIdle(event.text));
+  // The drop of a single request ends when it begins.
+  const isMomentary = ({ atMs, about, text }: RunEvent): boolean =>
+    text === 'drop ends' &&
+    events.some((each) => each.atMs === atMs && each.about === about && each.text === 'drop begins');
+  const past = events.filter(
+    (each) => each.atMs <= untilMs && !isTold(each) && !isIdle(each.text) && !isMomentary(each),
+  );
   if (hasAllFaults && past.length <= 2 * eventsMax) return past;
   const shown = past.filter(({ atMs, about, text }) => {
     if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))

@@ -1,7 +1,9 @@
 /** A process needs time to start. The cluster does not wait for it, but the waits of a test do. */
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { replay, stress } from '../../../../src/lab/index.ts';
+import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { server, service, whenListening, withImages } from './services.ts';
 
 const images = () =>
@@ -44,6 +46,21 @@ test.for([
     faults: { steps: [{ at: '500ms', rollout: 'deployment/shop' }] },
   });
   expect(verdict.outcome, verdict.text).toBe(outcome);
+});
+
+test('a trace says that a pod has refused a connection because it was starting', async () => {
+  const folder = temporaryProject({
+    'test.mjs': `export default {
+      ...${JSON.stringify(images())}, seconds: 3, zeroDowntime: true,
+      setup: (cluster) => cluster.apply(${JSON.stringify(deployment({}))}).then(() => cluster.settled()),
+      workloads: [{ run: () => fetch('http://shop', { headers: { connection: 'close' } }), rate: 50 }],
+      faults: { steps: [{ at: '500ms', rollout: 'deployment/shop' }] },
+    };`,
+  });
+  const failureFile = join(folder, 'failure.json');
+  await stress({ module: join(folder, 'test.mjs'), simulated: { seed: 1 }, failureFile });
+  using run = await replay(failureFile);
+  expect(run.text).toMatch(/starts on.*refuses the connection.*because it did not listen yet.*readiness probe/s);
 });
 
 test('settled waits for the workloads of every namespace', async () => {

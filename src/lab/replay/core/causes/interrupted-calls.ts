@@ -10,8 +10,9 @@ export type Exchange = readonly [RunMessage, RunMessage?];
 const overtakersMax = 4;
 
 export function isDisturbed(exchange: Exchange): boolean {
-  const [{ traffic, type }] = exchange;
-  if (traffic === 'connection') return type !== 'closes the connection';
+  const [{ traffic, type, from, to }] = exchange;
+  // A pod refuses its own exec probes while it starts.
+  if (traffic === 'connection') return type !== 'closes the connection' && (from !== to || !type.startsWith('refuses'));
   return exchange.some((each) => each?.fault !== undefined || each?.heldUntilMs !== undefined);
 }
 

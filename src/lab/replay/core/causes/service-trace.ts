@@ -12,6 +12,7 @@ import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
 import { contextOf, type Exchange, isAbout, isDisturbed, isInterrupted, silenceRemarks } from './interrupted-calls.ts';
+import { isRoutine, isSame, Sessions } from './sessions.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
 /** How many exchanges are shown for each reason. */
@@ -25,6 +26,7 @@ const shownMax = {
   losses: 6,
   logs: 6,
   changes: 8,
+  subscriptions: 3,
 };
 /** A word of the violation that is in more exchanges identifies none of them. */
 const commonFrom = 24;
@@ -59,7 +61,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
   // Where a series has a named exchange, that stands for the others.
   const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
-  const changes = unnamed.flatMap((same) => changesIn(same, firstFault));
+  const changes = unnamed.flatMap((same) => changesIn(same, firstFault)).filter((each) => !isImplied(each, named));
   const triggers = nearest(triggersIn(record, all), shownMax.triggers);
   const chosen = new Set([
     ...named,
@@ -89,8 +91,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
   for (const each of nearest(interrupted, shownMax.interrupted).flatMap((call) => contextOf(call, all, term)))
     chosen.add(each);
-  const messages = [...new Set([...chosen].flatMap((exchange) => withFileChanges(exchange, traffic)))];
-  const suffixes = new Map(series.flatMap((same) => suffixesOf(same, chosen)));
+  const { messages, suffixes, remarks } = withSessions(traffic, series, named, chosen);
   const advice = `To list all about a name or a pod, replay with --about ${term ?? 'NAME'}`;
   return {
     selection: {
@@ -103,11 +104,55 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     },
     subject: { has: () => true },
     foot: [
+      ...remarks,
+      ...startRemarks(messages, traffic),
       ...silenceRemarks(record, all),
       ...(traffic.some(({ type }) => type === lossBeyondExt4) ? [ext4Remark] : []),
       `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`,
     ],
   };
+}
+
+/** Returns the messages of the chosen exchanges and of their context in sessions, with what their lines add. */
+function withSessions(
+  traffic: readonly RunMessage[],
+  series: readonly (readonly Exchange[])[],
+  named: readonly Exchange[],
+  chosen: ReadonlySet<Exchange>,
+): { readonly messages: RunMessage[]; readonly suffixes: Map<number, string>; readonly remarks: readonly string[] } {
+  const sessions = new Sessions(series.flat().sort(([one], [other]) => one.number - other.number));
+  const context = sessions.contextOf(named, [...chosen]);
+  const lost = sessions.lostSubscriptions().slice(0, shownMax.subscriptions);
+  const shown = new Set([...chosen, ...context.exchanges, ...lost.flatMap(({ exchanges }) => exchanges)]);
+  const suffixes = new Map(series.flatMap((same) => suffixesOf(same, shown)));
+  for (const [number, text] of context.suffixes) suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
+  const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
+  return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
+}
+
+/** A statement that the violation names stands for those of other replicas, and brings its own transaction along. */
+function isImplied(exchange: Exchange, named: readonly Exchange[]): boolean {
+  const statements = named.filter(([{ connection }]) => connection !== undefined);
+  const kindOf = ([{ type }, reply]: Exchange): string => `${withoutNumbers(type)} ${outcomeOf(reply)}`;
+  return statements.some((each) => isRoutine(exchange) || kindOf(each) === kindOf(exchange));
+}
+
+/** Explains the first refusal by a pod whose process had not started yet. */
+function startRemarks(shown: readonly RunMessage[], traffic: readonly RunMessage[]): readonly string[] {
+  const eventsOf = ({ from }: RunMessage): readonly RunMessage[] =>
+    traffic.filter((each) => each.from === from && processEvents.has(each.type));
+  const early = shown
+    .filter(({ type, from, to }) => type === 'refuses the connection' && from !== to)
+    .find((refusal) => {
+      const events = eventsOf(refusal);
+      const next = events.find(({ number }) => number > refusal.number);
+      const last = events.findLast(({ number }) => number < refusal.number);
+      return last?.type === 'starts' && (next === undefined || next.type === 'has loaded');
+    });
+  const remedy = 'A Service routes to such a pod unless it has a readiness probe.';
+  return early === undefined
+    ? []
+    : [`${early.from} has refused ${early.number} because it did not listen yet. ${remedy}`];
 }
 
 /**
@@ -204,7 +249,11 @@ function namedIn(
 /** Equal for exchanges of the same parties with the same kind of request and the same outcome. */
 function seriesOf([{ from, to, type, traffic, parts }, reply]: Exchange): string {
   const what = withoutNumbers(traffic === 'note' ? `${type} ${parts[0]?.text}` : type);
-  return [isProgram(from) ? withoutNumbers(from) : from, to, what, reply?.parts[0]?.text.slice(0, 3)].join();
+  return [isProgram(from) ? withoutNumbers(from) : from, to, what, outcomeOf(reply)].join();
+}
+
+function outcomeOf(reply: RunMessage | undefined): string | undefined {
+  return reply?.parts[0]?.text.slice(0, 3);
 }
 
 /** Returns the first exchange of a series that a fault has begun, or else the last one of a series among pods. */
@@ -219,9 +268,14 @@ function changesIn(same: readonly Exchange[], firstFault: number): readonly Exch
 function withFileChanges([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
   if (request.traffic !== 'request') return [request];
   const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);
-  const end = (reply ?? later.find((message) => message.traffic === 'request'))?.number ?? Infinity;
+  const isNextRequest = ({ traffic: type, connection }: RunMessage): boolean =>
+    type === 'request' && (request.connection === undefined || isSame(connection, request.connection));
+  const end = (reply ?? later.find(isNextRequest))?.number ?? Infinity;
   const changes = later.filter(
-    ({ type, number }) => (fileChanges.has(type) || databaseEvents.has(type)) && number < end,
+    ({ type, number, connection }) =>
+      (fileChanges.has(type) || databaseEvents.has(type)) &&
+      number < end &&
+      (connection === undefined || isSame(connection, request.connection)),
   );
   return reply === undefined ? [request, ...changes.slice(0, 4)] : [request, ...changes.slice(-4), reply];
 }
