@@ -55,7 +55,7 @@ test('a trace has watch events and log lines, but no token and no value of a Sec
           object('Secret', { stringData: { password: 'hunter2' } }),
           object('RoleBinding', { apiVersion: apiGroup + '/v1', roleRef: { apiGroup, kind: 'ClusterRole', name: 'cluster-admin' }, subjects: [{ kind: 'ServiceAccount', name: 'default' }] }),
           object('Pod', { spec: { containers: [{ name: 'leaky', image: 'leaky', envFrom: [{ secretRef: { name: 'leaky' } }] }] } }),
-        ]),
+        ]).then(() => cluster.waitFor('pod/leaky', 'Ready')),
         workloads: [{ rate: 2, run: ({ cluster }) => cluster.api.patch('secret/leaky', { stringData: { pin: 'swordfish' + Date.now() } }) }],
         check() { throw new Error('planted'); },
       };`,
