@@ -78,7 +78,7 @@ export interface ShellStartup {
   readonly project: ContainerProject;
   readonly env: Readonly<Record<string, string>>;
   readonly stopSignal: string;
-  /** `init` and `shared` say whether it has its own PID namespace. With `gentle`, the stop signal always reaches Node.js. */
+  /** With `init`, it has its own PID namespace. With `gentle`, the stop signal always reaches Node.js. */
   readonly signals: 'init' | 'shared' | 'gentle';
 }
 

@@ -18,7 +18,7 @@ export function* runChild(
   program: ChildRequest['program'],
   args: readonly string[],
 ): Task<number> {
-  const { process, env, files, machine } = call;
+  const { ownProcess, env, files, machine } = call;
   const inherited = (writer: Writer): 'stdout' | 'stderr' | null =>
     writer === host.streams.stdout ? 'stdout' : writer === host.streams.stderr ? 'stderr' : null;
   const piped: { readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }[] = [];
@@ -29,8 +29,8 @@ export function* runChild(
       args,
       env,
       workingDirectory: files.folder,
-      pid: process.pid,
-      isInit: process.isInit,
+      pid: ownProcess.pid,
+      isInit: ownProcess.isInit,
       inherits: { stdout: inherited(call.stdout), stderr: inherited(call.stderr) },
     },
     {
@@ -42,8 +42,8 @@ export function* runChild(
   function* passInput(): Task<void> {
     child.input(yield* call.stdin.read());
   }
-  process.program = 'external';
-  process.handler = (signal) => child.signal(signal);
+  ownProcess.program = 'external';
+  ownProcess.handler = (signal) => child.signal(signal);
   try {
     for (let next = piped.shift(); ; next = piped.shift()) {
       if (next !== undefined) yield* unlessBroken(call[next.stream].write(next.bytes));

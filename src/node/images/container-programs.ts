@@ -52,7 +52,7 @@ export class ContainerPrograms implements Programs {
     if (found !== null) return (call) => this.#run(call, found, call.args);
     const own = baseName(name);
     if (!serverCommands.includes(own)) return this.#launchers.get(own);
-    return (call) => call.process.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
+    return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
   }
 
   *missing(name: string, stderr: Writer, files: Files): Task<number> {
@@ -80,6 +80,6 @@ export class ContainerPrograms implements Programs {
   *#run(call: ToolCall, program: ProjectProgram, args: readonly string[]): Task<number> {
     if (program.type === 'refused') throw new UnsupportedError(program.message);
     if (program.type === 'script') return yield* exec(call, [...program.argv, ...args]);
-    return yield* call.process.run(runChild(call, this.#host, program, args));
+    return yield* call.ownProcess.run(runChild(call, this.#host, program, args));
   }
 }

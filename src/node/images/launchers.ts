@@ -1,4 +1,4 @@
-/** The programs that start others, such as npm and tini, as tools of the shell. Each passes signals on as the real one. */
+/** Launchers such as npm and tini, as tools of the shell. Each passes signals on as the real one does. */
 import { quoted } from '../../base/shell-word.ts';
 import { joinPath } from '../../programs/shell/paths.ts';
 import type { Process } from '../../programs/shell/process.ts';
@@ -23,8 +23,9 @@ const scriptDepthMax = 20;
 const notAtRunTime = /^(?:install|i|ci|add|prune|rebuild|update|dlx|workspaces?|config|cache)$/;
 
 const forwardAll: Forward = (signal, child) => child.signal(signal);
-const forwardToGroup: Forward = (signal, child, { machine, process }) => {
-  for (const other of machine.tasks.processes.values()) if (other !== child && other !== process) other.signal(signal);
+const forwardToGroup: Forward = (signal, child, { machine, ownProcess }) => {
+  for (const other of machine.tasks.processes.values())
+    if (other !== child && other !== ownProcess) other.signal(signal);
   return child.signal(signal);
 };
 const forwardStops: Forward = (signal, child) => (/^SIG(?:TERM|INT)$/.test(signal) ? child.signal(signal) : null);
@@ -70,19 +71,19 @@ function* supervise(
   { env = {}, folder = '.' }: { readonly env?: Variables; readonly folder?: string } = {},
 ): Task<number> {
   if (argv.length === 0) throw new UnsupportedError('it is given no program to run');
-  const process = call.machine.tasks.fork();
-  call.process.handler = (signal) => (signal === 'SIGKILL' ? null : forward(signal, process, call));
-  return yield* process.run(call.run(argv, call, env, { process, folder }));
+  const child = call.machine.tasks.fork();
+  call.ownProcess.handler = (signal) => (signal === 'SIGKILL' ? null : forward(signal, child, call));
+  return yield* child.run(call.run(argv, call, env, { ownProcess: child, folder }));
 }
 
 /** The version 1 of yarn, which the official image has, exits at once after it has passed SIGTERM on. */
 const forwards: Readonly<Record<Manager, Forward>> = {
   npm: forwardStops,
   pnpm: forwardStops,
-  yarn(signal, child, { process }) {
+  yarn(signal, child, { ownProcess }) {
     if (signal !== 'SIGTERM') return null;
     child.signal(signal);
-    process.exit(1);
+    ownProcess.exit(1);
     return 'endsLauncher';
   },
 };
@@ -99,7 +100,7 @@ class PackageScripts {
     if (this.#depth >= scriptDepthMax) throw new UnsupportedError('a script of package.json runs itself');
     this.#depth += 1;
     try {
-      return yield* call.process.run(this.#run(call, manager, requestOf(manager, words)));
+      return yield* call.ownProcess.run(this.#run(call, manager, requestOf(manager, words)));
     } finally {
       this.#depth -= 1;
     }
@@ -144,7 +145,8 @@ function requestOf(manager: Manager, words: readonly string[]): ScriptRequest {
   const operands: string[] = [];
   let prefix = '.';
   const hasName = (): boolean => operands.length > (/^(?:run|run-script|exec|x)$/.test(operands[0] ?? '') ? 1 : 0);
-  while (rest.length > 0 && !(hasName() && (manager !== 'npm' || operands[0] === 'exec'))) {
+  const isAtArguments = (): boolean => hasName() && (manager !== 'npm' || operands[0] === 'exec');
+  while (rest.length > 0 && !isAtArguments()) {
     const word = rest.shift() ?? '';
     const [option = '', value] = word.split('=');
     if (word === '--' && hasName()) break;

@@ -47,7 +47,12 @@ export function rehearse(given: Rehearsal): RehearsalResult {
   const programs = new ContainerPrograms({ ...given, streams, start, unsupported, init: undefined, goesOn: true });
   const tasks = new Tasks(0);
   const machine: Machine = {
-    ...{ hostname: '', address: '', command: given.argv, tty: false, release: '', user: rootUser },
+    hostname: '',
+    address: '',
+    command: given.argv,
+    tty: false,
+    release: '',
+    user: rootUser,
     tasks,
     programs,
     unsupported,
@@ -83,8 +88,14 @@ function unchangingFiles(look: Rehearsal['look'], folder: string): Files {
   };
   const nothing = (): void => {};
   return {
-    ...{ mkdir: nothing, remove: nothing, removeFolder: nothing, rename: nothing, copy: nothing },
-    ...{ symlink: nothing, chmod: nothing, touch: nothing },
+    mkdir: nothing,
+    remove: nothing,
+    removeFolder: nothing,
+    rename: nothing,
+    copy: nothing,
+    symlink: nothing,
+    chmod: nothing,
+    touch: nothing,
     folder,
     absolute,
     stat,

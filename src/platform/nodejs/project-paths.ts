@@ -8,7 +8,7 @@ interface AliasedFolder {
   readonly copies?: readonly { readonly path: string; readonly source: string }[];
 }
 
-/** Returns the path on the machine for an absolute path below the alias, such as /app, or a copy. Others stay as they are. */
+/** Returns the path on the machine for one below the alias, such as /app, or a copy. Others stay as they are. */
 export function withoutAlias(path: string, { alias, folder, copies }: AliasedFolder): string {
   if (isWithin(path, folder)) return path;
   const copy = copies?.find((each) => isWithin(path, each.path));

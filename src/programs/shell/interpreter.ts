@@ -122,7 +122,7 @@ export class Interpreter implements Expander, Shell {
   }
 
   subshell(streams: Streams): Interpreter {
-    const state = Object.assign(this.state.copy(), { process: this.machine.tasks.fork() });
+    const state = Object.assign(this.state.copy(), { ownProcess: this.machine.tasks.fork() });
     const copy = new Interpreter(state, this.machine, streams, this.#depth + 1);
     copy.#isTested = this.#isTested;
     return copy;
@@ -140,15 +140,15 @@ export class Interpreter implements Expander, Shell {
     const { state, machine } = this;
     if (isBackground) {
       const copy = this.subshell({ ...this.#streams, stdin: readerOf(utf8('')) });
-      const { process } = copy.state;
+      const { ownProcess } = copy.state;
       const script = [{ pipelines, isBackground: false }];
       copy.#last = lastCommandsOf(script, false);
       // Old jobs are removed, because a script can start many without waiting for them.
       state.backgrounds = state.backgrounds.filter(
         ({ job }, index, all) => !job.isOver || index >= all.length - tasksMax,
       );
-      state.backgrounds.push({ pid: process.pid, job: machine.tasks.start(process.run(copy.runScript(script))) });
-      state.lastJob = process.pid;
+      state.backgrounds.push({ pid: ownProcess.pid, job: machine.tasks.start(ownProcess.run(copy.runScript(script))) });
+      state.lastJob = ownProcess.pid;
       // The job has started its program before the next command can signal it.
       yield breath;
       state.lastStatus = 0;
@@ -381,13 +381,15 @@ export class Interpreter implements Expander, Shell {
       return notFoundCode;
     }
     const env = { ...state.environment(), ...extra };
-    const process = isExec ? Object.assign(state.process, { handler: null, program: 'tool' }) : machine.tasks.fork();
+    const ownProcess = isExec
+      ? Object.assign(state.ownProcess, { handler: null, program: 'tool' })
+      : machine.tasks.fork();
     const run: ToolCall['run'] = (inner, streams, more, placement) =>
       this.#runInner(inner, streams, { ...extra, ...more }, placement);
     const newShell: ToolCall['newShell'] = (own, streams) => new Interpreter(own, machine, streams);
     const { files } = state;
     try {
-      return yield* tool({ ...this.#streams, name, args, env, files, machine, process, memory, run, newShell });
+      return yield* tool({ ...this.#streams, name, args, env, files, machine, ownProcess, memory, run, newShell });
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
       const problem = `${name}: ${(error as Error).message}`;
@@ -421,10 +423,10 @@ export class Interpreter implements Expander, Shell {
     argv: readonly string[],
     streams: Streams,
     env: Readonly<Record<string, string | null>>,
-    { process, folder }: Placement = {},
+    { ownProcess, folder }: Placement = {},
   ): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
-    if (process !== undefined) copy.state.process = process;
+    if (ownProcess !== undefined) copy.state.ownProcess = ownProcess;
     if (folder !== undefined) copy.state.files = copy.state.files.at(folder);
     for (const [key, value] of Object.entries(env)) {
       if (value === null) copy.state.variables.delete(key);

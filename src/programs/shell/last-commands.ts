@@ -1,4 +1,4 @@
-/** Finds the commands that replace their shell, because it has nothing left to do. That decides who gets its signals. */
+/** Finds the commands that replace their shell, which has nothing left to do. They then get its signals. */
 import type { Dialect } from './shell-state.ts';
 import type { Command, Script } from './syntax.ts';
 

@@ -17,7 +17,7 @@ export function isBash(name: string): boolean {
 
 /** Runs the shell. Returns its exit code. */
 export function sh(call: ToolCall): Task<number> {
-  return call.process.run(runShell(call));
+  return call.ownProcess.run(runShell(call));
 }
 
 function dialectOf({ name, machine }: ToolCall): Dialect {
@@ -29,9 +29,9 @@ function dialectOf({ name, machine }: ToolCall): Dialect {
 function* runShell(call: ToolCall): Task<number> {
   const { options, script, name, args, isFile } = shellArguments(call.name, call.args);
   const state = new ShellState(call.env, call.files, name, args);
-  const { stdin, stdout, stderr, process } = call;
-  Object.assign(state, { dialect: dialectOf(call), process, pid: process.pid });
-  process.program = 'shell';
+  const { stdin, stdout, stderr, ownProcess } = call;
+  Object.assign(state, { dialect: dialectOf(call), ownProcess, pid: ownProcess.pid });
+  ownProcess.program = 'shell';
   for (const option of options) state.options.add(option);
   const shell = call.newShell(state, { stdin, stdout, stderr });
   const code = yield* runIn(shell, call, script, isFile);

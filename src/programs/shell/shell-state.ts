@@ -62,7 +62,7 @@ export class ShellState {
   lastStatus = 0;
   /** The options of `set -e`, `set -u`, `set -x`. */
   options: Set<string>;
-  process = new Process(1);
+  ownProcess = new Process(1);
   /** `$$`, which a subshell inherits. */
   pid = 1;
   /** The scripts of `trap`, by the name of their signal or EXIT. */

@@ -25,7 +25,7 @@ export function* setTrap({ state, machine, streams }: Shell, args: readonly stri
     else state.traps.set(signal, script);
     if (signal === 'SIGTERM') machine.onTerminate(script === null ? null : () => void handle(signal));
   }
-  state.process.handler = handle;
+  state.ownProcess.handler = handle;
   return 0;
 }
 

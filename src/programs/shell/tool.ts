@@ -60,7 +60,7 @@ export interface Programs {
 /** Where a command runs that a tool has called. */
 export interface Placement {
   /** Default: a new one. With that of the tool, the command replaces it. */
-  readonly process?: Process;
+  readonly ownProcess?: Process;
   readonly folder?: string;
 }
 
@@ -71,7 +71,7 @@ export interface ToolCall extends Streams {
   /** Relative paths begin at the current folder of the shell. */
   readonly files: Files;
   readonly machine: Machine;
-  readonly process: Process;
+  readonly ownProcess: Process;
   /** Its memory account, which is closed when it ends. */
   readonly memory: CommandMemory;
   /** Runs another command in the same environment. `env` contains changed variables; null removes a variable. */

@@ -41,7 +41,7 @@ export class ContainerShell extends ShellMachine {
   /** Resolves with the exit code of the first process. `pause` lets other work run between long series of commands. */
   run(pause?: () => Promise<unknown>): Promise<number> {
     const { env, files, container } = this.#host;
-    const state = Object.assign(new ShellState(env, files, 'sh', []), { process: this.#first });
+    const state = Object.assign(new ShellState(env, files, 'sh', []), { ownProcess: this.#first });
     const shell = new Interpreter(state, this, this.#streams);
     return drive(this, this.#first.run(shell.runAlone(container.args)), container.stdin.hold, pause);
   }

@@ -18,7 +18,7 @@ import { warningEmitter } from './warnings.ts';
 const realProcess = process;
 const machineBindings = /^(fs|fs_event_wrap|os|spawn_sync|(cares|pipe|process|tcp|udp)_wrap)$/;
 
-/** The result takes the members that all simulated code has for itself, such as `env` and `on`, from the real object. */
+/** The members that all simulated code has for itself, such as `env` and `on`, come from the real object. */
 export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['builtIn']): object {
   const { argv, execArgv, files, output, raise } = parts;
   const startMs = performance.now();

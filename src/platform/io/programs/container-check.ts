@@ -26,7 +26,7 @@ export interface CheckedContainer extends ContainerCommand {
   readonly image: string;
   /** The paths of its volumes. */
   readonly mounts: readonly string[];
-  /** The files of ConfigMaps in these, by their paths. Any other file of a volume is taken to exist, and to be empty. */
+  /** The files of ConfigMaps in these, by their paths. Any other file of a volume is taken to be empty. */
   readonly files: Readonly<Record<string, string>>;
   /** The commands of its probes and hooks. */
   readonly execs: readonly (readonly string[])[];
@@ -208,8 +208,8 @@ function differencesOf(opened: OpenProject, spec: ContainerCommand, volumes: Vol
     if (stems.length > 0 && !stems.includes(stemOf(main)) && !existsSync(join(folder, basename(main)))) return [];
     const isUnbuilt = theirs.refusal?.includes(`${stemOf(main)}.`) === true;
     const isSame = isUnbuilt || summaryOf(theirs, built) === summaryOf(projectOutlook(opened, spec, volumes), opened);
-    const own = ['PATH', ...spec.env.map(({ name }) => name)];
-    const variables = (built.config?.env ?? []).map(({ name }) => name).filter((name) => !own.includes(name));
+    const own = new Set(['PATH', ...spec.env.map(({ name }) => name)]);
+    const variables = (built.config?.env ?? []).map(({ name }) => name).filter((name) => !own.has(name));
     return [
       ...(isSame ? [] : ['its command or its shell, which decide whether SIGTERM arrives']),
       ...(variables.length === 0 ? [] : [`ENV ${variables.join(', ')}`]),

@@ -18,7 +18,7 @@ export interface ShellImage {
   readonly server: ServerFacts | null;
 }
 
-export const entryPointName = 'docker-entrypoint.sh';
+const entryPointName = 'docker-entrypoint.sh';
 
 /** The message of a refusal has the remedy. */
 export function simulatedImageOf(image: string, images: Readonly<Record<string, string>>): SimulatedImage | Refusal {

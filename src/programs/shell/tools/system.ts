@@ -86,7 +86,7 @@ function* printenv({ args, env: variables, stdout }: ToolCall): Task<number> {
 
 const argumentOptions =
   optionTable(`0,null a,arg-file= d,delimiter= E= e,eof=? I= i,replace=? L= l,max-lines=? n,max-args= o,open-tty P,max-procs=
-  p,interactive r,no-run-if-empty s,max-chars= t,verbose x,exit show-limits process-slot-var=`);
+  p,interactive r,no-run-if-empty s,max-chars= t,verbose x,exit show-limits ownProcess-slot-var=`);
 
 function* xargs(call: ToolCall): Task<number> {
   const options = readOptions(call.args, argumentOptions, true);
@@ -155,12 +155,12 @@ function* timeout(call: ToolCall): Task<number> {
   const limitMs = durationMs(limit);
   // 0 means no limit.
   const endMs = limitMs === 0 ? Number.POSITIVE_INFINITY : tasks.nowMs + limitMs;
-  const process = tasks.fork();
-  const job = tasks.start(call.run(command, call, {}, { process }));
+  const child = tasks.fork();
+  const job = tasks.start(call.run(command, call, {}, { ownProcess: child }));
   try {
     while (!job.isOver && tasks.nowMs < endMs) yield { isOver: () => job.isOver, atMs: endMs };
     const signal = signalNamed(options.value('s') ?? '') ?? 'SIGTERM';
-    if (!job.isOver) process.signal(signal);
+    if (!job.isOver) child.signal(signal);
     return job.result() ?? (options.has('p') ? exitCodeAfter(signal) : timedOutCode);
   } finally {
     job.cancel();

@@ -27,7 +27,7 @@ test.each([
   const { files, imagesIn } = imagesOf(baseImages[shell], [{ command }]);
   const images = imagesIn(temporaryProject(files));
   const hashes = [];
-  for (const _ of [1, 2]) {
+  while (hashes.length < 2) {
     await using cluster = await Cluster.start({ ...options, images });
     expect(await outcomeInPod(cluster, 'case-0')).toBe(outcome);
     hashes.push(cluster.traceHash());
@@ -100,11 +100,8 @@ describe('the list of obstacles', () => {
   ];
 
   function expectAll(text: string): void {
-    const list = text.slice(text.indexOf(`${all.length} obstacles are in the way`));
-    expect(
-      all.filter((each) => !list.includes(each)),
-      text,
-    ).toEqual([]);
+    const [, list = ''] = text.split(`${all.length} obstacles are in the way`);
+    for (const each of all) expect(list, text).toContain(each);
   }
 
   test('has those of the manifests that a failed setup has not reached', async () => {
