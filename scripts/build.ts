@@ -3,7 +3,7 @@
  * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
  * has the same entries and is newer than its sources.
  */
-import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -147,8 +147,9 @@ async function writeEntryPoints(): Promise<void> {
     outdir: 'dist',
     entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
   });
-  // The machine of the user compiles it.
-  await copyFile('src/simulated-pods/servers/postgres/lockstep.c', 'dist/lockstep.c');
+  // The machine of the user compiles these.
+  await cp('src/simulated-pods/servers/lockstep/library', 'dist/lockstep', { recursive: true });
+  await copyFile('src/simulated-pods/servers/postgres/postgres-hooks.c', 'dist/lockstep/postgres-hooks.c');
   await writeFile('dist/descriptions.json.br', compressedDescriptions());
   // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
   // are instances of the class that the program imports.

@@ -301,7 +301,10 @@ export class NodePrograms {
         `this command of the image "${image}"`,
         `run ${server.tools.join(' or ')}, list its container in notSimulated.containers`,
       );
-    const place = { address: spec.address ?? this.#address, workingDirectory: spec.workingDirectory || '/' };
+    const place = {
+      address: spec.address ?? this.#address,
+      workingDirectory: spec.workingDirectory || server.workingDirectory,
+    };
     return this.#world.servers.launch({
       ...command,
       ...place,

@@ -26,6 +26,7 @@ export class PodVolumes {
   /** Persistent volumes and host paths. */
   readonly #lasting = new Map<string, Volume>();
   readonly #inProgress: CallsInProgress = new WeakMap();
+  readonly #onExt4 = new WeakSet<Volume>();
   #lastDevice = ownDevices;
 
   constructor(universe: Universe) {
@@ -44,6 +45,11 @@ export class PodVolumes {
 
   get(podUid: string, name: string): Volume | undefined {
     return this.#mounts.get(podUid)?.get(name)?.volume;
+  }
+
+  /** Makes the volumes of a pod keep to the rules of ext4. Real servers rely on those, and nobody can correct them. */
+  useExt4(podUid: string): void {
+    for (const { volume } of this.#mounts.get(podUid)?.values() ?? []) this.#onExt4.add(volume);
   }
 
   /** Returns the system calls for one container of a pod. */
@@ -71,7 +77,9 @@ export class PodVolumes {
     return [...new Set([...this.#mountsOn(node), ...this.#lasting.values()])].flatMap((volume) => {
       if (volume.medium === 'memory') volume.root.children.clear();
       if (volume.medium === 'memory' || isOrderly) volume.flush(node);
-      return volume.losePower(node, (unsynced) => drawSurvivors(unsynced, this.#universe.random));
+      return volume.losePower(node, (unsynced) =>
+        drawSurvivors(unsynced, this.#universe.random, this.#onExt4.has(volume)),
+      );
     });
   }
 

@@ -66,6 +66,7 @@ export class ServerPods {
     };
     const options = { execArgv: [], flags: [], preloads: [], ignored: [] };
     this.#running.add(cleanUps);
+    if (start.image !== null) this.#world.volumes.useExt4(start.podUid);
     return {
       start: { url: import.meta.url, isMapped: false, sigterm: 'delivered', env, args, ...options },
       place: { folder: '/', alias: null, workingDirectory, formerDirectory: null },

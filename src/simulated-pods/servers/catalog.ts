@@ -2,7 +2,7 @@
 
 export interface ServerFacts {
   /** Also the key of its version in failure files. */
-  readonly name: 'postgres';
+  readonly name: 'postgres' | 'redis' | 'valkey';
   readonly title: string;
   /** As on Docker Hub, without a tag. */
   readonly image: string;
@@ -10,6 +10,8 @@ export interface ServerFacts {
   readonly tools: readonly [string, ...string[]];
   /** Matches a first argument of the container that belongs to the server, and names no other program. */
   readonly serverArgument: RegExp;
+  /** That of the image. */
+  readonly workingDirectory: string;
   /** How a user chooses among the machine's versions. */
   readonly choice: string;
   /** The word with which the names of its requests begin, in triggers and traces. */
@@ -21,6 +23,16 @@ export interface ServerFacts {
 /** The versions of the machine's servers that the pods of a run have used. */
 export type ServerVersions = { readonly [Name in ServerFacts['name']]?: string };
 
+const redisTools = ['redis-server', 'redis-sentinel', 'redis-cli'] as const;
+const ofRedis = {
+  serverArgument: /^-|\.conf$/,
+  workingDirectory: '/data',
+  choice: 'put its programs first in PATH',
+  protocol: 'Redis',
+  reads:
+    /^(?:[HM]?GET(?:ALL)?|HMGET|H?EXISTS|P?TTL|TYPE|H?KEYS|[HSZ]?SCAN|[HLX]LEN|[SZ]CARD|[LXZ](?:REV)?RANGE\w*|SMEMBERS|SISMEMBER|ZSCORE|XREAD|WATCH|MULTI)\b/,
+};
+
 export const servers: readonly ServerFacts[] = [
   {
     name: 'postgres',
@@ -28,9 +40,18 @@ export const servers: readonly ServerFacts[] = [
     image: 'postgres',
     tools: ['postgres', 'pg_isready'],
     serverArgument: /^-/,
+    workingDirectory: '/',
     choice: 'set PG_CONFIG to its pg_config',
     protocol: 'SQL',
     reads: /^(?:login|BEGIN|START|SELECT|SHOW|SET)\b/,
+  },
+  { name: 'redis', title: 'Redis', image: 'redis', tools: redisTools, ...ofRedis },
+  {
+    name: 'valkey',
+    title: 'Valkey',
+    image: 'valkey/valkey',
+    tools: ['valkey-server', 'valkey-sentinel', 'valkey-cli', ...redisTools],
+    ...ofRedis,
   },
 ];
 

@@ -1,10 +1,21 @@
 /** Joins the facts of each server with its code. */
+
 import { type ServerFacts, servers } from './catalog.ts';
 import { PostgresReader, startsPostgres } from './postgres/reader.ts';
 import { withoutPasswords } from './postgres/sql-text.ts';
+import { redisReaderFor, withoutPasswords as withoutRedisPasswords } from './redis/reader.ts';
 import type { Server, ServerPrograms, ToolCall } from './server.ts';
 
-const code: Readonly<Record<ServerFacts['name'], Omit<Server, keyof ServerFacts>>> = {
+type Code = Omit<Server, keyof ServerFacts>;
+
+const redis: Code = {
+  readerFor: redisReaderFor,
+  withoutPasswords: withoutRedisPasswords,
+  load: () => import('./redis/entry-point.ts'),
+};
+const code: Readonly<Record<ServerFacts['name'], Code>> = {
+  redis,
+  valkey: redis,
   postgres: {
     readerFor: (first, secrets) => (startsPostgres(first) ? new PostgresReader(secrets) : null),
     withoutPasswords,

@@ -26,7 +26,7 @@ export function servers(): readonly ChildProcess[] {
 /** Each temporary folder is an argument of the shell that will remove it. */
 export function dataFolders(): readonly string[] {
   return childProcesses()
-    .flatMap(({ args }) => args.filter((arg) => /\/threemaster-postgres-\w+$/.test(arg)))
+    .flatMap(({ args }) => args.filter((arg) => /\/threemaster-server-\w+$/.test(arg)))
     .flatMap((folder) => unlessGone(() => readdirSync(folder).map((name) => `${folder}/${name}`)));
 }
 

@@ -20,7 +20,6 @@ const library: Readonly<Record<string, BuiltInImage>> = {
   ubuntu: 'shell',
   nginx: 'nginx',
   httpd: 'httpd',
-  redis: 'redis',
 };
 
 /** The registries and folders with copies of these images. */

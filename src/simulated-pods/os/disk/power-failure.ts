@@ -43,8 +43,8 @@ const ext4Chance = 0.6;
 const writtenChances = [0, 0.5, 0.5, 0.9, 1];
 const tornPageChance = 0.25;
 
-export function drawSurvivors({ metadata, files, committed }: Unsynced, random: Random): Survivors {
-  const isExt4 = random.chance(ext4Chance);
+export function drawSurvivors({ metadata, files, committed }: Unsynced, random: Random, isOnExt4 = false): Survivors {
+  const isExt4 = isOnExt4 || random.chance(ext4Chance);
   const sequences = [...metadata, ...files.flatMap(({ changes }) => changes)].map(({ sequence }) => sequence);
   const least = isExt4 ? committed : 0;
   const journalEnd = random.chance(0.3) ? Infinity : random.pick([least, ...sequences.filter((each) => each > least)]);

@@ -4,9 +4,9 @@ import { posix } from 'node:path';
 import { must } from '../../../base/assert.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import { ServerError } from '../errors.ts';
+import { type Folder, makeServerFolder } from '../lockstep/folders.ts';
 import type { ToolCall, ToolSimulation } from '../server.ts';
 import { type DataRecipe, type LentFolder, lendData } from './data-pool.ts';
-import { type Folder, makeServerFolder } from './folders.ts';
 
 interface Database {
   readonly folder: LentFolder;

@@ -1,8 +1,8 @@
 /** The data directories of simulated servers. The runs of a thread take turns with them. */
 import { rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { type Folder, TemporaryFolder } from '../lockstep/folders.ts';
 import { unavailable } from './errors.ts';
-import { type Folder, TemporaryFolder } from './folders.ts';
 import { mirror } from './mirror.ts';
 
 /** How to fill an empty folder. Recipes with the same key give the same data. */

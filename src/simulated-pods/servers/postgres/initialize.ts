@@ -1,9 +1,9 @@
 /** Turns the result of `initdb` into the data directory that the entry point of the official image would create. */
 import { EndlessWorkError, ServerError } from '../errors.ts';
-import { setAuthMethod } from './folders.ts';
 import type { InitialData } from './image-options.ts';
 import { PrivateServer } from './private-server.ts';
 import { stepsOf } from './sql-script.ts';
+import { setAuthMethod } from './template.ts';
 
 type Options = Parameters<typeof PrivateServer.use>[0];
 

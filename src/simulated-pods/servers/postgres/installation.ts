@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
-import { system } from '../../../platform/system/system.ts';
 import { unavailable } from './errors.ts';
 
 export interface Installation {
@@ -22,11 +21,6 @@ const install = `install PostgreSQL ${majorMin} or later, as with "apt-get insta
 
 /** Prefers the version `major`. Throws ServerUnavailableError if there is no usable one. */
 export function findInstallation(variables: MachineVariables, major: number | null): Installation {
-  if (!system.canPreloadLibraries)
-    throw unavailable(
-      `needs Linux, but this is ${system.name}`,
-      'run the test in WSL or in a Linux container, or map the image to a module with the option images',
-    );
   const { PG_CONFIG: named = '' } = variables;
   const configured = outputOf(named || 'pg_config', '--bindir', variables);
   const others = named === '' && existsSync(debianFolder) ? readdirSync(debianFolder).sort().reverse() : [];

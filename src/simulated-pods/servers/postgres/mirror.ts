@@ -1,6 +1,6 @@
 /** Keeps a copy of a data directory. Undoing what a run has changed is several times as fast as copying it again. */
 import { copyFileSync, lstatSync, readdirSync, rmSync, utimesSync } from 'node:fs';
-import { giveToServer, makeServerFolder } from './folders.ts';
+import { giveToServer, makeServerFolder } from '../lockstep/folders.ts';
 
 /** The modification time of a file that nobody has changed since it was copied. */
 const copiedAtSeconds = 1;

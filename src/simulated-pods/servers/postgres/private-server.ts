@@ -1,9 +1,12 @@
 /** A server with a clock of its own and a single client, which runs SQL before anybody else can connect. */
 import { ServerError } from '../errors.ts';
+import { LockstepProcess, type Outcome } from '../lockstep/lockstep-process.ts';
+import { type PrivateConnection, PrivateNetwork } from '../lockstep/private-network.ts';
+import { commandOf, type ServerOptions } from './command.ts';
+import { endlessStatement } from './errors.ts';
 import { encode, errorOf, type Message, MessageReader, startMessage } from './messages.ts';
-import { LockstepServer, type ServerOptions } from './server.ts';
 
-interface PrivateOptions extends Pick<ServerOptions, 'build' | 'data' | 'settings'> {
+interface PrivateOptions extends ServerOptions {
   readonly wallMs: number;
 }
 
@@ -12,43 +15,52 @@ const bootMs = 100;
 const waitMsMax = 600_000;
 
 export class PrivateServer {
-  /** All that the server has logged. */
-  log = '';
-  readonly #server: LockstepServer;
+  readonly #network = new PrivateNetwork();
+  readonly #process: LockstepProcess;
+  #log = '';
   #nowMs = 0;
-  #connection = 0;
+  #wakeMs = Infinity;
+  #outcome: Outcome | null = null;
+  #connection: PrivateConnection | null = null;
   #reader = new MessageReader();
 
   /** Calls `work`, and shuts the server down. Throws ServerError if the server or a statement fails. */
   static use<Result>(options: PrivateOptions, work: (server: PrivateServer) => Result): Result {
     const own = new PrivateServer(options);
-    const server = own.#server;
     try {
-      server.boot();
-      while (server.wakeMs < bootMs) own.#advance(bootMs);
+      own.#process.start();
+      while (own.#outcome === null && own.#wakeMs < bootMs) own.#advance(bootMs);
       const result = work(own);
-      server.close(own.#connection);
-      server.shutDown();
-      for (const untilMs = own.#nowMs + waitMsMax; server.exitCode === null; ) own.#advance(untilMs);
+      own.#connection?.end();
+      own.#process.signal('SIGINT');
+      for (const untilMs = own.#nowMs + waitMsMax; own.#outcome === null; ) own.#advance(untilMs);
+      if (own.#outcome.type !== 'exited') throw own.#failure();
       return result;
     } finally {
-      server.kill();
+      own.#process.kill();
     }
   }
 
   private constructor({ wallMs, ...options }: PrivateOptions) {
-    this.#server = new LockstepServer({
-      ...options,
+    this.#process = new LockstepProcess({
+      ...commandOf(options, 5_432),
       seed: 1,
+      hasRealTime: false,
       now: () => ({ monotonicMs: this.#nowMs, wallMs: wallMs + this.#nowMs }),
-      log: (text) => (this.log += text),
+      network: this.#network,
+      files: null,
+      input: async () => null,
+      output: (_, bytes) => (this.#log += bytes.toString()),
+      onRefusal: (what) => (this.#log += `WARNING:  a server in lockstep cannot have ${what}\n`),
+      onIdle: (wakeMs) => (this.#wakeMs = wakeMs),
+      onEnd: (outcome) => (this.#outcome = outcome),
     });
   }
 
   /** Ends the current session, and begins another one. */
   connect(user: string, database: string): void {
-    this.#server.close(this.#connection);
-    this.#connection = this.#server.connect();
+    this.#connection?.end();
+    this.#connection = this.#network.connect();
     this.#reader = new MessageReader();
     this.#exchange(startMessage({ user, database, client_encoding: 'UTF8' }));
   }
@@ -60,25 +72,28 @@ export class PrivateServer {
   }
 
   #exchange(request: Buffer): readonly Message[] {
-    const server = this.#server;
-    const untilMs = this.#nowMs + waitMsMax;
+    const connection = this.#connection;
     const reply: Message[] = [];
-    for (let unsent = request; reply.at(-1)?.type !== 'Z' || unsent.length > 0; ) {
-      unsent = unsent.subarray(server.write(this.#connection, unsent));
-      const bytes = server.read(this.#connection);
-      if (bytes === null) throw new ServerError(`the server has ended:\n${this.log.trimEnd().slice(-2_000)}`);
-      if (bytes.length === 0) this.#advance(untilMs);
-      for (const message of this.#reader.take(bytes)) {
+    connection?.write(request);
+    for (const untilMs = this.#nowMs + waitMsMax; ; this.#advance(untilMs)) {
+      for (const message of this.#reader.take(Buffer.from(connection?.output.take() ?? []))) {
         if (message.type === 'E') throw new ServerError(errorOf(message).text);
         if (message.type !== 'A' && message.type !== 'N') reply.push(message);
       }
+      if (reply.at(-1)?.type === 'Z') return reply;
+      if (connection === null || connection.isClosedByProgram || this.#outcome !== null) throw this.#failure();
     }
-    return reply;
+  }
+
+  #failure(): unknown {
+    if (this.#outcome?.type === 'stuck') return endlessStatement(this.#outcome.work);
+    if (this.#outcome?.type === 'failed') return this.#outcome.error;
+    return new ServerError(`the server has ended:\n${this.#log.trimEnd().slice(-2_000)}`);
   }
 
   #advance(untilMs: number): void {
-    if (this.#server.wakeMs > untilMs) throw new ServerError(`no reply within ${waitMsMax / 60_000} minutes`);
-    this.#nowMs = Math.max(this.#nowMs, this.#server.wakeMs);
-    this.#server.tick();
+    if (this.#wakeMs > untilMs) throw new ServerError(`no reply within ${waitMsMax / 60_000} minutes`);
+    this.#nowMs = Math.max(this.#nowMs, this.#wakeMs);
+    this.#process.tick();
   }
 }

@@ -1,9 +1,10 @@
 /** Notices a build of PostgreSQL that gets time, random bytes or process IDs past the library. */
+
+import type { TemporaryFolder } from '../lockstep/folders.ts';
+import type { Build } from './command.ts';
 import { unavailable } from './errors.ts';
-import type { TemporaryFolder } from './folders.ts';
 import { mirror } from './mirror.ts';
 import { PrivateServer } from './private-server.ts';
-import type { Build } from './server.ts';
 
 const statements = [
   'SELECT random(), gen_random_uuid()',

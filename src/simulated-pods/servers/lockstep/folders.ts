@@ -1,7 +1,7 @@
 /** The folders of servers: who owns them, and who removes them. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { chownSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdirSync, rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { descriptorOf } from '../../../platform/nodejs/sockets/pipes.ts';
@@ -30,15 +30,6 @@ export function makeServerFolder(path: string): void {
   giveToServer(path);
 }
 
-/** Sets how the clients of a data directory log in. The library shows all of them as clients of TCP. */
-export function setAuthMethod({ path }: Folder, method: string): void {
-  const file = join(path, 'pg_hba.conf');
-  // It can be a link that the server has made, which must not be followed.
-  rmSync(file, { force: true });
-  writeFileSync(file, `host all all all ${method}\n`, { flag: 'wx', mode: 0o600 });
-  giveToServer(file);
-}
-
 /** A private folder that a shell removes when its thread has ended, even if the process was killed. */
 export class TemporaryFolder implements Folder {
   readonly path: string;
@@ -47,7 +38,7 @@ export class TemporaryFolder implements Folder {
   #children = 0;
 
   constructor(parent: string) {
-    this.path = join(parent, `threemaster-postgres-${randomBytes(8).toString('hex')}`);
+    this.path = join(parent, `threemaster-server-${randomBytes(8).toString('hex')}`);
     this.#shell = spawn('/bin/sh', ['-c', 'read -r _; command -p rm -rf -- "$0"', this.path], {
       cwd: '/',
       env: {},

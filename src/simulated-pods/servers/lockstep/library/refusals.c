@@ -1,0 +1,15 @@
+/* The calls that a user can make a server try, but that are not simulated. Each is reported. */
+#include "lockstep.h"
+#include <sys/eventfd.h>
+
+static int refuse_program(void) { return refuse("another program", EPERM); }
+
+int execve(UNUSED const char *path, UNUSED char *const arguments[], UNUSED char *const environment[]) {
+  return refuse_program();
+}
+
+int system(UNUSED const char *command) { return refuse_program(); }
+
+FILE *popen(UNUSED const char *command, UNUSED const char *mode) { return refuse_program(), NULL; }
+
+int eventfd(UNUSED unsigned count, UNUSED int flags) { return refuse("eventfd", ENOSYS); }

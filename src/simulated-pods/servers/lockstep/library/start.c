@@ -1,0 +1,38 @@
+/* Takes the program over before its main function. */
+#include "lockstep.h"
+#include <sys/auxv.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+
+static const char fixed_addresses[] = "LOCKSTEP_FIXED_ADDRESSES";
+
+/* A program can order things by their addresses. The seccomp profile of a container can forbid this call. */
+static void restart_with_fixed_addresses(char **arguments, char **environment) {
+  int persona = personality(0xffffffff);
+  if (!(persona & ADDR_NO_RANDOMIZE) && personality(persona | ADDR_NO_RANDOMIZE) >= 0)
+    syscall(SYS_execve, getauxval(AT_EXECFN), arguments, environment);
+}
+
+static void at_exit(int code, UNUSED void *nothing) { exit(code); }
+
+__attribute__((constructor)) static void start(UNUSED int count, char **arguments, char **environment) {
+  if (getenv(fixed_addresses) != NULL) restart_with_fixed_addresses(arguments, environment);
+  unsetenv(fixed_addresses);
+  unsetenv("LD_PRELOAD");
+  lockstep = mmap(NULL, sizeof *lockstep, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (lockstep == MAP_FAILED) abort();
+  self = lockstep->holder = new_task(lockstep->last_pid = 1, false);
+  struct { double seed, has_real_time; } hello;
+  call(HELLO, 0, 0, 0, NULL, 0, &hello);
+  lockstep->random = hello.seed;
+  lockstep->has_real_time = hello.has_real_time;
+  if (lockstep->has_real_time) lockstep->real_offset_us = lockstep->now_us - real_time_us();
+  /* Programs seed themselves with the time and their PID, which are the same in pods that start together. */
+  lockstep->started_us = lockstep->idle_us = lockstep->now_us += draw() % 1000;
+  install_filter();
+  start_watch();
+  open_standard_streams();
+  /* A return from the main function does not pass through our exit. */
+  on_exit(at_exit, NULL);
+  if (after_start) after_start();
+}
