@@ -65,7 +65,12 @@ export interface ContainerStartup {
   /** Only for a module. */
   readonly node?: NodeStartup;
   /** Only in the container of a real server. */
-  readonly server?: { readonly name: string; readonly image: string; readonly machine: MachineVariables };
+  readonly server?: {
+    readonly name: string;
+    readonly image: string;
+    readonly workingDirectory: string;
+    readonly machine: MachineVariables;
+  };
   readonly argv: readonly string[];
   readonly workingDirectory: string;
   readonly hostname: string;

@@ -306,3 +306,15 @@ function resourceOf(type: string, create: () => unknown): object | undefined {
   hook.disable();
   return found;
 }
+
+/** What `dns.lookup` passes to the native `getaddrinfo`. The status is 0, or a negative error number. */
+export interface LookupRequest {
+  oncomplete(status: number, addresses?: readonly string[]): void;
+}
+
+/** Returns the object on which `dns.lookup` calls `getaddrinfo(request, name, family)`. */
+export function nativeResolver(): object {
+  const resolver = binding?.('cares_wrap') ?? {};
+  checkedPrototype('native resolvers', { neededFor: 'simulated pods', names: ['getaddrinfo'], sample: () => resolver });
+  return resolver;
+}

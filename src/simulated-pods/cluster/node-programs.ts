@@ -23,7 +23,7 @@ import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { type ContainerOptions, ContainerProcess } from '../nodejs/container-process.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { ContainerFiles } from '../nodejs/files/container-files.ts';
-import { putFile } from '../nodejs/files/project-files.ts';
+import { makeFolders, partsOf, putFile } from '../nodejs/files/project-files.ts';
 import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
@@ -252,13 +252,15 @@ export class NodePrograms {
       : must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
     const note: Note = (...args) => void (isExec || simulation.defer(() => tracer.note(host, ...args)));
-    const launch = this.#launchServer(spec, note) ?? this.#launchModule(spec, files);
+    const launch = this.#launchServer(spec, files, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
     const started = new ContainerProcess({
       spec,
       ...launch,
       files,
       ...this.#loopOptions(host),
+      startMs: spec.image === null ? 0 : this.#world.starts.begin(spec.image),
+      loaded: (startMs) => note('load', `its code after ${startMs} ms`),
       output: (stream, bytes) => {
         // A program of our own says itself what belongs into a trace.
         if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());
@@ -289,7 +291,7 @@ export class NodePrograms {
   }
 
   /** Returns null for another image, and for an exec that is no client of the server. */
-  #launchServer(spec: ProgramSpec, note: Note): Launch | null {
+  #launchServer(spec: ProgramSpec, files: ContainerFiles, note: Note): Launch | null {
     const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
     const image = spec.image ?? main?.image ?? null;
     const server = serverOfImage(image, this.#node.settings.images);
@@ -305,6 +307,7 @@ export class NodePrograms {
       address: spec.address ?? this.#address,
       workingDirectory: spec.workingDirectory || server.workingDirectory,
     };
+    makeFolders(files.root, partsOf(place.workingDirectory));
     return this.#world.servers.launch({
       ...command,
       ...place,

@@ -18,7 +18,7 @@ import { TrafficReader } from '../protocols/traffic-reader.ts';
 import { allServers } from '../servers/registry.ts';
 import type { NoteContext } from '../servers/server.ts';
 
-export type NoteHead = 'start' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
+export type NoteHead = 'start' | 'load' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };

@@ -6,7 +6,7 @@ import type { ContainerStartup } from '../../../kubernetes/ports/container-threa
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
-import { withPathAsText } from '../../system/container-path.ts';
+import { ContainerPath, withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import { environmentOf, imagePath, machineVariables } from './environment.ts';
 import { markVariable } from './guard.ts';
@@ -27,7 +27,7 @@ export class WorkerRuntime implements ProgramRuntime {
   /** The images of containers, if they were pulled. */
   readonly #imageOf = new Map<string, StoredImage>();
   /** The containers of real servers. An exec does not name their image. */
-  readonly #servers = new Map<string, Pick<ContainerStartup, 'server'>>();
+  readonly #servers = new Map<string, ContainerStartup['server']>();
   /** The uids of the pods that have their own network, by address. */
   readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
@@ -92,7 +92,8 @@ export class WorkerRuntime implements ProgramRuntime {
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
     const image = this.#imageOf.get(container);
-    const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
+    const server = this.#serverOf(spec);
+    const asked = spec.workingDirectory || (image?.config.workingDirectory ?? server?.workingDirectory ?? '');
     const workingDirectory = asked === '' ? '/' : asked;
     const root = folders.root(container);
     const isExec = spec.image === null;
@@ -113,7 +114,7 @@ export class WorkerRuntime implements ProgramRuntime {
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         ...(node === undefined ? {} : { node }),
-        ...this.#serverOf(spec),
+        ...(server && { server }),
         argv,
         workingDirectory,
         hostname,
@@ -164,11 +165,13 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.connections.removePod(address);
   }
 
-  #serverOf({ container, image }: ProgramSpec): Pick<ContainerStartup, 'server'> {
-    const name = serverOfImage(image, this.#node.settings.images)?.name;
-    if (image !== null && name !== undefined)
-      this.#servers.set(container, { server: { name, image, machine: machineVariables() } });
-    return this.#servers.get(container) ?? {};
+  #serverOf({ container, image }: ProgramSpec): ContainerStartup['server'] {
+    const found = serverOfImage(image, this.#node.settings.images);
+    if (image === null || found === null) return this.#servers.get(container);
+    const { name, workingDirectory } = found;
+    mkdirSync(ContainerPath.of(workingDirectory).below(this.#node.folders.root(container)), { recursive: true });
+    this.#servers.set(container, { name, image, workingDirectory, machine: machineVariables() });
+    return this.#servers.get(container);
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {
