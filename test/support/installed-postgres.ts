@@ -13,7 +13,7 @@ function find(): Installation | null {
   }
 }
 
-const found = find();
+const found = has('linux') ? find() : null;
 const isComplete = (): boolean =>
   findPackaged(join(found?.folder ?? '/usr/lib/postgresql', 'postgres'), 'postgresql') !== null &&
   findPackaged('cc', 'build-essential') !== null;

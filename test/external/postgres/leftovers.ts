@@ -1,5 +1,5 @@
 /** Finds what the simulated servers of this process have on the machine. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 interface ChildProcess {
   readonly name: string;
@@ -36,4 +36,17 @@ function unlessGone<Item>(read: () => readonly Item[]): readonly Item[] {
   } catch {
     return [];
   }
+}
+
+/** Returns the sockets of a process that have an address, or a path at which they listen. */
+export function networkSocketsOf(pid: string): readonly string[] {
+  const lines = ['tcp', 'udp', 'unix'].flatMap((type) =>
+    readFileSync(`/proc/${pid}/net/${type}`, 'utf8')
+      .split('\n')
+      .map((line) => line.trim().split(/\s+/))
+      .filter((fields) => type !== 'unix' || fields.length > 7),
+  );
+  return readdirSync(`/proc/${pid}/fd`)
+    .flatMap((fd) => unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? []))
+    .filter((inode) => lines.some((fields) => fields.includes(inode)));
 }

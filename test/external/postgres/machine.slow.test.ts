@@ -7,15 +7,17 @@ import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { machineVariables } from '../../../src/platform/io/programs/environment.ts';
-import { BuildCache } from '../../../src/simulated-pods/servers/postgres/cache.ts';
-import { TemporaryFolder } from '../../../src/simulated-pods/servers/postgres/folders.ts';
+import { serverOfTool } from '../../../src/simulated-pods/servers/catalog.ts';
+import { sourcesOf } from '../../../src/simulated-pods/servers/lockstep/build.ts';
+import { TemporaryFolder } from '../../../src/simulated-pods/servers/lockstep/folders.ts';
+import { buildOf, ownSources } from '../../../src/simulated-pods/servers/postgres/entry-point.ts';
 import { checkDeterminism } from '../../../src/simulated-pods/servers/postgres/self-test.ts';
+import { templateOf } from '../../../src/simulated-pods/servers/postgres/template.ts';
 import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { has } from '../../support/needs.ts';
 import { database, deploy } from './database.mjs';
-
-const source = 'src/simulated-pods/servers/postgres/lockstep.c';
+import { networkSocketsOf } from './leftovers.ts';
 
 /** Returns the IDs of the server processes whose data is within a folder. */
 function serversIn(folder: string): readonly string[] {
@@ -59,14 +61,15 @@ describe.runIf(installedPostgres !== null)('with a server', () => {
     const temporary = new TemporaryFolder(temporaryProject({}));
     onTestFinished(() => temporary.remove());
     const library = join(temporary.path, 'leaky.so');
+    const sources = sourcesOf(ownSources).filter((path) => path.endsWith('.c'));
     const flags = ['-O2', '-Wall', '-Wextra', '-shared', '-fPIC', '-DRAND_bytes=unused_bytes'];
-    expect(spawnSync('cc', [...flags, '-o', library, source], { encoding: 'utf8' })).toMatchObject({
+    expect(spawnSync('cc', [...flags, '-o', library, ...sources], { encoding: 'utf8' })).toMatchObject({
       status: 0,
       stderr: '',
     });
-    const cache = new BuildCache(machineVariables());
-    const build = cache.build(installedPostgres);
-    const template = cache.template(build, []);
+    const where = { server: serverOfTool('postgres'), machine: machineVariables() };
+    const build = buildOf(where, null);
+    const template = templateOf(where, build, []);
     expect(() => checkDeterminism({ ...build, library }, template, temporary)).toThrow(
       /two results for "SELECT random/,
     );
@@ -80,7 +83,7 @@ describe.runIf(installedPostgres !== null)('with a server', () => {
         async function setup(cluster) {
           await deploy(cluster, { args: ['-c', 'listen_addresses=0.0.0.0'] });
           const run = await session();
-          console.log(JSON.stringify(await run('SHOW listen_addresses')));
+          console.log(await run("COPY (SELECT 1) TO PROGRAM 'true'").catch(({ message }) => message));
           await run('DO $$ BEGIN LOOP END LOOP; END $$');
         }
         await stress({ masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 }, workloads: [{ run() {} }], setup });`,
@@ -89,13 +92,14 @@ describe.runIf(installedPostgres !== null)('with a server', () => {
     const TMPDIR = join(folder, 'tmp');
     const child = spawn(process.execPath, ['test.mjs'], { cwd: folder, env: { ...process.env, TMPDIR } });
     onTestFinished(() => void child.kill('SIGKILL'));
-    expect(String(await once(child.stdout, 'data'))).toBe('[""]\n');
+    expect(String(await once(child.stdout, 'data'))).toContain('could not execute command "true"');
 
-    const own = () => readdirSync(TMPDIR).filter((name) => name.startsWith('threemaster-postgres'));
+    const own = () => readdirSync(TMPDIR).filter((name) => name.startsWith('threemaster-server'));
     expect(own().map((name) => statSync(join(TMPDIR, name)).mode & 0o777)).toEqual([0o700]);
     const statuses = () => serversIn(TMPDIR).map((pid) => readFileSync(`/proc/${pid}/status`, 'utf8'));
     await expect.poll(() => statuses().join()).toMatch(/State:\sR/);
     expect(statuses().join()).not.toMatch(/Uid:.*\b0\b/);
+    expect(serversIn(TMPDIR).flatMap(networkSocketsOf)).toEqual([]);
     child.kill('SIGKILL');
     await expect.poll(() => [...serversIn(TMPDIR), ...own()], { timeout: 8_000 }).toEqual([]);
   });
