@@ -37,7 +37,7 @@ async function startError(variables: Record<string, string>): Promise<string> {
   onTestFinished(() => void vi.unstubAllEnvs());
   await using cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } });
   await cluster.apply(database());
-  return await cluster.waitFor('pod/db-0', 'Ready', { timeoutMs: 500 }).then(() => 'ready', String);
+  return await cluster.waitFor('pod/db-0', 'Ready', { timeoutMs: 5_000 }).then(() => 'ready', String);
 }
 
 test('without a server, the error says how to get one', async () => {

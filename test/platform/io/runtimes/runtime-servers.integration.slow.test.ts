@@ -125,7 +125,7 @@ test('httpd serves its default page and directory listings', async () => {
 
 test('redis stores values, publishes messages and requires its password', async () => {
   const { address, containerId } = await serve(
-    { image: 'redis:7', args: ['--requirepass', 'secret'] },
+    { image: 'threemaster/redis', args: ['--requirepass', 'secret'] },
     'Ready to accept',
   );
   const script = `r() { redis-cli -h ${address} -a secret "$@"; }
@@ -160,7 +160,7 @@ test('redis stores values, publishes messages and requires its password', async 
 
 test('redis with an append-only file has its data again after a restart', async () => {
   const command = ['sh', '-c', 'while redis-server --appendonly yes --requirepass p; do echo again; done'];
-  const { address, containerId } = await serve({ image: 'redis', command }, 'Ready to accept');
+  const { address, containerId } = await serve({ image: 'threemaster/redis', command }, 'Ready to accept');
   const script = `r() { redis-cli -h ${address} -a p "$@"; }
     printf 'SET a 1 EX 1000\\nINCR a\\nSET b 1 PX 1\\nRPUSH l x y\\nSET c 1\\nDEL c\\nSELECT 3\\nHSET h f 1\\n' | r > /dev/null; r SHUTDOWN`;
   await sh(script);
@@ -172,7 +172,9 @@ test('redis with an append-only file has its data again after a restart', async 
 test('redis reports settings from its file, its arguments and runtime changes', async () => {
   const conf = 'maxmemory 3mb\n# a remark\nmaxmemory-policy volatile-ttl\nsave 60 1\nunknown-setting 5\n';
   const command = ['redis-server', '/conf/redis.conf', '--timeout', '7', '--save', '60', '2'];
-  const { address } = await serve({ image: 'redis', command }, 'Ready to accept', { '/conf/redis.conf': conf });
+  const { address } = await serve({ image: 'threemaster/redis', command }, 'Ready to accept', {
+    '/conf/redis.conf': conf,
+  });
   const script = `c() { redis-cli -h ${address} CONFIG "$@"; }
     c GET 'maxmemory*'; c GET timeout save; c SET maxmemory 1gb maxmemory-policy allkeys-lru; c GET maxmemory maxmemory-policy
     c SET maxmemory many; c SET none 1; c SET port 1; c GET none; c SET requirepass secret; c GET port; redis-cli -h ${address} -a secret CONFIG GET port`;
