@@ -12,9 +12,9 @@ export interface SimulatedPods {
   readonly openListener: OpenPort<ListenerEvent>;
   readonly openEtcd: OpenPort<GrpcEvent, { readonly host: string }>;
   readonly openNames: OpenPort<NameServerEvent>;
+  readonly starts: ProcessStarts;
   /** Has the versions of the machine's servers that pods have used, by their names. */
   readonly servers: { readonly versions: Readonly<Record<string, string>> };
-  readonly starts: ProcessStarts;
   /** Returns the pods that run a program. */
   running(): readonly RealPod[];
   setFaults(faults: PodFaults): void;

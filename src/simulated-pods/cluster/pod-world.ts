@@ -15,8 +15,8 @@ export interface PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly servers: ServerPods;
   readonly starts: StartTimes;
+  readonly servers: ServerPods;
   readonly faults: PodFaults;
   /** Clients of a test use the routes that have changed last, because a node behind a partition has old ones. */
   latestRoutes: NodeRoutes | undefined;

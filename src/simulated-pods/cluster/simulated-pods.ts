@@ -39,8 +39,8 @@ class Pods implements SimulatedPods, PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly servers: ServerPods = new ServerPods(this);
   readonly starts: StartTimes;
+  readonly servers: ServerPods = new ServerPods(this);
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
