@@ -215,9 +215,9 @@ export class NodePrograms {
     const files = new ContainerFiles(calls, simulation.nowMs);
     for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
     for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
-      const volume = volumes.get(podUid, name);
-      if (volume === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
-      files.mount(containerPath, volume, subPath, isReadOnly);
+      const found = volumes.get(podUid, name);
+      if (found === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
+      files.mount(containerPath, found.volume, subPath, isReadOnly || found.isReadOnly);
     }
     return files;
   }

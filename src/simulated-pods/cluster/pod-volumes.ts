@@ -17,6 +17,7 @@ interface Mount {
   readonly volume: Volume;
   readonly node: string;
   readonly isClaim: boolean;
+  readonly isReadOnly: boolean;
 }
 
 export class PodVolumes {
@@ -39,12 +40,14 @@ export class PodVolumes {
     const known = key === false ? own.get(name)?.volume : this.#lasting.get(key);
     const volume = known ?? this.#create(content.type === 'empty' && content.isMemory, wallMs());
     if (key !== false) this.#lasting.set(key, volume);
-    this.#mounts.set(podUid, own.set(name, { volume, node, isClaim: content.type === 'persistent' }));
+    const isClaim = content.type === 'persistent';
+    const isReadOnly = isClaim ? content.isReadOnly : content.type === 'files';
+    this.#mounts.set(podUid, own.set(name, { volume, node, isClaim, isReadOnly }));
     if (content.type === 'files') projectFiles(volume.root, content.files, wallMs());
   }
 
-  get(podUid: string, name: string): Volume | undefined {
-    return this.#mounts.get(podUid)?.get(name)?.volume;
+  get(podUid: string, name: string): Pick<Mount, 'volume' | 'isReadOnly'> | undefined {
+    return this.#mounts.get(podUid)?.get(name);
   }
 
   /** Makes the volumes of a pod keep to the rules of ext4. Real servers rely on those, and nobody can correct them. */

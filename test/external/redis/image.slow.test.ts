@@ -73,10 +73,15 @@ describe.runIf(installedRedis !== null).for(modes)('Redis %s', ([, run]) => {
           },
           pod: { initContainers: [{ name: 'copy', image: 'copy', volumeMounts }] },
           args: ['redis-sentinel', '/data/sentinel.conf'],
-          readinessProbe: { exec: { command: ['redis-cli', '-p', '26379', 'ping'] }, periodSeconds: 1 },
+          readinessProbe: {
+            exec: { command: ['redis-cli', '-p', '26379', 'ping'] },
+            periodSeconds: 1,
+            timeoutSeconds: 30,
+          },
         });
         const ask = session(sentinel, 26_379);
-        await until(cluster, async () => (await ask('SENTINEL', 'REPLICAS', 'main'))[0]?.includes(master));
+        // Its INFO names its master.
+        await until(cluster, async () => (await ask('SENTINEL', 'REPLICAS', 'main'))[0]?.includes('redis-0.redis'));
         await cluster.pause('pod/redis-0');
         await until(cluster, async () => (await ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'main'))[0] === replica);
         expect(await command(replica, 'INCR', 'early')).toBe(2);

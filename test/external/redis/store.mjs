@@ -60,8 +60,8 @@ export async function runJob(cluster, name, args) {
   const pod = { restartPolicy: 'Never', containers: [{ name, image, args }] };
   await cluster.apply([{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name }, spec: { template: { spec: pod } } }]);
   await cluster.waitFor(`job/${name}`, 'Complete');
-  const { items } = await cluster.api.list('pods');
-  return cluster.podLog(`pod/${items.find(({ metadata }) => metadata.name.startsWith(`${name}-`)).metadata.name}`);
+  const pods = await cluster.api.list('pods');
+  return cluster.podLog(`pod/${pods.find(({ metadata }) => metadata.name.startsWith(`${name}-`)).metadata.name}`);
 }
 
 /** Returns a value and the rest of the text, or null if it is not complete. */

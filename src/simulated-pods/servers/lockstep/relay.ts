@@ -2,8 +2,10 @@
  * Carries out the socket calls of a program with the `net` and `dns` of its container, which are simulated or real.
  * Each connection to a server, in both modes, comes in through `#listen`.
  */
+
 import dns from 'node:dns';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { setTcpOptions, type TcpOptions } from '../../../platform/nodejs/sockets/socket-handles.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -134,7 +136,7 @@ export class RelayedSocket implements Resource {
     const { host, port } = this.#local;
     this.#listener = listener;
     return new Promise((resolve, reject) =>
-      listener.on('error', reject).listen({ host: this.#reach(host), port }, () => {
+      listener.on('error', reject).listen({ host: host === localhost ? this.#options.loopback : host, port }, () => {
         this.#local = { host, port: (listener.address() as { readonly port: number }).port };
         resolve(0);
       }),
@@ -143,16 +145,16 @@ export class RelayedSocket implements Resource {
 
   #connect({ host, port }: SocketAddress): Answer {
     if (this.#socket !== undefined) return -(this.#takeError() || errno[this.remote ? 'EISCONN' : 'EALREADY']);
-    const isLocal = host.startsWith('127.0.0.') || host === anywhere;
+    const { address, loopback } = this.#options;
+    const isLocal = host === localhost || host === anywhere;
     // Linux has chosen the local address by now, and a program can announce it before the connection is made.
-    this.#local = { host: isLocal ? this.#options.loopback : this.#options.address, port: 0 };
-    const socket = connect({ host: this.#reach(host === anywhere ? localhost : host), port, ...socketOptions });
+    this.#local = { host: isLocal ? loopback : address, port: 0 };
+    // On threads, all pods share the machine's loopback device, and a peer sees this one only if it binds its address.
+    const isWithinCluster = host.startsWith('127.') || host.startsWith(`${defaultServiceNetwork}.`);
+    const source = address === loopback && isWithinCluster && { localAddress: address };
+    const socket = connect({ host: isLocal ? loopback : host, port, ...source, ...socketOptions });
     this.#attach(socket.once('connect', () => this.#establish(socket)));
     return -errno.EINPROGRESS;
-  }
-
-  #reach(host: string): string {
-    return host === localhost ? this.#options.loopback : host;
   }
 
   #attach(socket: Socket, screen?: (bytes: Buffer) => Buffer): void {
