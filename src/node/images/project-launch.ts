@@ -5,7 +5,7 @@
 import type { ModuleProgram } from '../../kubernetes/ports/container-thread.ts';
 import { joinPath } from '../../programs/shell/paths.ts';
 import { findTool } from '../../programs/shell/tools/index.ts';
-import { servers } from '../../simulated-pods/servers/catalog.ts';
+import { serverClients } from '../../simulated-pods/servers/catalog.ts';
 import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
@@ -167,7 +167,7 @@ export function missingProgram(name: string, view: ProjectView | null): string {
 
 /** Returns whether the shell has a tool of this name in every image. */
 export function isTool(name: string): boolean {
-  const names: readonly string[] = [...networkCommands, ...servers.flatMap((server) => server.tools.slice(1))];
+  const names: readonly string[] = [...networkCommands, ...serverClients];
   return names.includes(baseName(name)) || findTool({ tool: () => undefined }, name) !== undefined;
 }
 

@@ -19,7 +19,7 @@ import type { LoopOptions } from '../nodejs/event-loop.ts';
 import type { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import type { SystemCalls } from '../os/disk/system-calls.ts';
-import { entryPointOf, serverOfTool } from '../servers/catalog.ts';
+import { entryPointOf, serverClients, serverOfTool } from '../servers/catalog.ts';
 import type { NoteContext } from '../servers/server.ts';
 import type { NoteHead } from './pod-tracer.ts';
 import type { PodWorld } from './pod-world.ts';
@@ -134,7 +134,7 @@ export class ContainerProcesses {
     return {
       ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }),
       isServer: true,
-      startsAtOnce: tool !== server.tools[0],
+      startsAtOnce: serverClients.includes(tool),
     };
   }
 

@@ -62,6 +62,7 @@ export class ServerPods {
       return (modules) => this.#run(programs, this.#callOf(start, modules, seed, cleanUps));
     };
     this.#running.add(cleanUps);
+    if (start.image !== null) this.#world.volumes.useExt4(start.podUid);
     return {
       start: ownStart(args, env, workingDirectory),
       ownProgram,

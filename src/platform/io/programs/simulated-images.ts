@@ -5,7 +5,7 @@ import type { ContainerProject } from '../../../kubernetes/ports/container-threa
 import { baseName } from '../../../node/images/launch.ts';
 import { type Refusal, refused } from '../../../node/images/node-options.ts';
 import { isTool, missingProgram } from '../../../node/images/project-launch.ts';
-import { entryPointOf, type ServerFacts, servers } from '../../../simulated-pods/servers/catalog.ts';
+import { entryPointOf, type ServerFacts, serverClients, servers } from '../../../simulated-pods/servers/catalog.ts';
 import { findImage } from './images.ts';
 import type { ContainerCommand } from './project-place.ts';
 
@@ -44,7 +44,7 @@ export function unmappedRemedy(image: string): string {
 
 /** An image has the clients of all servers, and its own server. */
 export function serverCommandsOf(own: ServerFacts | null): readonly string[] {
-  return [...servers.flatMap(({ tools }) => tools.slice(1)), ...(own === null ? [] : [own.tools[0], entryPointName])];
+  return [...serverClients, ...(own === null ? [] : [...own.tools, entryPointName])];
 }
 
 /** Returns the command line of a container or an exec. `isServer` is true if it needs no shell. */

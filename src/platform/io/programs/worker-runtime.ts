@@ -6,7 +6,7 @@ import type { ContainerStartup } from '../../../kubernetes/ports/container-threa
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
 import { parseReference } from '../../../node/images/reference.ts';
-import { withPathAsText } from '../../system/container-path.ts';
+import { ContainerPath, withPathAsText } from '../../system/container-path.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import { warnOfDockerfile } from './container-check.ts';
 import type { OpenProject } from './dockerfile-project.ts';
@@ -42,7 +42,7 @@ export class WorkerRuntime implements ProgramRuntime {
   /** The projects of containers whose image is mapped to a folder, for their execs. */
   readonly #projectOf = new Map<string, OpenProject>();
   /** The containers of real servers. An exec does not name their image. */
-  readonly #servers = new Map<string, Pick<ContainerStartup, 'server'>>();
+  readonly #servers = new Map<string, ContainerStartup['server']>();
   /** The uids of the pods that have their own network, by address. */
   readonly #podAt = new Map<string, string>();
   readonly #memory = new SharedMemory();
@@ -107,7 +107,8 @@ export class WorkerRuntime implements ProgramRuntime {
     const { container, podUid, address, tty } = spec;
     const { folders, boundAddress } = this.#node;
     const image = this.#imageOf.get(container);
-    const asked = spec.workingDirectory === '' ? (image?.config.workingDirectory ?? '') : spec.workingDirectory;
+    const server = this.#serverOf(spec);
+    const asked = spec.workingDirectory || (image?.config.workingDirectory ?? server?.workingDirectory ?? '');
     const workingDirectory = asked === '' ? '/' : asked;
     const config = image?.config ?? this.#nodeImageOf(spec);
     const first = this.#programOf(spec, config, workingDirectory);
@@ -153,7 +154,7 @@ export class WorkerRuntime implements ProgramRuntime {
         onlyWritableFile: spec.isRootReadOnly ? spec.messagePath : null,
         start,
         ...(node === undefined ? {} : { node }),
-        ...this.#serverOf(spec),
+        ...(server && { server }),
         argv,
         workingDirectory,
         hostname,
@@ -204,11 +205,13 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.connections.removePod(address);
   }
 
-  #serverOf({ container, image }: ProgramSpec): Pick<ContainerStartup, 'server'> {
-    const name = serverOfImage(image, this.#node.settings.images)?.name;
-    if (image !== null && name !== undefined)
-      this.#servers.set(container, { server: { name, image, machine: machineVariables() } });
-    return this.#servers.get(container) ?? {};
+  #serverOf({ container, image }: ProgramSpec): ContainerStartup['server'] {
+    const found = serverOfImage(image, this.#node.settings.images);
+    if (image === null || found === null) return this.#servers.get(container);
+    const { name, workingDirectory } = found;
+    mkdirSync(ContainerPath.of(workingDirectory).below(this.#node.folders.root(container)), { recursive: true });
+    this.#servers.set(container, { name, image, workingDirectory, machine: machineVariables() });
+    return this.#servers.get(container);
   }
 
   #nodeImageOf({ image }: ProgramSpec): ImageConfig | null {
