@@ -145,6 +145,7 @@ export class WorkerRuntime implements ProgramRuntime {
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
     const root = folders.root(container);
+    const server = this.#servers.get(container);
     const mark = { name: markVariable, value: `${folders.base()}/${container}/${id}` };
     return new WorkerProgram({
       startup: {

@@ -19,6 +19,8 @@ export interface RelayOptions {
   readonly loopback: string;
   /** Is called for each accepted connection. The result gets its input, and returns what the program may see. */
   readonly screen?: ((socket: Socket) => (bytes: Buffer) => Buffer) | undefined;
+  /** Gets each connection before the program does, and passes it on, perhaps within TLS. */
+  readonly upgrade?: ((socket: Socket, accept: (socket: Socket) => void) => void) | undefined;
 }
 
 const localhost = '127.0.0.1';
@@ -126,13 +128,16 @@ export class RelayedSocket implements Resource {
   }
 
   #listen(): Promise<Answer> {
-    const listener = createServer(socketOptions, (socket) => {
+    const accept = (socket: Socket): void => {
+      if (this.#isClosed) return reset(socket);
       const accepted = new RelayedSocket(this.#options, this.#host);
       accepted.#attach(socket, this.#options.screen?.(socket));
       accepted.#establish(socket);
       this.#accepted.push(accepted);
       this.#host.changed(this);
-    });
+    };
+    const { upgrade } = this.#options;
+    const listener = createServer(socketOptions, (socket) => (upgrade ? upgrade(socket, accept) : accept(socket)));
     const { host, port } = this.#local;
     this.#listener = listener;
     return new Promise((resolve, reject) =>
@@ -206,9 +211,9 @@ export class RelayedSocket implements Resource {
   }
 }
 
-/** Node.js cannot reset a socket whose output it has shut down. */
+/** Node.js cannot reset a socket whose output it has shut down, or one with TLS. */
 function reset(socket: Socket): void {
-  if (socket.writableEnded) socket.destroy();
+  if (socket.writableEnded || 'encrypted' in socket) socket.destroy();
   else socket.resetAndDestroy();
 }
 

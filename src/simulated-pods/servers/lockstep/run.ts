@@ -7,7 +7,7 @@ import { LockstepProcess, type Outcome, type ServerClock } from './lockstep-proc
 import { PodFiles } from './pod-files.ts';
 import { RelayedSocket, type RelayOptions, relayOf } from './relay.ts';
 
-export interface Program extends Command, Pick<RelayOptions, 'screen'> {
+export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade'> {
   /** Null for a client, which ends at once when it is asked to stop. */
   readonly stopSignal: NodeJS.Signals | null;
   /** Finds the parts of its log that belong into a trace. */
@@ -20,7 +20,7 @@ export interface Program extends Command, Pick<RelayOptions, 'screen'> {
 /** Resolves with the exit code. Rejects with ServerError if the program cannot start, or had to be stopped. */
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
   const { simulation, output } = call;
-  const { stopSignal, tracedLog, onRemark, screen } = program;
+  const { stopSignal, tracedLog, onRemark, screen, upgrade } = program;
   let end: (outcome: Outcome) => void = () => {};
   const ended = new Promise<Outcome>((resolve) => (end = resolve));
   const alarm = new Alarm(() => process.tick());
@@ -32,7 +32,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     input: call.input,
     hasRealTime: simulation === null,
     now: processClock(),
-    network: relayOf({ address: call.address, loopback: call.loopback, screen }),
+    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade }),
     files: program.folder === undefined ? new PodFiles(call.fs, call.workingDirectory) : null,
     slowerByMs: simulation?.slowerByMs,
     output(stream, bytes) {

@@ -19,6 +19,7 @@ import { isReady } from './is-ready.ts';
 import { mirror } from './mirror.ts';
 import { screen } from './screen.ts';
 import { templateOf } from './template.ts';
+import { tlsOf } from './tls.ts';
 import { waitReporter } from './waits.ts';
 
 /** The data stays on the machine. ADR 0041 gives the reason. */
@@ -43,13 +44,16 @@ export async function start(call: ToolCall): Promise<number> {
   reportVersion(call, build.version);
   const input = inputOf(call, image);
   const args = await readArguments(input);
-  const data = await openData(call, dataPathOf(input), () => recipeOf(call, input, build, args.settings));
+  const dataPath = dataPathOf(input);
+  const upgrade = await tlsOf(input, args.settings, dataPath, simulation !== null);
+  const data = await openData(call, dataPath, () => recipeOf(call, input, build, args.settings));
   return runInLockstep(call, {
     ...commandOf({ build, data, settings: args.settings }, args.port, args.host),
     // The stop signal of the official image, for a fast shutdown.
     stopSignal: 'SIGINT',
     tracedLog,
     screen,
+    upgrade,
     ...(simulation && { onRemark: waitReporter(simulation) }),
     endless: endlessStatement,
   });

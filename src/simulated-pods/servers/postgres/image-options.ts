@@ -142,7 +142,7 @@ function settingsInFile(text: string): readonly string[] {
   });
 }
 
-function lastValue(settings: readonly string[], name: string): string | undefined {
+export function lastValue(settings: readonly string[], name: string): string | undefined {
   return settings.findLast((setting) => setting.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
