@@ -3,6 +3,7 @@
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
+import type { ServerVersions } from '../../simulated-pods/servers/catalog.ts';
 import { reduceSteps } from './core/reducer.ts';
 import { clusterFaults, type Trial } from './core/trial.ts';
 import type { RunViolation } from './core/violation.ts';
@@ -13,8 +14,8 @@ export interface FailedTrial {
   readonly trial: Trial;
   readonly trace: string | null;
   readonly violation: RunViolation;
-  /** The version of the PostgreSQL server of its pods. */
-  readonly postgres?: string | undefined;
+  /** The versions of the real servers in its pods. */
+  readonly servers?: ServerVersions | undefined;
   readonly coverage?: RecordedTrial['coverage'];
 }
 

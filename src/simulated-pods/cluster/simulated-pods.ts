@@ -27,7 +27,7 @@ import type { NodeRoutes } from './node-routes.ts';
 import { PodTracer } from './pod-tracer.ts';
 import { PodVolumes } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { PostgresPods } from './postgres-pods.ts';
+import { ServerPods } from './server-pods.ts';
 import { StartTimes } from './start-times.ts';
 
 export function openSimulatedPods(universe: Universe, simulation: ScopeSimulation): SimulatedPods {
@@ -39,8 +39,8 @@ class Pods implements SimulatedPods, PodWorld {
   readonly random: Random;
   readonly tracer: PodTracer;
   readonly volumes: PodVolumes;
-  readonly postgres: PostgresPods;
   readonly starts: StartTimes;
+  readonly servers: ServerPods = new ServerPods(this);
   faults = noPodFaults;
   latestRoutes: NodeRoutes | undefined;
   toClient: SimulatedPods['toClient'] = () => {};
@@ -61,7 +61,6 @@ class Pods implements SimulatedPods, PodWorld {
     this.volumes = new PodVolumes(universe);
     this.starts = new StartTimes(universe);
     this.tracer = new PodTracer(universe);
-    this.postgres = new PostgresPods(simulation.onLeak);
     const network = new Network<BoundSocket>({
       random: this.random,
       nowMs: simulation.nowMs,
@@ -156,7 +155,7 @@ class Pods implements SimulatedPods, PodWorld {
 
   close(): void {
     if (this.#leave === undefined) return;
-    this.postgres.close();
+    this.servers.close();
     this.#undoChanges();
     inNextTurn(this.#leave);
     this.#leave = undefined;
