@@ -23,7 +23,7 @@ import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { type ContainerOptions, ContainerProcess } from '../nodejs/container-process.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { ContainerFiles } from '../nodejs/files/container-files.ts';
-import { putFile } from '../nodejs/files/project-files.ts';
+import { makeFolders, partsOf, putFile } from '../nodejs/files/project-files.ts';
 import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
@@ -215,9 +215,9 @@ export class NodePrograms {
     const files = new ContainerFiles(calls, simulation.nowMs);
     for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
     for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
-      const volume = volumes.get(podUid, name);
-      if (volume === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
-      files.mount(containerPath, volume, subPath, isReadOnly);
+      const found = volumes.get(podUid, name);
+      if (found === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');
+      files.mount(containerPath, found.volume, subPath, isReadOnly || found.isReadOnly);
     }
     return files;
   }
@@ -252,7 +252,7 @@ export class NodePrograms {
       : must(this.#roots.get(spec.container), 'a container has a root');
     const host = this.#hostOf(spec);
     const note: Note = (...args) => void (isExec || simulation.defer(() => tracer.note(host, ...args)));
-    const launch = this.#launchServer(spec, note) ?? this.#launchModule(spec, files);
+    const launch = this.#launchServer(spec, files, note) ?? this.#launchModule(spec, files);
     files.isRootReadOnly = spec.isRootReadOnly;
     const started = new ContainerProcess({
       spec,
@@ -291,7 +291,7 @@ export class NodePrograms {
   }
 
   /** Returns null for another image, and for an exec that is no client of the server. */
-  #launchServer(spec: ProgramSpec, note: Note): Launch | null {
+  #launchServer(spec: ProgramSpec, files: ContainerFiles, note: Note): Launch | null {
     const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
     const image = spec.image ?? main?.image ?? null;
     const server = serverOfImage(image, this.#node.settings.images);
@@ -303,7 +303,11 @@ export class NodePrograms {
         `this command of the image "${image}"`,
         `run ${server.tools.join(' or ')}, list its container in notSimulated.containers`,
       );
-    const place = { address: spec.address ?? this.#address, workingDirectory: spec.workingDirectory || '/' };
+    const place = {
+      address: spec.address ?? this.#address,
+      workingDirectory: spec.workingDirectory || server.workingDirectory,
+    };
+    makeFolders(files.root, partsOf(place.workingDirectory));
     return this.#world.servers.launch({
       ...command,
       ...place,

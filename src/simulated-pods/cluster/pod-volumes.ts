@@ -17,6 +17,7 @@ interface Mount {
   readonly volume: Volume;
   readonly node: string;
   readonly isClaim: boolean;
+  readonly isReadOnly: boolean;
 }
 
 export class PodVolumes {
@@ -26,6 +27,7 @@ export class PodVolumes {
   /** Persistent volumes and host paths. */
   readonly #lasting = new Map<string, Volume>();
   readonly #inProgress: CallsInProgress = new WeakMap();
+  readonly #onExt4 = new WeakSet<Volume>();
   #lastDevice = ownDevices;
 
   constructor(universe: Universe) {
@@ -38,12 +40,19 @@ export class PodVolumes {
     const known = key === false ? own.get(name)?.volume : this.#lasting.get(key);
     const volume = known ?? this.#create(content.type === 'empty' && content.isMemory, wallMs());
     if (key !== false) this.#lasting.set(key, volume);
-    this.#mounts.set(podUid, own.set(name, { volume, node, isClaim: content.type === 'persistent' }));
+    const isClaim = content.type === 'persistent';
+    const isReadOnly = isClaim ? content.isReadOnly : content.type === 'files';
+    this.#mounts.set(podUid, own.set(name, { volume, node, isClaim, isReadOnly }));
     if (content.type === 'files') projectFiles(volume.root, content.files, wallMs());
   }
 
-  get(podUid: string, name: string): Volume | undefined {
-    return this.#mounts.get(podUid)?.get(name)?.volume;
+  get(podUid: string, name: string): Pick<Mount, 'volume' | 'isReadOnly'> | undefined {
+    return this.#mounts.get(podUid)?.get(name);
+  }
+
+  /** Makes the volumes of a pod keep to the rules of ext4. Real servers rely on those, and nobody can correct them. */
+  useExt4(podUid: string): void {
+    for (const { volume } of this.#mounts.get(podUid)?.values() ?? []) this.#onExt4.add(volume);
   }
 
   /** Returns the system calls for one container of a pod. */
@@ -71,7 +80,9 @@ export class PodVolumes {
     return [...new Set([...this.#mountsOn(node), ...this.#lasting.values()])].flatMap((volume) => {
       if (volume.medium === 'memory') volume.root.children.clear();
       if (volume.medium === 'memory' || isOrderly) volume.flush(node);
-      return volume.losePower(node, (unsynced) => drawSurvivors(unsynced, this.#universe.random));
+      return volume.losePower(node, (unsynced) =>
+        drawSurvivors(unsynced, this.#universe.random, this.#onExt4.has(volume)),
+      );
     });
   }
 
