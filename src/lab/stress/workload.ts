@@ -167,16 +167,20 @@ export abstract class Workload {
     return outcome.type === 'done' ? outcome : null;
   }
 
-  /** Runs one operation and counts it by its outcome, which `revise` can change. `isServed` ends a downtime. */
+  /** Runs one operation and counts it by its outcome, which `revise` can change. */
   async measure<T>(
     run: () => Promise<T>,
     revise = (outcome: Attempt<T>) => outcome,
-    isServed = ({ type }: Attempt<T>) => type === 'done' || type === 'conflict',
+    isComplete = (): boolean => true,
   ): Promise<Attempt<T>> {
     const startMs = this.cluster.nowMs();
     const outcome = revise(await attempt(run));
-    this.meter.add(outcome.type, this.cluster.nowMs() - startMs);
-    if (isServed(outcome)) this.gap?.note(this.cluster.nowMs());
+    const endMs = this.cluster.nowMs();
+    this.meter.add(outcome.type, endMs - startMs);
+    if (outcome.type !== 'done' && outcome.type !== 'conflict') return outcome;
+    // An operation that has ignored a failed request has tested something, but its user was not served.
+    if (isComplete()) this.gap?.note(endMs);
+    else this.gap?.noteService(endMs);
     return outcome;
   }
 

@@ -127,7 +127,7 @@ export class Own extends Workload {
     return this.measure(
       run,
       (each) => this.#judged(each),
-      ({ type }) => (type === 'done' || type === 'conflict') && requests.totalFailure === null,
+      () => requests.totalFailure === null,
     );
   }
 
@@ -164,7 +164,8 @@ export class Own extends Workload {
   }
 
   override whyUntested(): string | null {
-    return whyUnreached(this.statuses, 'workload') ?? super.whyUntested();
+    const reasons = [super.whyUntested(), whyUnreached(this.statuses, 'workload')];
+    return reasons.filter((reason) => reason !== null).join(', and ') || null;
   }
 
   #judged<T>(outcome: Attempt<T>): Judged<T> {
