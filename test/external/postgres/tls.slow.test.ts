@@ -8,12 +8,14 @@ import { installedPostgres } from '../../support/installed-postgres.ts';
 import { podLog } from '../../support/pod-log.ts';
 import { deploy } from './database.mjs';
 
-/** Prints the reply to an SSLRequest, and the type of the reply to the login after it. */
+/** Prints the reply to an SSLRequest in two parts, and the type of the reply to the login after it. */
 const client = `import { once } from 'node:events'; import net from 'node:net'; import tls from 'node:tls';
   const login = Buffer.from('\\0\\0\\0\\x13\\0\\x03\\0\\0user\\0shop\\0\\0');
   async function reply(socket, bytes) { socket.write(bytes); return String((await once(socket, 'data'))[0])[0]; }
   const socket = net.connect(5432, 'db');
-  const choice = await reply(socket, Buffer.from('0000000804d2162f', 'hex'));
+  socket.write(Buffer.from('00000008', 'hex'));
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  const choice = await reply(socket, Buffer.from('04d2162f', 'hex'));
   const secure = choice === 'S' ? tls.connect({ socket, rejectUnauthorized: false }) : socket;
   console.log(choice, await reply(secure, login), await reply(net.connect(5432, 'db'), login));
   process.exit();`;

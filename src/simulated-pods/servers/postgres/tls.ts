@@ -6,6 +6,8 @@ import type { RelayOptions } from '../lockstep/relay.ts';
 import { type ImageInput, lastValue } from './image-options.ts';
 import { startCodeOf, startCodes } from './messages.ts';
 
+const requestBytes = 8;
+
 /** Returns undefined without `ssl=on`. In simulation, TLS sends plain text, so no certificate is needed. */
 export async function tlsOf(
   { files, warn }: ImageInput,
@@ -27,24 +29,24 @@ export async function tlsOf(
 }
 
 function upgradeWith(secureContext: SecureContext | null): NonNullable<RelayOptions['upgrade']> {
-  const upgrade = (socket: Socket, accept: (socket: Socket) => void): void => {
+  return (socket, accept) => {
+    let first = Buffer.alloc(0);
     const close = (): void => void socket.destroy();
-    socket.on('error', close).once('end', close);
-    socket.once('data', (first: Buffer) => {
-      socket.off('error', close).off('end', close);
+    const take = (bytes: Buffer): void => {
+      first = Buffer.concat([first, bytes]);
+      if (first.length < requestBytes) return;
       const code = startCodeOf(first);
       // libpq asks for GSSAPI first if its user has a ticket.
       if (code === startCodes.gss) {
-        socket.write('N');
-        return upgrade(socket, accept);
+        first = first.subarray(requestBytes);
+        return void socket.write('N');
       }
+      socket.off('error', close).off('end', close).off('data', take);
       if (code === startCodes.tls) socket.write('S');
-      if (code === startCodes.tls && secureContext !== null)
-        return accept(new TLSSocket(socket, { isServer: true, secureContext }));
-      if (code !== startCodes.tls) socket.pause().unshift(first);
-      accept(socket);
-      return void socket.resume();
-    });
+      else socket.pause().unshift(first);
+      const isEncrypted = code === startCodes.tls && secureContext !== null;
+      accept(isEncrypted ? new TLSSocket(socket, { isServer: true, secureContext }) : socket.resume());
+    };
+    socket.on('error', close).on('end', close).on('data', take);
   };
-  return upgrade;
 }
