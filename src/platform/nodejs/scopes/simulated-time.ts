@@ -42,8 +42,16 @@ const ofCallbacks = replacements(timers, {
 const ofPromises = replacements(timerPromises, calling(promiseTimers(startTimer)));
 
 export function simulateTime(): readonly Restore[] {
+  // Code that saves and restores a global in a simulation, as Vitest does, must not leave the simulated one behind.
   const routeAll = (holder: object, members: Members): readonly Restore[] =>
-    Object.entries(members).map(([name, member]) => route(holder, name, () => member));
+    Object.entries(members).map(([name, member]) =>
+      route(
+        holder,
+        name,
+        () => member,
+        (value) => value === member,
+      ),
+    );
   return [
     ...routeAll(globalThis, { ...ofCallbacks, Date: SimulatedDate, performance }),
     ...routeAll(timers, ofCallbacks),
