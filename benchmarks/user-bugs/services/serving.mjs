@@ -17,6 +17,8 @@ export async function call(url, body = {}, timeoutMs = 5000) {
 
 export function serve(routes) {
   return createServer(async (request, response) => {
+    // After the restart of a node, a client can keep a connection to the pod that has inherited an address.
+    if (routes[request.url] === undefined) return response.writeHead(421, { connection: 'close' }).end();
     try {
       response.end(JSON.stringify((await routes[request.url](await json(request), response)) ?? null));
     } catch (error) {

@@ -72,14 +72,12 @@ export class ServiceLog {
 
   get services(): Services {
     return {
-      pods: [...this.#nodes.keys()]
-        .sort()
-        .map((name) => ({
-          name,
-          node: this.#nodes.get(name) ?? '',
-          isServer: this.#servers.has(name),
-          watches: this.#watchers.get(name),
-        })),
+      pods: [...this.#nodes.keys()].sort().map((name) => ({
+        name,
+        node: this.#nodes.get(name) ?? '',
+        isServer: this.#servers.has(name),
+        watches: this.#watchers.get(name),
+      })),
       starts: this.#starts,
       outcomes: [...this.#outcomes],
       clients: [...this.#clients],

@@ -12,14 +12,14 @@ interface Attempts {
   readonly lastMs: number;
   readonly hasSucceeded: boolean;
   /** The failures since the last success. */
-  readonly failures: { readonly fromMs: number; readonly count: number; readonly text: string } | null;
+  readonly failures: { readonly count: number; readonly text: string } | null;
 }
 
 export interface Stall {
   /** Such as `every POST /orders`. */
   readonly subject: string;
-  readonly fromMs: number;
-  /** The last failure. */
+  /** The last failure, and its time. */
+  readonly atMs: number;
   readonly text: string;
   readonly hasSucceeded: boolean;
 }
@@ -94,7 +94,7 @@ export class Progress {
   stallAfter(afterMs: number): Stall | null {
     const stalls = this.#failing().flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
       failures !== null && failures.count >= failuresMin && lastMs > afterMs
-        ? { subject: `every ${kind}`, fromMs: failures.fromMs, text: failures.text, hasSucceeded }
+        ? { subject: `every ${kind}`, atMs: lastMs, text: failures.text, hasSucceeded }
         : [],
     );
     return stalls.find(({ subject }) => subject !== `every ${operation}`) ?? stalls[0] ?? null;
@@ -117,7 +117,7 @@ export class Progress {
       count: count + 1,
       lastMs: nowMs,
       hasSucceeded: hasSucceeded || text === null,
-      failures: text === null ? null : { fromMs: failures?.fromMs ?? nowMs, count: (failures?.count ?? 0) + 1, text },
+      failures: text === null ? null : { count: (failures?.count ?? 0) + 1, text },
     });
   }
 }

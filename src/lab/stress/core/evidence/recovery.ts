@@ -21,10 +21,10 @@ export interface RecoveryTime {
 export function recoveryFindings(name: string, progress: Progress, time: RecoveryTime): readonly Finding[] {
   const stall = progress.stallAfter(time.fromMs + time.withinMs / 2);
   if (stall === null) return progress.isServedSince(time.healedMs) ? [] : [unknownFinding(name, claim, stillWaiting)];
-  const { subject, text, fromMs, hasSucceeded } = stall;
+  const { subject, text, atMs, hasSucceeded } = stall;
   if (!hasSucceeded) return gapsOf('work', name, [`${subject} has failed: ${text}. Correct it, or send it from check`]);
   const failed = `${subject} still fails after ${Math.round(time.withinMs / 1_000)} s`;
   if (time.isFaultInForce)
     return [unknownFinding(name, claim, `${failed}, but a fault is still in force. Heal it before the run ends`)];
-  return [{ ...findingOf(name, claim, [`${failed} without a fault: ${text}`]), seen: [{ atMs: fromMs, names: [] }] }];
+  return [{ ...findingOf(name, claim, [`${failed} without a fault: ${text}`]), seen: [{ atMs, names: [] }] }];
 }
