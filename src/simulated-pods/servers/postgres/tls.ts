@@ -1,5 +1,4 @@
 /** Answers the SSLRequest of a client for a server with `ssl=on`. The server itself always gets plain text. */
-import type { Socket } from 'node:net';
 import { posix } from 'node:path';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import type { RelayOptions } from '../lockstep/relay.ts';
