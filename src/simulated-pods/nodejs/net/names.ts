@@ -1,9 +1,12 @@
 /** `node:dns` of a simulated process, which asks the name server of the cluster. */
+
 import dns from 'node:dns';
 import { callbackify } from 'node:util';
 import type { NameAnswer, NameRecord } from '../../../kubernetes/ports/name-server-port.ts';
+import { type LookupRequest, nativeResolver } from '../../../platform/nodejs/internals.ts';
 import type { Restore } from '../../../platform/nodejs/patch.ts';
 import { currentSimulation, unscoped } from '../../../platform/nodejs/scopes/scope.ts';
+import { errorNumber } from '../../../platform/nodejs/sockets/socket-handles.ts';
 import { lookUp, lookUpLater } from '../../../platform/nodejs/worker-pods/pod-resolver.ts';
 import { PodNames } from '../../../programs/container/pod-names.ts';
 import { notSimulated } from '../not-simulated.ts';
@@ -36,6 +39,22 @@ export function simulateLookups(): readonly Restore[] {
       return own === undefined ? lookUp(names, args, real) : Reflect.apply(own.lookup, own, args);
     }),
     onNetwork(dns.promises, 'lookup', ({ names }, args, real) => lookUpLater(names, args, real)),
+    // A library can have kept the function that it found before the simulation began, as the clients of a test do.
+    onNetwork(nativeResolver(), 'getaddrinfo', ({ names }, args) => {
+      const [request, name, family] = args as [LookupRequest, string, 0 | 4 | 6];
+      names.find(name, family).then(
+        (found) =>
+          process.nextTick(() =>
+            request.oncomplete(
+              0,
+              found.map(({ address }) => address),
+            ),
+          ),
+        ({ code }: NodeJS.ErrnoException) =>
+          process.nextTick(() => request.oncomplete(errorNumber(code === 'ENOTFOUND' ? 'EAI_NONAME' : 'EAI_AGAIN'))),
+      );
+      return 0;
+    }),
     ...simulateQueries([dns, dns.Resolver.prototype], (module) => module),
     ...simulateQueries([dns.promises, dns.promises.Resolver.prototype], ({ promises }) => promises),
   ];
