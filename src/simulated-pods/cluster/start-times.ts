@@ -14,7 +14,7 @@ export class StartTimes implements ProcessStarts {
     this.#universe = universe;
   }
 
-  /** Returns the duration of a start that begins now. The replicas of an image need the same time, and so still race. */
+  /** Returns the duration of a start that begins now. It is the same for all replicas, so that they still race. */
   begin(image: string): number {
     if (this.areInstant) return 0;
     const { seed, nowMs } = this.#universe;

@@ -22,8 +22,8 @@ const waitsMax = 2;
 const begins = /^\w+ (?:BEGIN|START|MULTI)\b/i;
 const ends = /^\w+ (?:COMMIT|END|ROLLBACK(?! TO)|ABORT|EXEC|DISCARD)\b/i;
 const subscribes = /^\w+ (?:LISTEN|[PS]?SUBSCRIBE)\b/i;
-const writes = /^SQL (?:INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) (.+)/;
-const reads = /^SQL SELECT FROM (.+)/;
+const writes = /^\w+ (?:INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) (.+)/;
+const reads = /^\w+ SELECT FROM (.+)/;
 
 export class Sessions {
   readonly #statements: readonly Exchange[];
