@@ -14,6 +14,7 @@ import { benchDemoMemory, benchMemory, benchMemoryPlateau } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPostgres, benchPostgresMemory } from './postgres.ts';
+import { benchRedis } from './redis.ts';
 import { benchIdleNodes, benchPodCost, benchScale } from './scale.ts';
 import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.ts';
 import { benchSimulation } from './simulation.ts';
@@ -53,6 +54,7 @@ const onRequest: typeof benchmarks = {
   'simulated-pods-memory': benchSimulatedPodsMemory,
   postgres: benchPostgres,
   'postgres-memory': benchPostgresMemory,
+  redis: benchRedis,
   'user-bugs': () => benchUserBugs(names),
 };
 

@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { assert } from '../src/base/assert.ts';
 import { stress } from '../src/lab/index.ts';
-import { childProcesses, dataFolders, servers } from '../test/external/postgres/leftovers.ts';
+import { childProcesses, dataFolders, servers } from '../test/support/server-leftovers.ts';
 import { type Figure, medianOf } from './statistics.ts';
 
 const transactionsPerSecond = 5;
@@ -72,7 +72,7 @@ async function run(transactions: number): Promise<void> {
 }
 
 /** Reads `cutime` and `cstime` of proc(5). */
-function childrenCpuMs(): number {
+export function childrenCpuMs(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ');

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { fuzz, replay, stress } from '../../../src/lab/index.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
-import { dataFolders, servers } from './leftovers.ts';
+import { dataFolders, servers } from '../../support/server-leftovers.ts';
 
 const module = 'test/external/postgres/payments.mjs';
 

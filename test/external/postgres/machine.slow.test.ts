@@ -16,8 +16,8 @@ import { templateOf } from '../../../src/simulated-pods/servers/postgres/templat
 import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { has } from '../../support/needs.ts';
+import { networkSocketsOf } from '../../support/server-leftovers.ts';
 import { database, deploy } from './database.mjs';
-import { networkSocketsOf } from './leftovers.ts';
 
 /** Returns the IDs of the server processes whose data is within a folder. */
 function serversIn(folder: string): readonly string[] {

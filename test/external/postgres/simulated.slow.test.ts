@@ -5,8 +5,8 @@ import type { Cluster } from '../../../src/index.ts';
 import { stress } from '../../../src/lab/index.ts';
 import { deploy as deployModule, server, withImages } from '../../clusters/simulated/pods/services.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
+import { dataFolders, servers } from '../../support/server-leftovers.ts';
 import { database, deploy, query, session } from './database.mjs';
-import { dataFolders, servers } from './leftovers.ts';
 
 const oneNode = { masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } } as const;
 const table = { scripts: { 'a.sql': 'CREATE TABLE t (k int PRIMARY KEY)' } };

@@ -2,20 +2,29 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 interface ChildProcess {
+  readonly pid: string;
   readonly name: string;
   /** It has ended. Node.js never waits for the child of a thread that ends first. */
   readonly isZombie: boolean;
   readonly args: readonly string[];
 }
 
-export function childProcesses(): readonly ChildProcess[] {
+export function childProcesses(of: number | string = process.pid): readonly ChildProcess[] {
   return readdirSync('/proc').flatMap((pid) =>
     unlessGone(() => {
       const [, name = '', state, parent] = /\((.*)\) (.) (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? [];
-      if (Number(parent) !== process.pid) return [];
-      return [{ name, isZombie: state === 'Z', args: readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0') }];
+      if (parent !== String(of)) return [];
+      return [{ pid, name, isZombie: state === 'Z', args: readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0') }];
     }),
   );
+}
+
+export function descendantsOf(pid: number | string): readonly ChildProcess[] {
+  return childProcesses(pid).flatMap((child) => [child, ...descendantsOf(child.pid)]);
+}
+
+export function isAlive(pid: string): boolean {
+  return unlessGone(() => [readFileSync(`/proc/${pid}/stat`, 'utf8')]).some((status) => !/\) Z /.test(status));
 }
 
 /** Returns the postmasters, including those that nobody has waited for. */
