@@ -5,11 +5,11 @@ commit_stages=(check package platform clusters judges search)
 stages=(
   "${commit_stages[@]}"
   cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
-  postgres isolation nodejs published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
+  postgres isolation redis redissuite nodejs published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
   files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
 )
 # These read no Markdown, so a change of the manual does not outdate their results.
-code_stages=(search differential isolation nodejs soak scenarios workloads cluster fuzz score mutants counts bugs)
+code_stages=(search differential isolation redissuite nodejs soak scenarios workloads cluster fuzz score mutants counts bugs)
 
 cpus=.ci/imitations/cpus
 quick=(! -name '*.slow.test.ts')
@@ -19,7 +19,7 @@ integration=(test -name '*.integration.*')
 need_programs() {
   need kubectl:kubernetes-client etcd:etcd-server etcdctl:etcd-client curl:curl chromium:chromium runc:runc nft:nftables \
     /usr/lib/cni/bridge:containernetworking-plugins redis-cli:redis-tools nginx:nginx h2load:nghttp2-client \
-    pg_createcluster:postgresql cc:build-essential
+    pg_createcluster:postgresql redis-server:redis-server cc:build-essential
   # Tests copy busybox into an image, so it must be static.
   if ! command -v busybox > /dev/null || ldd "$(command -v busybox)" &> /dev/null; then install_packages busybox-static; fi
   need_peers kubernetes helm
@@ -108,11 +108,11 @@ stage_threads() {
 
 stage_external() {
   need_programs
-  need redis-server:redis-server
   need_peers python java
   use_node 24
   export SECOND_RUNS=yes REDIS_SENTINEL=yes
-  tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -name 'published.*'
+  tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -path '*/redis/*' \
+    ! -name 'published.*'
 }
 
 stage_browser() {
@@ -135,6 +135,25 @@ stage_isolation() {
   need_programs
   use_node 24
   tests test/external/postgres -name 'isolation.*'
+}
+
+stage_redis() {
+  need_programs
+  need_published
+  use_node 24
+  SECOND_RUNS=yes tests test/external/redis ! -name 'suite.*'
+  for server in redis valkey; do
+    step_with_network micromamba create --yes --quiet --prefix "$scratch/$server" --channel conda-forge "$server-server"
+    PATH=$scratch/$server/bin:$PATH tests test/external/redis ! -name 'suite.*'
+  done
+}
+
+stage_redissuite() {
+  need_copy REDIS_TESTS "the sources of this machine's Redis"
+  need_programs
+  need tclsh:tcl
+  use_node 24
+  tests test/external/redis -name 'suite.*'
 }
 
 stage_nodejs() {

@@ -10,7 +10,7 @@ import { installedRedis } from '../../support/installed-redis.ts';
 import { has } from '../../support/needs.ts';
 import { descendantsOf, isAlive, networkSocketsOf } from '../../support/server-leftovers.ts';
 import { oneNode, onThreads } from './modes.ts';
-import { command, deploy, session, store, until } from './store.mjs';
+import { command, deploy, runJob, session, store, until } from './store.mjs';
 
 function useVariables(variables: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
@@ -69,11 +69,12 @@ describe.runIf(installedRedis !== null)('with a server', () => {
     onThreads(async (cluster) => {
       const [host] = await deploy(cluster, { args: ['--requirepass', 'sesame'] });
       // Only the real client knows the option -n.
-      const script = `for login in '-a sesame' '--user default --pass sesame --no-auth-warning --raw' '-a wrong' '-p 1'; do
-        test "$(redis-cli $login ping 2>&1; echo $?)" = "$(redis-cli -n 0 $login ping 2>&1; echo $?)" || echo "differs: $login"
-        done; echo 'echo piped' | redis-cli -a sesame 2> /dev/null; redis-cli -h ${host} -a sesame ping 2> /dev/null`;
-      const { stdout } = await cluster.exec('pod/redis-0', ['sh', '-c', script]);
-      expect(stdout).toBe('piped\nPONG\n');
+      const script = `cli() { redis-cli -h ${host} "$@"; }
+        for login in '-a sesame' '--user default --pass sesame --no-auth-warning --raw' '-a wrong' '-p 1'; do
+        test "$(cli $login ping 2>&1; echo $?)" = "$(cli -n 0 $login ping 2>&1; echo $?)" || echo "differs: $login"
+        done; echo 'echo piped' | cli -a sesame 2> /dev/null; cli -a sesame ping 2> /dev/null`;
+      expect(await runJob(cluster, 'compare', ['sh', '-c', script])).toBe('piped\nPONG\n');
+      expect(descendantsOf(process.pid).filter(({ name }) => name.endsWith('-cli'))).toEqual([]);
     }));
 
   test('on a thread, a script takes real time, so that SCRIPT KILL can end it', () =>

@@ -1,5 +1,7 @@
 /** Starts a program with the library, and exchanges messages with it in synchronous calls. */
-import { spawn } from 'node:child_process';
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
@@ -27,6 +29,7 @@ const callBytes = 56;
 const inboxBytes = 262_144;
 
 export class Channel {
+  readonly #child: ChildProcess;
   readonly #control: Socket;
   readonly #lastWords: Socket;
   readonly #fds: { readonly control: number; readonly lastWords: number };
@@ -54,6 +57,7 @@ export class Channel {
     if (child.pid === undefined)
       throw new ServerError(`could not start ${program}: check the limits of processes and open files`);
     child.unref();
+    this.#child = child;
     this.#lastWords = (child.stdio[2] as Socket).on('error', () => {}).unref();
     this.#control = (child.stdio[3] as Socket).on('error', () => {}).unref();
     this.#fds = unscoped(() => ({
@@ -94,6 +98,13 @@ export class Channel {
   /** Ends all processes of the program. Nobody has to wait for that, because none of them gets another turn. */
   close(): void {
     for (const socket of [this.#control, this.#lastWords]) unscoped(() => socket.destroy());
+  }
+
+  /** Resolves when the first process is gone. If the thread ends before that, it remains as a zombie. */
+  async gone(): Promise<void> {
+    const child = this.#child;
+    child.ref();
+    if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
   }
 
   #fill(length: number): boolean {

@@ -99,6 +99,11 @@ export class LockstepProcess implements SocketHost {
     this.#channel.close();
   }
 
+  /** Waits in real time. */
+  gone(): Promise<void> {
+    return this.#channel.gone();
+  }
+
   add(resource: Resource, pid: number): number {
     return this.handles.add(resource, pid);
   }

@@ -57,6 +57,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
   process.start();
   const outcome = await ended;
   close();
+  if (simulation === null) await process.gone();
   if (outcome.type === 'exited') return outcome.exitCode;
   throw outcome.type === 'stuck' ? program.endless(outcome.work) : outcome.error;
 }
