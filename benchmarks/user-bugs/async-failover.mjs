@@ -40,7 +40,7 @@ export function asyncFailover(hasBug) {
 export default asyncFailover(true);
 
 export const seed = 1;
-export const seconds = 26;
+export const seconds = 20;
 export const faults = {
   steps: [{ at: '2s', partition: ['pod/db-0', ['pod/db-1', 'pod/db-2', 'pod/sentinel-0']], for: '12s' }],
 };

@@ -11,15 +11,15 @@ export type ContainerEnd = {
   /**
    * `stopping` and `unhealthy` come when the kubelet begins to stop it, the latter after a failed probe. `stopped`
    * follows them, `killed` is the end of its whole pod, and `exited` is an end that nobody has asked for. With
-   * `notStarted`, the log has the reason.
+   * `notStarted`, the log has the reason. `threw` comes at an uncaught exception, which a handler may survive.
    */
-  readonly type: 'stopping' | 'unhealthy' | 'stopped' | 'killed' | 'exited' | 'notStarted';
+  readonly type: 'stopping' | 'unhealthy' | 'stopped' | 'killed' | 'exited' | 'notStarted' | 'threw';
   /** Null while it runs. */
   readonly exitCode: number | null;
   readonly isOutOfMemory: boolean;
   readonly uptimeMs: number;
   /** What it has written in its last second. */
   readonly log: string;
-  /** The uncaught exception or unhandled rejection that has ended it, if its runtime sees these. */
+  /** The uncaught exception or unhandled rejection that has caused it, if its runtime sees these. */
   readonly exception?: string;
 };

@@ -18,6 +18,8 @@ const signs: readonly (readonly [NetworkOutcome, RegExp])[] = [
     'unclear',
     /^ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED|HTTP2_(STREAM_CANCEL|(GOAWAY|INVALID)_SESSION))$/,
   ],
+  // fetch, if a connection that is not kept alive ends within the body
+  ['unclear', /^(UND_ERR_RES_CONTENT_LENGTH_MISMATCH|(HPE_)?INVALID_EOF_STATE)$|\(Invalid EOF state\)$/],
   // axios, ws and gRPC
   ['unclear', /^(stream has been aborted|Opening handshake has timed out|Unexpected server response: 50[234])$/],
   ['unclear', /^(4 DEADLINE_EXCEEDED|14 UNAVAILABLE): /],

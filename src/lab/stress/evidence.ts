@@ -18,12 +18,26 @@ import {
   unusedImages,
   unusedNames,
 } from './core/evidence/containers.ts';
-import { whyUnreached } from './core/evidence/replies.ts';
+import { readinessClaim, type Unready, unreadyOwners } from './core/evidence/readiness.ts';
+import { vainRequests } from './core/evidence/replies.ts';
 import { gapsOf } from './core/evidence/rule.ts';
-import type { Finding } from './core/verdict.ts';
+import { type Finding, findingOf, unknownFinding } from './core/verdict.ts';
 import type { TestNames } from './options.ts';
-import { maxWaitMs } from './workload.ts';
 import type { Own } from './workloads/own.ts';
+
+export interface PodWait {
+  readonly withinMs: number;
+  readonly hasEnded: () => boolean;
+  readonly isFaultInForce: boolean;
+  /** The names of the containers that the test lets crash. */
+  readonly exempt: ReadonlySet<string>;
+}
+
+interface PodState {
+  readonly manifests: Manifests | null;
+  readonly idle: readonly IdleContainer[];
+  readonly unready: readonly Unready[];
+}
 
 const withoutTraffic =
   'none of them has talked to a pod, or used the cluster that it gets as its argument. Let one call your service';
@@ -35,6 +49,7 @@ export class Evidence {
   readonly #ended = new Map<string, NamedContainer>();
   /** Null on real threads, where the lab does not see all sockets of a test. */
   #hasTraffic: boolean | null = null;
+  #formerPods: readonly Pod[] = [];
 
   constructor(cluster: Cluster, names: TestNames) {
     this.#cluster = cluster;
@@ -45,6 +60,14 @@ export class Evidence {
     return this.#cluster.inspection.containerEnds$.subscribe(({ container: name, image }) =>
       this.#ended.set(`${name} ${image}`, { name, image }),
     );
+  }
+
+  /** Must be called before the clients start. */
+  async noteStart(): Promise<void> {
+    const { options, observer } = this.#cluster.inspection;
+    if (hasFakeContainers(options) || !options.kubernetes) return;
+    const listed = await attempt(() => observer.api.list<Pod>('pods', { namespace: '' }));
+    if (listed.type === 'done') this.#formerPods = listed.value;
   }
 
   /** Must be called when the clients start. */
@@ -62,8 +85,8 @@ export class Evidence {
     return new Subscription(() => listeners.delete(listener));
   }
 
-  /** Resolves with the gaps. Must be called after the last fault, because it waits for containers that start. */
-  async gaps(workloads: readonly Own[], hasEnded: () => boolean): Promise<readonly Finding[]> {
+  /** Must be called after the last fault, because it waits for containers that start. */
+  async findings(workloads: readonly Own[], wait: PodWait): Promise<readonly Finding[]> {
     const { options } = this.#cluster.inspection;
     const images = Object.keys(this.#names.images ?? {});
     const { containers: fake = [], exec = [] } = this.#names.notSimulated ?? {};
@@ -72,42 +95,58 @@ export class Evidence {
         images.length === 0 ? [] : [`its code has not run, because containers are fake. Add runtime: 'worker'`];
       return [...gapsOf('containers', 'images', reasons), ...this.#unreached(workloads, false)];
     }
-    const { manifests, idle } = await this.#awaitContainers(hasEnded);
+    const { manifests, idle, unready } = await this.#awaitPods(wait);
     if (manifests === null) return gapsOf('containers', 'pods', ['the API does not list the pods']);
     const known = [...declaredContainers(manifests), ...this.#ended.values()];
     return [
       ...gapsOf('containers', 'pods', [...new Set(idle.map(({ text }) => text))]),
+      ...(idle.length > 0 ? [] : readinessFindings(unready, wait)),
       ...gapsOf('names', 'images', unusedImages(images, known)),
       ...gapsOf('names', 'notSimulated', unusedNames([...fake, ...exec], known)),
       ...this.#unreached(workloads, known.length > 0),
     ];
   }
 
-  #awaitContainers(hasEnded: () => boolean): Promise<{ manifests: Manifests | null; idle: readonly IdleContainer[] }> {
-    const { containers: fake = [] } = this.#cluster.inspection.options.notSimulated;
-    const look = async (): Promise<{ manifests: Manifests | null; idle: readonly IdleContainer[] }> => {
+  #awaitPods({ withinMs, hasEnded, exempt }: PodWait): Promise<PodState> {
+    const { options, clock } = this.#cluster.inspection;
+    const look = async (): Promise<PodState> => {
       const listed = await attempt(() => listManifests(this.#cluster));
-      const manifests = listed.type === 'done' ? listed.value : null;
-      return { manifests, idle: manifests === null ? [] : idleContainers(manifests, fake) };
+      if (listed.type !== 'done') return { manifests: null, idle: [], unready: [] };
+      const manifests = listed.value;
+      const idle = idleContainers(manifests, options.notSimulated.containers ?? []);
+      const facts = { former: this.#formerPods, exempt, wallMs: clock.wallMs() };
+      return { manifests, idle, unready: unreadyOwners(manifests, facts) };
     };
-    return poll(
-      this.#cluster,
-      look,
-      ({ manifests, idle }) => hasEnded() || (manifests !== null && idle.every(({ isFinal }) => isFinal)),
-      maxWaitMs,
-    );
+    const isFinal = ({ manifests, idle, unready }: PodState): boolean =>
+      idle.length > 0 ? idle.every((each) => each.isFinal) : manifests !== null && unready.length === 0;
+    return poll(this.#cluster, look, (state) => hasEnded() || isFinal(state), withinMs);
   }
 
-  /** Judges the workloads together. Each of them has a verdict of its own if it never succeeds. */
+  /** Judges the workloads together. Each of them has a finding of its own if it never succeeds. */
   #unreached(workloads: readonly Own[], hasPods: boolean): readonly Finding[] {
     if (workloads.length === 0 || workloads.some((each) => each.whyUntested() !== null)) return [];
-    const counts = new Map<number | null, number>();
-    for (const [status, count] of workloads.flatMap(({ statuses }) => [...statuses]))
-      counts.set(status, count + (counts.get(status) ?? 0));
     const isSilent = hasPods && this.#hasTraffic === false && !workloads.some(({ hasUsedCluster }) => hasUsedCluster);
-    const reason = whyUnreached(counts, 'test') ?? (isSilent ? withoutTraffic : null);
-    return gapsOf('work', 'workloads', reason === null ? [] : [reason]);
+    return gapsOf(
+      'work',
+      'workloads',
+      isSilent ? [withoutTraffic] : vainRequests(workloads.map(({ replies }) => replies)),
+    );
   }
+}
+
+function readinessFindings(unready: readonly Unready[], { withinMs, isFaultInForce }: PodWait): readonly Finding[] {
+  const lost = unready
+    .filter(({ wasReady }) => wasReady)
+    .map(({ text }) => `after ${Math.round(withinMs / 1_000)} s, ${text}`);
+  if (lost.length === 0)
+    return gapsOf(
+      'containers',
+      'pods',
+      unready.map(({ text }) => `${text}. Let setup wait until it is ready`),
+    );
+  return isFaultInForce
+    ? [unknownFinding('pods', readinessClaim, `${lost[0]}. A fault is still in force: heal it before the run ends`)]
+    : [findingOf('pods', readinessClaim, lost)];
 }
 
 export async function listManifests(cluster: Cluster): Promise<Manifests> {

@@ -61,10 +61,16 @@ export class Histories {
   readonly #conflicts: Conflict[] = [];
   readonly #undecided: string[] = [];
   #judged = 0;
+  readonly #operations = new Set<KeyCall['op']>();
 
   constructor(nowMs: () => number, options: HistoryOptions) {
     this.#options = options;
     this.#nowMs = nowMs;
+  }
+
+  /** Any history of nothing but puts is linearizable. */
+  get hasOnlyPuts(): boolean {
+    return this.#operations.size === 1 && this.#operations.has('put');
   }
 
   /** Runs a call and records it. Rejects like the call. `isVoid` tells whether a failed call had no effect. */
@@ -75,6 +81,7 @@ export class Histories {
     isVoid = hadNoEffect,
   ): Promise<Reply> {
     const { startMs } = this.#options;
+    this.#operations.add(call.op);
     const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
     const outcome = await attempt(run);
     const return_ns = Math.ceil((this.#nowMs() - startMs) * nanosecondsPerMs);

@@ -43,6 +43,11 @@ export class Load {
     this.durationMs = seconds * 1_000;
   }
 
+  /** The time that the user's code gets after the faults. The backoff after an outage is about as long as the outage. */
+  get recoveryMs(): number {
+    return Math.max(maxWaitMs, this.#settleMs) + this.durationMs;
+  }
+
   /** Returns a promise for each workload, which resolves when its clients have ended. */
   start(startMs: number): readonly Promise<void>[] {
     const { workloads, maintenance } = this.#parts;
@@ -82,8 +87,7 @@ export class Load {
     faultTimes.look();
     const healedMs = faultTimes.lastMs;
     const isOver = (): boolean => hasEnded() || awaited.every(({ progress }) => progress.hasRecovered(healedMs));
-    // The backoff after an outage is about as long as the outage.
-    const withinMs = Math.max(maxWaitMs, this.#settleMs) + this.durationMs;
+    const withinMs = this.recoveryMs;
     const fromMs = this.#cluster.nowMs();
     if (isOver() || (await this.#resume(repeated, isOver, withinMs))) return [];
     const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce() };

@@ -38,11 +38,11 @@ export interface PodCrash {
   /** The name of the pod, such as `web-0`. */
   readonly pod: string;
   readonly container: string;
-  /** Null after a failed probe. */
+  /** Null after a failed probe, and after an exception that it has survived. */
   readonly exitCode: number | null;
   /** What the container has logged in its last second. */
   readonly log: string;
-  /** The uncaught exception or unhandled rejection that has ended it, with its stack. Absent after any other end. */
+  /** The uncaught exception or unhandled rejection, with its stack. Absent after any other crash. */
   readonly exception?: string;
 }
 
@@ -76,13 +76,28 @@ export class PodCrashes {
       if (this.#judged().some((each) => each.end === end && each.explanation === null)) onViolation();
     };
     const take = (reported: ContainerEnd): void => {
+      // A handler may have seen an exception first, and have ended the process only then.
+      const seen = this.#ends.findIndex(
+        (each) => each.type === 'threw' && keyOf(each) === keyOf(reported) && each.exception === reported.exception,
+      );
+      if (seen >= 0) this.#ends.splice(seen, 1);
       const end = this.#timed(reported);
+      if (end.type === 'threw' && !isCrash(end)) return;
       this.#faults.look();
       this.#ends.push(end);
       if (isCrash(end)) watching.add(clock.after(eventSlackMs, judge(end)));
     };
     watching.add(containerEnds$.subscribe((end) => builtInPod.test(end.pod) || take(end)));
     return watching;
+  }
+
+  get hasViolation(): boolean {
+    return this.#looping.size > 0 || this.#judged().some(({ explanation }) => explanation === null);
+  }
+
+  /** The names of the containers whose crashes the test has called expected. */
+  get expected(): ReadonlySet<string> {
+    return new Set(this.#ends.flatMap(({ ruling, container }) => (ruling === 'expected' ? container : [])));
   }
 
   /** Must be called when the clients start, and now and then while they work. */
@@ -169,7 +184,7 @@ export class PodCrashes {
   /** Resolves with the last end of each container that the kubelet restarts, and that has not stayed up yet. */
   async #stillDown(): Promise<readonly TimedEnd[]> {
     const { observer, clock } = this.#cluster.inspection;
-    const failures = this.#ends.filter((end) => end.type === 'killed' || isCrash(end));
+    const failures = this.#ends.filter((end) => end.type === 'killed' || (isCrash(end) && end.type !== 'threw'));
     const latest = [...new Map(failures.map((end) => [keyOf(end), end])).values()];
     const awaited = latest.filter(({ ruling }) => ruling !== 'expected');
     if (awaited.length === 0) return [];
@@ -186,8 +201,8 @@ export class PodCrashes {
       if (state === undefined || isOver || spec?.restartPolicy === 'Never') return false;
       // A status lags behind a crash, and its start time is rounded down to a second.
       const upMs = clock.wallMs() - Date.parse(state.running?.startedAt ?? '') - 1_000;
-      // A container that has crashed several times must outlive its last attempt.
-      const isRepeated = failures.filter((other) => isCrash(other) && keyOf(other) === keyOf(end)).length > 1;
+      // A container that has crashed after a restart must outlive that attempt.
+      const isRepeated = isCrash(end) && failures.filter((other) => keyOf(other) === keyOf(end)).length > 1;
       return !(Math.min(upMs, clock.trueMs() - end.atMs) >= startupMs + (isRepeated ? end.uptimeMs : 0));
     });
   }
@@ -201,6 +216,7 @@ function succeeds(pod: Pod, failed: TimedEnd): boolean {
 }
 
 function howOf({ type, exitCode, isOutOfMemory }: TimedEnd): string {
+  if (type === 'threw') return 'had an uncaught exception';
   if (type === 'notStarted') return 'could not start';
   if (type === 'unhealthy') return 'failed its liveness or startup probe';
   return isOutOfMemory ? 'ran out of memory' : `exited with code ${exitCode}`;

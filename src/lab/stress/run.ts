@@ -20,7 +20,7 @@ import { leaderClaims$ } from '../checks/invariants/streams.ts';
 import { type InvariantWatch, type Violation, watchInvariants } from '../checks/invariants/watch-invariants.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import type { Attempt } from '../common/attempt.ts';
-import { asError, attempt, kindOf, poll } from '../common/attempt.ts';
+import { asError, attempt, kindOf } from '../common/attempt.ts';
 import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
@@ -36,6 +36,7 @@ import {
   type CheckResult,
   type Finding,
   findingOf,
+  notApplied,
   type StressVerdict,
   unknownFinding,
   verdictOf,
@@ -45,6 +46,7 @@ import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Evidence } from './evidence.ts';
 import { FaultTimes } from './fault-times.ts';
 import { runFaults } from './faults.ts';
+import { runCheck } from './final-check.ts';
 import { FirstFault } from './first-fault.ts';
 import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
@@ -60,6 +62,8 @@ const progressMs = 500;
 const slowestMs = 5_000;
 const teardownMs = 10_000;
 const seedMax = 2 ** 32;
+
+const builtInNames = { leaders: 'one leader a term', crashes: 'nothing crashes by itself' };
 
 type Invariants = Readonly<Record<string, Invariant>>;
 
@@ -226,8 +230,10 @@ export class StressRun {
     const cluster = this.#cluster;
     const { faults, zeroDowntime } = this.#options;
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const checked = await this.#check();
-    const stalls = checked.some(({ outcome }) => outcome !== 'holds') ? [] : await this.#load.recover();
+    const checked = await runCheck(cluster, this.#options, () => this.#hasEnded);
+    const stalls = checked.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown')
+      ? []
+      : await this.#load.recover();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#conduct.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
@@ -242,7 +248,10 @@ export class StressRun {
       this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
     if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
     const own = this.#workloads.filter((each) => each instanceof Own);
-    if (!this.#hasEnded) this.#add(...(await this.#evidence.gaps(own, () => this.#hasEnded)));
+    const hasFailed = (): boolean => this.#hasEnded || this.#findings.some(({ outcome }) => outcome === 'violated');
+    const wait = { withinMs: this.#load.recoveryMs, hasEnded: hasFailed, exempt: this.#podCrashes.expected };
+    if (!hasFailed() && !this.#podCrashes.hasViolation)
+      this.#add(...(await this.#evidence.findings(own, { ...wait, isFaultInForce: this.#faultTimes.isInForce() })));
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
     this.#add(...this.#crashes.findings());
     for (const claim of this.#conduct.skipsAudit ? [] : Object.values(this.#modelClaims)) {
@@ -250,22 +259,6 @@ export class StressRun {
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
       this.#add(...claim.results());
     }
-  }
-
-  /** Repeats the user's check of the final state until it passes. */
-  async #check(): Promise<readonly Finding[]> {
-    const cluster = this.#cluster;
-    const { check, settleMs = maxWaitMs } = this.#options;
-    if (check === undefined || this.#hasEnded) return [];
-    const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
-    const look = () => this.#inTime(attempt(async () => check(cluster)));
-    // The time to settle begins when the last held request has arrived, unless that is held for good.
-    const heldMs = Math.min(Math.max(0, cluster.inspection.faults.heldUntilMs - cluster.nowMs()), 2 * maxWaitMs);
-    const outcome = await poll(cluster, look, (each) => each?.type === 'done' || this.#hasEnded, heldMs + settleMs);
-    if (outcome === null) invariant.doubt = 'the check timed out';
-    else if (outcome.type !== 'done')
-      invariant.note(String(outcome.error), { source: sourceOf(outcome.error), values: comparedValues(outcome.error) });
-    return [invariant.finding()];
   }
 
   /** For workloads. A failure counts, even if the cluster converges later. */
@@ -359,6 +352,7 @@ export class StressRun {
       this.#add(obstaclesFinding(this.#survey));
       return this.end();
     }
+    await this.#evidence.noteStart();
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
     const onViolation = (finding: Finding): void => this.#violated(finding);
@@ -380,8 +374,8 @@ export class StressRun {
   #invariants(): Invariants {
     const cluster = this.#cluster;
     return {
-      'one leader a term': each(leaderClaims$(cluster), oneLeaderATerm()),
-      'nothing crashes by itself': never(merge(cluster.events$, cluster.inspection.logs$), (item) =>
+      [builtInNames.leaders]: each(leaderClaims$(cluster), oneLeaderATerm()),
+      [builtInNames.crashes]: never(merge(cluster.events$, cluster.inspection.logs$), (item) =>
         this.#crashes.isOfCluster(item),
       ),
       ...this.#options.invariants?.(cluster),
@@ -450,7 +444,11 @@ export class StressRun {
         continue;
       }
       const violations = watched.value.filter(({ invariant }) => invariant === name);
-      this.#add(invariantFinding(name, violations, invariants));
+      const unused =
+        violations.length > 0 || Object.values(builtInNames).includes(name) ? undefined : watch.unused.get(name);
+      if (unused?.isVacuous === true) this.#add(...gapsOf('check', `invariant ${name}`, [unused.reason]));
+      else this.#add(invariantFinding(name, violations, invariants));
+      if (unused?.isVacuous === false) this.#add(notApplied('cluster', name, unused.reason));
     }
   }
 

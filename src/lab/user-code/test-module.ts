@@ -59,8 +59,13 @@ export async function importOptions<Options>(module: string | URL, { needed, exa
     release();
   }
   const { default: options } = exported;
-  if (typeof options === 'object' && options !== null && needed.some((name) => name in options))
-    return options as Options;
+  if (typeof options === 'object' && options !== null && needed.some((name) => name in options)) {
+    const stray = ['check', 'invariants'].find((name) => name in exported && !(name in options));
+    if (stray === undefined) return options as Options;
+    throw new ClusterOptionsError(
+      `${path} exports ${stray} beside its test, where it would never run: add it to the default export, or rename it`,
+    );
+  }
   const problem = options === undefined ? 'has no default export' : 'has a default export that is not a test';
   throw new ClusterOptionsError(`${path} ${problem}: it must export the options of a test, such as ${example}`);
 }

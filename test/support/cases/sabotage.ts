@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { stress } from '../../../src/lab/index.ts';
-import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
+import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 
 export const protocols = ['fetch', 'http', 'http2', 'grpc', 'tcp'] as const;
 export type Protocol = (typeof protocols)[number];
@@ -16,6 +16,9 @@ export interface Blueprint {
   readonly handler?: string;
   readonly prelude?: string;
   readonly workload?: string;
+  /** Further options of the test, as code. */
+  readonly code?: string;
+  readonly mailerCode?: string;
   readonly steps?: readonly object[];
   readonly options?: object;
   readonly mailer?: object;
@@ -33,6 +36,8 @@ export interface Sabotage {
   /** On threads, it is refused, takes a minute, or is not noticed. */
   readonly needsSimulation?: true;
   readonly needsStatus?: true;
+  /** Implied by the outcome `violated`. */
+  readonly needsFault?: true;
 }
 
 const pause = { at: '500ms', pause: 'every pod with app=shop', for: '900ms' };
@@ -100,6 +105,40 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
     isOfPlan: true,
   }),
   'a workload that only sleeps': unknown({ workload: 'cluster.sleep(10)' }, /talked to a pod/, slow),
+  'a check that returns false': violated({ code: 'check: () => false, settleMs: 0' }, /returned false/),
+  'an invariant of a misspelt prefix': unknown(
+    { code: `invariants: (c) => ({ paid: always(keys$(c, 'odrers/'), () => false) })` },
+    /paid.*\n?.*no item/,
+  ),
+  'an invariant that is async': violated(
+    { code: `invariants: (c) => ({ paid: always(keys$(c, ''), async () => false) })` },
+    /a promise/,
+  ),
+  'a history without reads': unknown(
+    { workload: `record({ op: 'put', key: 'k', value: 'v' }, () => order(host))` },
+    /only puts/,
+  ),
+  'a worker that always ends at once': {
+    change: { mailerCode: 'void 0' },
+    says: /mailer has 0 of 1 pods ready.*code 0/,
+    needsSimulation: true,
+  },
+  'a pod that stays unready': violated(
+    {
+      mailerCode: `import http from 'node:http';
+        let [isSick, tickMs] = [false, performance.now()];
+        setInterval(() => { isSick ||= performance.now() - tickMs > 700; tickMs = performance.now(); }, 100);
+        http.createServer((_, response) => response.writeHead(isSick ? 500 : 200).end()).listen(80);`,
+      mailer: { readinessProbe: { httpGet: { port: 80 }, periodSeconds: 1, failureThreshold: 1 } },
+      steps: [{ ...pause, pause: 'every pod with app=mailer' }],
+    },
+    /mailer has 0 of 1 pods ready.*readiness probe/,
+    slow,
+  ),
+  'an assertion that a handler swallows': violated(
+    { prelude: `process.on('unhandledRejection', () => {})`, handler: `(async () => assert(!wasPaused, 'no lamp'))()` },
+    /uncaught exception: AssertionError/,
+  ),
   'a failed assertion': violated({ handler: `assert(!wasPaused, 'no lamp')` }, /AssertionError.*no lamp\n.*shop\.mjs/),
   'an unhandled rejection': violated({ handler: `if (wasPaused) Promise.reject('no lamp')` }, /no lamp/),
   'an error event without a listener': violated(
@@ -144,6 +183,18 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     ...ofStatus,
   } as Sabotage,
   'a service without the routes': { change: { handler: 'return 404' }, says: /404/, needsStatus: true },
+  'a misspelt route for orders': {
+    change: { handler: `if (path === '/orders') return 404` },
+    says: /404/,
+    needsStatus: true,
+  },
+  'a service that turns all away for good': {
+    change: { handler: 'if (wasPaused) return 401' },
+    says: /401/,
+    needsStatus: true,
+    needsSimulation: true,
+    needsFault: true,
+  },
   'a wrong token': { change: { handler: 'return 401' }, says: /401/, needsStatus: true },
   'a misspelt host': {
     change: { workload: `order('shpo')` },
@@ -244,6 +295,7 @@ function testOf(blueprint: Blueprint): string {
     deployment('shop', { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } }),
   ];
   return `${imports}
+import { always, keys$ } from 'threemaster/lab';
 const call = async (host, path, signal = AbortSignal.timeout(2000)) => ${clients[protocol]};
 async function order(host) {
   for (const path of ['/stock', '/orders']) {
@@ -264,9 +316,9 @@ export default {
     if (${blueprint.isOnThreads}) [host, port] = ['127.0.0.1', (await cluster.publish('shop')).port];
     await cluster.sleep(500);
   },
-  workloads: [{ name: 'order', rate: 4, run: ({ cluster }) => ${workload} }],
+  workloads: [{ name: 'order', rate: 4, run: ({ cluster, record }) => ${workload} }],
   faults: { steps: ${JSON.stringify(steps)} },
-  ...options,
+  ...options, ${blueprint.code ?? ''}
 };`;
 }
 
@@ -274,10 +326,12 @@ export default {
 export function build(blueprint: Blueprint): string {
   const files = {
     'shop.mjs': shopOf(blueprint),
-    'mailer.mjs': 'setInterval(() => {}, 1000);',
+    'mailer.mjs': blueprint.mailerCode ?? 'setInterval(() => {}, 1000);',
     'test.mjs': testOf(blueprint),
   };
-  return join(temporaryProject(files), 'test.mjs');
+  const folder = temporaryProject(files);
+  linkPackages(folder, 'threemaster');
+  return join(folder, 'test.mjs');
 }
 
 /** Runs a test with a sabotage, or expects it to pass without one. */

@@ -7,7 +7,7 @@ import type { ObservedMessage } from '../../../cluster/events.ts';
 import { redacted, redactSecret } from '../../../kubernetes/api/redaction.ts';
 import { operationName } from '../../../runtime/host/delivery/sent-message.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
-import { type Breach, type Invariant, predicateReasons } from '../core/invariants/operators.ts';
+import { type Breach, type Invariant, predicateReasons, type Unused } from '../core/invariants/operators.ts';
 import { schedulerOf } from './clock.ts';
 import { feedsCaughtUp } from './feed.ts';
 import type { ObjectsSeen } from './streams.ts';
@@ -31,6 +31,8 @@ export interface InvariantWatch {
    * and all expected items have arrived or timed out.
    */
   violations(): Promise<readonly Violation[]>;
+  /** After its end, the invariants that had nothing to judge. @internal */
+  readonly unused: ReadonlyMap<string, Unused>;
 }
 
 /** The number of reported violations for one claim. */
@@ -49,8 +51,9 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
   const over$ = new Subject<void>();
   const context = { scheduler: schedulerOf(cluster), over$ };
   const found$ = new ReplaySubject<Violation>();
+  const unused = new Map<string, Unused>();
   const watched = Object.entries(invariants).map(([invariant, claim]) =>
-    claim(context).pipe(
+    claim({ ...context, onUnused: (why) => unused.set(invariant, why) }).pipe(
       take(violationsMax),
       map((breach) => violationOf(invariant, breach, cluster.nowMs(), options.simulatedSeed)),
     ),
@@ -63,6 +66,7 @@ export function watchInvariants(cluster: Cluster, invariants: Readonly<Record<st
   };
   let ending: Promise<readonly Violation[]> | undefined;
   return {
+    unused,
     violations$: found$.asObservable(),
     violations: () => {
       ending ??= violations();

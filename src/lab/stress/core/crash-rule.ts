@@ -62,6 +62,8 @@ export function lastErrorIn(log: string): string {
 
 /** A program may exit as it likes when it is told to stop, but not of an exception or a programming error. */
 export function isCrash(end: Omit<TimedEnd, 'ruling'>): boolean {
+  // A handler may keep the process alive, but that does not undo a failed assertion.
+  if (end.type === 'threw') return isProgrammingError(end);
   if (end.exception !== undefined) return true;
   if (end.type === 'stopped') return end.exitCode === uncaughtExitCode && isProgrammingError(end);
   return end.type === 'unhealthy' || end.type === 'notStarted' || (end.type === 'exited' && end.exitCode !== 0);

@@ -16,7 +16,7 @@ import { followHttpStatuses } from '../../user-code/http-statuses.ts';
 import { asClient, type Client } from '../../user-code/test-scope.ts';
 import { causesOf, sourceOf } from '../../user-code/user-lines.ts';
 import { Progress } from '../core/evidence/progress.ts';
-import { failureOf, OperationRequests, whyUnreached } from '../core/evidence/replies.ts';
+import { failureOf, isRejection, OperationRequests, Replies } from '../core/evidence/replies.ts';
 import { resultOf } from '../core/meter.ts';
 import { comparedValues } from '../core/names.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
@@ -57,8 +57,7 @@ type Judged<T> = Attempt<T> & { readonly judge?: 'user' | 'network' };
 
 export class Own extends Workload {
   readonly progress = new Progress();
-  /** The number of HTTP requests by status. */
-  readonly statuses = new Map<number | null, number>();
+  readonly replies = new Replies();
   hasUsedCluster = false;
   #isResumed = false;
   readonly #run: OwnWorkload;
@@ -111,6 +110,8 @@ export class Own extends Workload {
     const { lastFailure } = requests;
     if (outcome.type === 'done' && lastFailure !== null)
       this.firstFailure ??= { atMs: this.cluster.nowMs(), text: lastFailure };
+    if (outcome.type === 'done' && requests.totalFailure !== null)
+      this.#invariant.skip(`an operation counts as done, although ${requests.totalFailure}`);
     this.#noteProgress(outcome, requests, startMs);
     return this.#take(outcome);
   }
@@ -137,8 +138,10 @@ export class Own extends Workload {
       // The end of the run cancels requests.
       if (status === null && this.signal.aborted) return;
       end(status);
-      this.statuses.set(status, (this.statuses.get(status) ?? 0) + 1);
-      this.progress.noteRequest(withoutNumbers(request), this.cluster.nowMs(), failureOf(status));
+      const kind = withoutNumbers(request);
+      const failure = isRejection(status) ? `HTTP status ${status}` : failureOf(status);
+      this.replies.add(kind, status);
+      this.progress.noteRequest(kind, this.cluster.nowMs(), failure, isRejection(status));
     };
   }
 
@@ -164,7 +167,10 @@ export class Own extends Workload {
   }
 
   override whyUntested(): string | null {
-    const reasons = [super.whyUntested(), whyUnreached(this.statuses, 'workload')];
+    const unread = this.histories.hasOnlyPuts
+      ? 'it has recorded only puts, which cannot conflict: record its reads, too'
+      : null;
+    const reasons = [super.whyUntested(), this.replies.whyUnserved, unread];
     return reasons.filter((reason) => reason !== null).join(', and ') || null;
   }
 

@@ -151,8 +151,12 @@ export class ProgramContainer {
     };
   }
 
-  threw(error: string, atMs: WallMs): void {
-    this.#thrown = { error: error.slice(0, lastCharactersMax), atMs };
+  /** Returns the text of an exception, or null if it only repeats the last one. */
+  threw(whole: string, atMs: WallMs): string | null {
+    const error = whole.slice(0, lastCharactersMax);
+    const isNew = error !== this.#thrown?.error;
+    this.#thrown = { error, atMs };
+    return isNew ? error : null;
   }
 
   /** A handler that logs an exception and then exits with an error has not recovered from it. */

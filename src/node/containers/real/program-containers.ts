@@ -384,7 +384,9 @@ export class ProgramContainers {
   }
 
   threw({ program, error }: Extract<ProgramsEvent, { type: 'threw' }>): void {
-    this.#byProgram.get(program)?.threw(error, this.#context.now().wallMs);
+    const container = this.#byProgram.get(program);
+    const exception = container?.threw(error, this.#context.now().wallMs);
+    if (container && exception) this.#report(container, 'threw', { exception });
   }
 
   /** Returns false if the program does not belong to a container. */

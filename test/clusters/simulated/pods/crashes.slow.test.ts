@@ -65,9 +65,22 @@ test('a deliberate exit during a fault is counted, unless the test forbids it', 
   expect((await run(modules, { ...pauseMaster, classifyCrash: () => 'violation' })).outcome).toBe('violated');
 });
 
-test('an exception that a handler survives is no crash', async () => {
-  const web = server(`if (count === 4) ${typeError}`, `process.on('uncaughtException', console.error)`);
-  expect((await run({ web }, { faults: killWeb })).verdict.outcome).toBe('ok');
+test('an exception that a handler survives is no crash, unless it is a programming error', async () => {
+  const web = (code: string) => server(`if (count === 4) ${code}`, `process.on('uncaughtException', console.error)`);
+  expect((await run({ web: web(`Promise.reject(new Error('gone'))`) })).verdict.outcome).toBe('ok');
+  expect((await run({ web: web(typeError) })).details).toMatch(/had an uncaught exception: TypeError/);
+});
+
+test('a crash loop after a kill is found, even if each turn takes seconds', async () => {
+  const web = server('', atRestarts(`setTimeout(() => process.exit(1), 3_000)`));
+  expect((await run({ web }, { faults: killWeb, seconds: 6 })).details).toMatch(/keeps crashing after the last fault/);
+});
+
+test('a body that a kill cuts short is no violation, also without keep-alive', async () => {
+  const web = server(`response.write('a'); return setTimeout(() => response.end(), 400)`);
+  const read = async () => (await fetch('http://web', { headers: { connection: 'close' } })).text();
+  const { verdict } = await run({ web }, { faults: killWeb, workloads: [{ run: read }] });
+  expect(verdict.outcome, verdict.text).toBe('ok');
 });
 
 test('a kill, a completed Job and an exit code on SIGTERM are no crashes', async () => {

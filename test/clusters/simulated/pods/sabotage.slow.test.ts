@@ -41,8 +41,8 @@ describe('a search', () => {
   const sabotages = Object.entries({ ...sabotagesOfTest, ...sabotagesOfTraffic }).filter(([, each]) => !each.isOfPlan);
   test.each(sabotages)(
     '%s',
-    async (_, { change, says, outcome: expected }) => {
-      const { outcome, text } = await search(expected === 'violated' ? 30 : 3, change);
+    async (_, { change, says, outcome: expected, needsFault }) => {
+      const { outcome, text } = await search(expected === 'violated' || needsFault ? 30 : 3, change);
       expect(outcome, text).not.toBe('ok');
       expect(text).toMatch(says);
     },

@@ -11,6 +11,7 @@ import {
   EMPTY,
   filter,
   first,
+  type MonoTypeOperatorFunction,
   map,
   merge,
   mergeMap,
@@ -57,7 +58,18 @@ export interface WatchContext {
   readonly scheduler: SchedulerLike;
   /** Emits when the watch ends. */
   readonly over$: Observable<void>;
+  /** Is called at the end of the watch if the invariant had nothing to judge. @internal */
+  readonly onUnused?: (unused: Unused) => void;
 }
+
+/** @internal */
+export interface Unused {
+  readonly reason: string;
+  /** False if an empty stream is what the invariant hopes for. */
+  readonly isVacuous: boolean;
+}
+
+const withoutItems = 'its stream had no item. Check the prefix or the resource that it names';
 
 /** An invariant about a stream. */
 export type Invariant = (context: WatchContext) => Observable<Breach>;
@@ -78,7 +90,7 @@ interface Numbered<T> {
  */
 export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? null : predicateReasons.always));
+  return each(stream$, (item) => (decided(predicate(item)) ? null : predicateReasons.always));
 }
 
 /**
@@ -87,7 +99,7 @@ export function always<T>(stream$: Observable<T>, predicate: (item: T) => boolea
  */
 export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean): Invariant {
   checkClaim(stream$, { predicate });
-  return each(stream$, (item) => (predicate(item) ? predicateReasons.never : null));
+  return forItems(stream$, (item) => (decided(predicate(item)) ? predicateReasons.never : null), false);
 }
 
 /**
@@ -97,9 +109,14 @@ export function never<T>(stream$: Observable<T>, predicate: (item: T) => boolean
  */
 export function each<T>(stream$: Observable<T>, fault: (item: T) => string | null): Invariant {
   checkClaim(stream$, { fault });
-  return located(({ over$ }) =>
+  return forItems(stream$, (item) => decided(fault(item)), true);
+}
+
+function forItems<T>(stream$: Observable<T>, fault: (item: T) => string | null, isVacuous: boolean): Invariant {
+  return located(({ over$, onUnused }) =>
     numbered(stream$).pipe(
       takeUntil(over$),
+      whenEmpty(() => onUnused?.({ reason: withoutItems, isVacuous })),
       mergeMap(({ item, number }) => {
         const reason = fault(item);
         return reason === null ? EMPTY : of({ item, number, reason });
@@ -125,7 +142,7 @@ export function eventually<T>(stream$: Observable<T>, predicate: (item: T) => bo
           last = item;
         }),
         connect((items$) =>
-          unlessMet(items$.pipe(filter(({ item }) => predicate(item))), withinMs, scheduler, () => last),
+          unlessMet(items$.pipe(filter(({ item }) => decided(predicate(item)))), withinMs, scheduler, () => last),
         ),
         catchError(failed),
       );
@@ -146,16 +163,19 @@ export function leadsTo<T>(
 ): Invariant {
   checkClaim(stream$, { cause, effect });
   const withinMs = millisecondsOf(deadline);
-  return located(({ scheduler, over$ }) =>
+  return located(({ scheduler, over$, onUnused }) =>
     numbered(stream$).pipe(
       connect((items$) =>
         items$.pipe(
           takeUntil(over$),
-          filter(({ item }) => cause(item)),
+          filter(({ item }) => decided(cause(item))),
+          whenEmpty(() =>
+            onUnused?.({ reason: 'its cause never happened. Let the test bring it about', isVacuous: true }),
+          ),
           mergeMap((begun) => {
             const effects$ = items$.pipe(
               startWith(begun),
-              filter(({ item }) => effect(item, begun.item)),
+              filter(({ item }) => decided(effect(item, begun.item))),
             );
             return unlessMet(effects$, withinMs, scheduler, () => begun);
           }),
@@ -185,6 +205,20 @@ function unlessMet(
     filter((reason) => reason !== null),
     map((reason) => ({ ...about(), reason })),
   );
+}
+
+/** A promise would count as true. */
+function decided<Result>(result: Result): Result {
+  if (typeof (result as { readonly then?: unknown } | null | undefined)?.then !== 'function') return result;
+  throw new TypeError('it has returned a promise. Make it synchronous, or move it to check');
+}
+
+function whenEmpty<T>(report: () => void): MonoTypeOperatorFunction<T> {
+  return (items$) =>
+    defer(() => {
+      let isEmpty = true;
+      return items$.pipe(tap({ next: () => (isEmpty = false), complete: () => isEmpty && report() }));
+    });
 }
 
 function numbered<T>(stream$: Observable<T>): Observable<Numbered<T>> {

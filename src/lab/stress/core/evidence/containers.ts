@@ -7,6 +7,7 @@ import {
   nameOf,
   namespaceOf,
 } from '../../../../kubernetes/api/object-meta.ts';
+import type { LabelSelectorSpec } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { containersOf } from '../../../../kubernetes/kinds/pod/references.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 
@@ -20,6 +21,7 @@ interface Conditions {
 export interface PodOwner extends KubeObject {
   readonly spec?: {
     readonly replicas?: number;
+    readonly selector?: LabelSelectorSpec;
     readonly suspend?: boolean;
     readonly template?: Template;
     readonly jobTemplate?: { readonly spec?: { readonly template?: Template } };
@@ -116,7 +118,7 @@ function hasStarted(status: ContainerStatus | undefined): boolean {
   return (status?.state?.running ?? status?.state?.terminated ?? status?.lastState?.terminated) !== undefined;
 }
 
-function titleOf(kind: string, object: KubeObject): string {
+export function titleOf(kind: string, object: KubeObject): string {
   const deployment = kind === 'replicaset' ? controllerOf(object) : undefined;
   const title =
     deployment === undefined ? `${kind}/${nameOf(object)}` : `${deployment.kind.toLowerCase()}/${deployment.name}`;

@@ -12,7 +12,7 @@ interface Attempts {
   readonly lastMs: number;
   readonly hasSucceeded: boolean;
   /** The failures since the last success. */
-  readonly failures: { readonly count: number; readonly text: string } | null;
+  readonly failures: { readonly count: number; readonly text: string; readonly isRejection: boolean } | null;
 }
 
 export interface Stall {
@@ -22,12 +22,14 @@ export interface Stall {
   readonly atMs: number;
   readonly text: string;
   readonly hasSucceeded: boolean;
+  /** The server has turned the request away, which may be right. */
+  readonly isRejection: boolean;
 }
 
 const operation = 'operation';
 const kindsMax = 200;
 /** Fewer failures in a row can be bad luck. */
-const failuresMin = 3;
+export const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
 const intervalsMax = 10;
 /** An operation that takes longer, such as that of a leader, shows its progress by the replies that it gets. */
@@ -69,9 +71,9 @@ export class Progress {
     if (failure === null) this.#servedMs = Math.max(this.#servedMs, servedMs);
   }
 
-  noteRequest(kind: string, nowMs: number, failure: string | null): void {
-    if (this.#attempts.has(kind) || this.#attempts.size < kindsMax) this.#note(kind, nowMs, failure);
-    if (failure === null) this.noteReply(nowMs);
+  noteRequest(kind: string, nowMs: number, failure: string | null, isRejection = false): void {
+    if (this.#attempts.has(kind) || this.#attempts.size < kindsMax) this.#note(kind, nowMs, failure, isRejection);
+    if (failure === null || isRejection) this.noteReply(nowMs);
   }
 
   /** Takes a successful reply of any server. */
@@ -87,28 +89,36 @@ export class Progress {
 
   /** Returns whether it has been served since that time, and nothing that it repeats is failing. */
   hasRecovered(healedMs: number): boolean {
-    return this.isServedSince(healedMs) && this.#failing().length === 0;
+    return this.isServedSince(healedMs) && this.#failing(healedMs).length === 0;
   }
 
   /** Returns what has failed again and again, and still did after that time. A request comes before its operation. */
-  stallAfter(afterMs: number): Stall | null {
-    const stalls = this.#failing().flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
+  stallAfter(afterMs: number, healedMs: number): Stall | null {
+    const stalls = this.#failing(healedMs).flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
       failures !== null && failures.count >= failuresMin && lastMs > afterMs
-        ? { subject: `every ${kind}`, atMs: lastMs, text: failures.text, hasSucceeded }
+        ? {
+            subject: `every ${kind}`,
+            atMs: lastMs,
+            text: failures.text,
+            hasSucceeded,
+            isRejection: failures.isRejection,
+          }
         : [],
     );
     return stalls.find(({ subject }) => subject !== `every ${operation}`) ?? stalls[0] ?? null;
   }
 
-  #failing(): readonly (readonly [string, Attempts])[] {
-    return [...this.#attempts].filter(([kind, { failures, count, firstOperation, lastOperation }]) => {
+  /** Rejections count only if the request has worked before, and if a fault may have changed that. */
+  #failing(healedMs: number): readonly (readonly [string, Attempts])[] {
+    return [...this.#attempts].filter(([kind, { failures, count, firstOperation, lastOperation, hasSucceeded }]) => {
       if (failures === null || kind === operation) return failures !== null;
+      if (failures.isRejection && !(hasSucceeded && healedMs > -Infinity)) return false;
       const interval = Math.max(1, (lastOperation - firstOperation) / (count - 1));
       return count > 1 && this.#operations - lastOperation <= intervalsMax * interval;
     });
   }
 
-  #note(kind: string, nowMs: number, text: string | null): void {
+  #note(kind: string, nowMs: number, text: string | null, isRejection = false): void {
     const first = { firstOperation: this.#operations, count: 0, hasSucceeded: false, failures: null };
     const { firstOperation, count, hasSucceeded, failures } = this.#attempts.get(kind) ?? first;
     this.#attempts.set(kind, {
@@ -117,7 +127,7 @@ export class Progress {
       count: count + 1,
       lastMs: nowMs,
       hasSucceeded: hasSucceeded || text === null,
-      failures: text === null ? null : { count: (failures?.count ?? 0) + 1, text },
+      failures: text === null ? null : { count: (failures?.count ?? 0) + 1, text, isRejection },
     });
   }
 }

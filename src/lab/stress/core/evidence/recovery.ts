@@ -19,11 +19,19 @@ export interface RecoveryTime {
 }
 
 export function recoveryFindings(name: string, progress: Progress, time: RecoveryTime): readonly Finding[] {
-  const stall = progress.stallAfter(time.fromMs + time.withinMs / 2);
+  const stall = progress.stallAfter(time.fromMs + time.withinMs / 2, time.healedMs);
   if (stall === null) return progress.isServedSince(time.healedMs) ? [] : [unknownFinding(name, claim, stillWaiting)];
   const { subject, text, atMs, hasSucceeded } = stall;
   if (!hasSucceeded) return gapsOf('work', name, [`${subject} has failed: ${text}. Correct it, or send it from check`]);
   const failed = `${subject} still fails after ${Math.round(time.withinMs / 1_000)} s`;
+  if (stall.isRejection)
+    return [
+      unknownFinding(
+        name,
+        claim,
+        `${failed}: ${text}. It worked earlier. If that reply is right by now, let the workload stop sending it`,
+      ),
+    ];
   if (time.isFaultInForce)
     return [unknownFinding(name, claim, `${failed}, but a fault is still in force. Heal it before the run ends`)];
   return [{ ...findingOf(name, claim, [`${failed} without a fault: ${text}`]), seen: [{ atMs, names: [] }] }];

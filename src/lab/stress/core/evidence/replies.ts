@@ -1,12 +1,14 @@
 /** Judges HTTP replies. `fetch` resolves whatever the status is, so an operation can succeed without its server. */
 
-/** The number of requests by status. Null stands for no reply. */
-export type StatusCounts = ReadonlyMap<number | null, number>;
+import { failuresMin } from './progress.ts';
 
-/** The server has no such route. */
-const misses: ReadonlySet<number | null> = new Set([404, 405]);
-/** The server has not looked at the request. */
-const rejections: ReadonlySet<number | null> = new Set([400, 401, 403]);
+/** The number of requests by status. Null stands for no reply. */
+type StatusCounts = Map<number | null, number>;
+
+const kindsMax = 200;
+const readMethod = /^(?:GET|HEAD|OPTIONS|DELETE) /;
+/** With these, a server says that it has considered a request, and that its state forbids it. */
+const conflicts: ReadonlySet<number> = new Set([402, 409, 410, 412]);
 
 /** Returns null for a reply that has served its client. */
 export function failureOf(status: number | null): string | null {
@@ -14,18 +16,58 @@ export function failureOf(status: number | null): string | null {
   return status >= 500 ? `HTTP status ${status}` : null;
 }
 
-/** Says why these replies show nothing of a service, or returns null. One workload may expect only rejections. */
-export function whyUnreached(counts: StatusCounts, scope: 'workload' | 'test'): string | null {
-  const statuses = [...counts.keys()];
-  const isVain = (status: number | null): boolean =>
-    failureOf(status) !== null || misses.has(status) || (scope === 'test' && rejections.has(status));
-  if (statuses.length === 0 || !statuses.every(isVain)) return null;
-  const listed = [...counts].map(
-    ([status, count]) => `${count} with ${status === null ? 'no reply' : `status ${status}`}`,
-  );
-  if (statuses.every((status) => status !== null && status >= 500))
-    return `every HTTP reply to it was a server error (${listed.join(', ')})`;
-  return `none of its HTTP requests succeeded (${listed.join(', ')}). Check their URLs, bodies and credentials`;
+/** Returns whether a server has turned a request away. That may be right, but not for all of them. */
+export function isRejection(status: number | null): boolean {
+  return status !== null && status >= 400 && status < 500 && !conflicts.has(status);
+}
+
+/** The statuses that each kind of request has had. */
+export class Replies {
+  readonly byKind = new Map<string, StatusCounts>();
+
+  add(kind: string, status: number | null, count = 1): void {
+    const key = this.byKind.has(kind) || this.byKind.size < kindsMax ? kind : 'GET of further paths';
+    const counts: StatusCounts = this.byKind.get(key) ?? new Map();
+    this.byKind.set(key, counts.set(status, count + (counts.get(status) ?? 0)));
+  }
+
+  /** Returns a text if no server has replied without an error of its own. */
+  get whyUnserved(): string | null {
+    const all = total(this.byKind.values());
+    if (all.size === 0 || [...all.keys()].some((status) => failureOf(status) === null)) return null;
+    return all.has(null)
+      ? `none of its HTTP requests succeeded (${listed(all)})`
+      : `every HTTP reply to it was a server error (${listed(all)})`;
+  }
+}
+
+/** Describes the writes that no workload has got through, or all requests if that holds for each. */
+export function vainRequests(ofWorkloads: readonly Replies[]): readonly string[] {
+  const joined = new Replies();
+  for (const [kind, counts] of ofWorkloads.flatMap(({ byKind }) => [...byKind]))
+    for (const [status, count] of counts) joined.add(kind, status, count);
+  const isVain = (counts: StatusCounts): boolean =>
+    [...counts.keys()].some(isRejection) &&
+    [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
+  const advice = 'Check the URL, the body and the credentials. If that is expected, also send one that succeeds';
+  const all = total(joined.byKind.values());
+  if (isVain(all)) return [`no HTTP request has succeeded (${listed(all)}). ${advice}`];
+  return [...joined.byKind]
+    .filter(([kind, counts]) => !readMethod.test(kind) && isVain(counts))
+    .filter(([, counts]) => [...counts.values()].reduce((sum, count) => sum + count) >= failuresMin)
+    .map(([kind, counts]) => `no ${kind} has succeeded (${listed(counts)}). ${advice}`);
+}
+
+function total(all: Iterable<StatusCounts>): StatusCounts {
+  const sums: StatusCounts = new Map();
+  for (const counts of all) for (const [status, count] of counts) sums.set(status, count + (sums.get(status) ?? 0));
+  return sums;
+}
+
+function listed(counts: StatusCounts): string {
+  return [...counts]
+    .map(([status, count]) => `${count} with ${status === null ? 'no reply' : `status ${status}`}`)
+    .join(', ');
 }
 
 /** The requests of one operation. Only a retry makes up for a failure, and not the reply to another request. */
