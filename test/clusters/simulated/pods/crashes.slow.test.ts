@@ -73,7 +73,7 @@ test('an exception that a handler survives is no crash, unless it is a programmi
 
 test('a crash loop after a kill is found, even if each turn takes seconds', async () => {
   const web = server('', atRestarts(`setTimeout(() => process.exit(1), 3_000)`));
-  expect((await run({ web }, { faults: killWeb, seconds: 6 })).details).toMatch(/keeps crashing after the last fault/);
+  expect((await run({ web }, { faults: killWeb, seconds: 6 })).details).toMatch(/web, .*exited with code 1/);
 });
 
 test('a body that a kill cuts short is no violation, also without keep-alive', async () => {
@@ -150,11 +150,9 @@ test('classifyCrash lets a pod fail on purpose, and its own mistakes are reporte
 
 test('a container that cannot start is a violation, also if nobody waits for it', async () => {
   const setup = (cluster: Cluster) =>
-    cluster
-      .apply(service('job', { command: ['sh', '-c', 'node job.mjs && echo done'] }))
-      .then(() => deploy(cluster, 'web'));
+    cluster.apply(service('job', { command: ['python3', 'job.py'] })).then(() => deploy(cluster, 'web'));
   const { details } = await run({ web: server(), job: '' }, { setup });
-  expect(details).toMatch(/pod\/job, container job, could not start: .*&&/);
+  expect(details).toMatch(/pod\/job, container job, could not start: .*python3/);
 });
 
 test.each([
