@@ -62,11 +62,11 @@ interface UserBug {
   readonly cause: readonly RegExp[];
 }
 
-/** Those with PostgreSQL need `pg` from the folder PUBLISHED, which `.ci/published` fills. */
+/** Those with a database need its clients from the folder PUBLISHED, which `.ci/published` fills. */
 export function userBugNames(): string[] {
   return readdirSync(programsFolder)
     .flatMap((file) => /^([\w-]+)\.mjs$/.exec(file)?.[1] ?? [])
-    .filter((name) => !name.startsWith('postgres-') || process.env['PUBLISHED'] !== undefined)
+    .filter((name) => !/^(?:postgres|redis)-/.test(name) || process.env['PUBLISHED'] !== undefined)
     .sort();
 }
 

@@ -1,0 +1,3 @@
+import { serviceTest } from './redis/service-test.mjs';
+
+export default serviceTest('lock', false);
