@@ -21,7 +21,7 @@ export interface PortOwner {
 const mappedPortsMax = 16_384;
 
 /** `machine` marks a pod whose programs use the ports of the machine. `dialer` stands for all fake pods. */
-const kinds = { tcp: 1, udp: 2, machine: 3, dialer: 4 } as const;
+const kinds = { tcp: 1, udp: 2, machine: 3, dialer: 4, private: 5, namespace: 6 } as const;
 /** The 32-bit cells of an entry. `key` has the kind and the port of the pod, and is 0 while the entry is not valid. */
 const cells = { thread: 0, parent: 1, address: 2, machinePort: 3, key: 4 } as const;
 const entryCells = 5;
@@ -66,6 +66,24 @@ export class PortTable {
   dialerPort(): number | null {
     const entry = this.#find(keyOf('dialer', 0), anyHost);
     return entry === null ? null : this.#read(entry, 'machinePort');
+  }
+
+  /** Records that only the cluster's user may connect to a TCP port. */
+  setPrivate({ host, port }: PodPort, owner: PortOwner): void {
+    this.#record(keyOf('private', port), host, 0, owner);
+  }
+
+  isPrivate({ host, port }: PodPort): boolean {
+    return this.#find(keyOf('private', port), host) !== null;
+  }
+
+  /** Records that an address is routed to the network namespace of a pod. Returns the function that undoes it. */
+  addNamespace(host: string, owner: PortOwner): () => void {
+    return this.#record(keyOf('namespace', 0), host, 0, owner);
+  }
+
+  hasNamespace(host: string): boolean {
+    return this.#find(keyOf('namespace', 0), host) !== null;
   }
 
   /** Returns the port of the machine for a port of a pod, or null if no program has it. */

@@ -8,18 +8,24 @@ import { connect, type Socket } from 'node:net';
 import { type SocketAddress, waysTo } from '../../../kubernetes/ports/routes.ts';
 import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
+import { isPrivate } from '../../nodejs/sockets/private-ports.ts';
 import { dialerHost, endpointConnectMs } from './limits.ts';
 
 type Connected = (socket: Socket) => void;
 type Failed = (reason: string) => void;
 
-/** How a direct connection is opened. */
-interface DirectOptions {
+/** For whom a connection is opened, and how if it is a direct one. */
+interface ConnectOptions {
+  /** Returns whether the client may reach a private port. Is called only if that matters, because it is slow. */
+  readonly isOwnClient: () => boolean;
   /** The address from which it comes. */
   readonly source?: string | undefined;
   /** Takes the function that gives up the attempt, which then has no time limit but that of the system. */
   readonly onAttempt?: (giveUp: () => void) => void;
 }
+
+/** Tells a tunnel that the client may reach private ports. */
+export const ownClientHeader = 'threemaster-own-client';
 
 /** The name in the serving certificates of all machines. */
 const serverName = 'kubernetes';
@@ -33,18 +39,20 @@ export function connectEndpoint(
   credentials: TunnelCredentials | null,
   connected: Connected,
   failed: Failed,
-  direct: DirectOptions = {},
+  options: ConnectOptions,
 ): void {
   const { via } = endpoint;
   if (via !== undefined) {
     if (credentials === null) return failed('no other machine can be reached');
-    return connectThrough(request({ ...optionsOfTunnel(via, credentials), ...askFor(endpoint) }), connected, failed);
+    const headers = options.isOwnClient() ? { [ownClientHeader]: 'yes' } : {};
+    const asked = request({ headers, ...optionsOfTunnel(via, credentials), ...askFor(endpoint) });
+    return connectThrough(asked, connected, failed);
   }
   const [first, second] = waysTo(endpoint);
   const attempt = (way: SocketAddress, failedThere: Failed): void =>
     way.isSimulated
       ? connectSimulated(way, connected, failedThere)
-      : connectDirectly(way, connected, failedThere, direct);
+      : connectDirectly(way, connected, failedThere, options);
   return attempt(first, (reason) => attempt(second, () => failed(reason)));
 }
 
@@ -60,7 +68,7 @@ function connectDirectly(
   { host, port }: SocketAddress,
   connected: Connected,
   failed: Failed,
-  { source, onAttempt }: DirectOptions,
+  { isOwnClient, source, onAttempt }: ConnectOptions,
 ): void {
   const socket = connect({ host, port, localAddress: source, noDelay: true, allowHalfOpen: true });
   const decide = once();
@@ -73,12 +81,15 @@ function connectDirectly(
   const giveUp = (): void => fail(new Error(`${host}:${port} does not respond`));
   if (onAttempt === undefined) socket.setTimeout(endpointConnectMs, giveUp);
   else onAttempt(giveUp);
-  socket.on('connect', () =>
-    decide(() => {
+  socket.on('connect', () => {
+    // Before the connection is made, the server may not have made its port private yet.
+    if (isPrivate({ host, port }) && !isOwnClient())
+      return fail(new Error(`${host}:${port} only accepts the user of the cluster`));
+    return decide(() => {
       socket.setTimeout(0);
       connected(socket);
-    }),
-  );
+    });
+  });
 }
 
 /** Returns the options of a request to the tunnel of another machine. */

@@ -5,6 +5,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import { isOwnConnection } from '../../nodejs/sockets/private-ports.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { joinSockets } from './joined-sockets.ts';
@@ -12,6 +13,8 @@ import { dialerHost, idleLocalEndsMax } from './limits.ts';
 
 interface Waiting {
   readonly remote: Socket;
+  /** True if `remote` can lead to a private port. */
+  readonly isPrivate: boolean;
   readonly joined: (client: Socket) => void;
 }
 
@@ -30,8 +33,7 @@ export class LocalEnds {
    * Calls `opened` with an address for exactly one connection, which leads to `remote`, or with null if no port is
    * free. Calls `joined` with that connection. Returns the function to call if the program will not connect.
    */
-  open(remote: Socket, opened: (address: SocketAddress | null) => void, joined: Waiting['joined']): () => void {
-    const waiting = { remote, joined };
+  open(waiting: Waiting, opened: (address: SocketAddress | null) => void): () => void {
     let used: LocalEnd | undefined;
     const use = (end: LocalEnd): void => {
       used = end;
@@ -39,7 +41,7 @@ export class LocalEnds {
       opened(end.address);
     };
     const failed = (): void => {
-      reset(remote);
+      reset(waiting.remote);
       opened(null);
     };
     const idle = this.#idle.pop();
@@ -70,7 +72,7 @@ export class LocalEnds {
 
   #accept(end: LocalEnd, client: Socket): void {
     const { waiting } = end;
-    if (waiting === null) return reset(client);
+    if (waiting === null || (waiting.isPrivate && !isOwnConnection(client))) return reset(client);
     end.waiting = null;
     if (this.#idle.length < idleLocalEndsMax) this.#idle.push(end);
     else this.#close(end);

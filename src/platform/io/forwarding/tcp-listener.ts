@@ -1,6 +1,7 @@
 /** Listens at one address of a Service and connects each client to an endpoint. */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import { isOwnConnection } from '../../nodejs/sockets/private-ports.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
@@ -52,7 +53,8 @@ export class TcpListener implements Listener {
       this.#hold(server);
       return joinSockets(client, server);
     };
-    return connectEndpoint(endpoint, this.#options.tunnel, join, () => this.#tryNext(client, endpoints, index + 1));
+    const failed = (): void => this.#tryNext(client, endpoints, index + 1);
+    return connectEndpoint(endpoint, this.#options.tunnel, join, failed, { isOwnClient: () => isOwnConnection(client) });
   }
 
   #hold(socket: Socket): void {

@@ -11,7 +11,7 @@ import { reset } from '../../nodejs/sockets/resets.ts';
 import { organizationsOf } from '../crypto/organizations.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { datagramProtocol, datagramTarget, linkDatagrams, readCapsules, writeCapsule } from './datagram-link.ts';
-import { connectEndpoint } from './endpoint-connection.ts';
+import { connectEndpoint, ownClientHeader } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { connectionsMax } from './limits.ts';
 
@@ -55,7 +55,7 @@ function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: Tunn
     const target = admit(client, (isForDatagrams ? datagramTarget(url) : null) ?? '');
     if (target !== null) exchangeDatagrams(client, first, target);
   });
-  server.on('connect', ({ url = '' }, stream, first) => {
+  server.on('connect', ({ url = '', headers }, stream, first) => {
     const client = stream as TLSSocket;
     const target = admit(client, url);
     if (target === null) return undefined;
@@ -67,7 +67,8 @@ function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: Tunn
       if (first.length > 0) client.unshift(first);
       joinSockets(client, endpoint);
     };
-    return connectEndpoint(target, null, join, () => refuse(client, '502 Bad Gateway'));
+    const isOwnClient = (): boolean => ownClientHeader in headers;
+    return connectEndpoint(target, null, join, () => refuse(client, '502 Bad Gateway'), { isOwnClient });
   });
   listenAt(server, { host, port }, tell, (message) => tell({ type: 'failed', message }));
   return server;

@@ -45,9 +45,11 @@ class Backend {
       if (this.#isClosed) socket.destroy();
       else connected(socket);
     };
-    connectEndpoint(endpoint, null, take, (reason) => {
+    const failed = (reason: string): void => {
       if (!this.#isClosed) this.#unreached(reason);
-    });
+    };
+    // No server with a private port speaks HTTP.
+    connectEndpoint(endpoint, null, take, failed, { isOwnClient: () => false });
   }
 
   close(): void {

@@ -2,6 +2,8 @@
 
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
+import { threadId } from 'node:worker_threads';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import type {
   CniSettings,
   ContainerPrivileges,
@@ -70,6 +72,8 @@ export class LinuxContainers implements ProgramRuntime {
   readonly #cni: CniNetworks | null;
   readonly #hostPorts = new HostPorts();
   readonly #sandboxes = new Map<string, PodNamespaces>();
+  /** By sandbox, the function that withdraws its address from the port table. */
+  readonly #withdrawals = new Map<string, (() => void) | undefined>();
   readonly #containers = new Map<string, Container>();
   #creating: Promise<NodeNamespaces> | undefined;
   #node: NodeNamespaces | undefined;
@@ -129,12 +133,16 @@ export class LinuxContainers implements ProgramRuntime {
     const folder = this.#sandboxFolder(sandbox);
     if (spec.address !== null) this.#rules.add(node, { link: linkOf(node, folder), address: spec.address });
     this.#sandboxes.set(sandbox, await makePodNamespaces(node, folder, spec, this.#nodeAddress, hasCni));
-    if (spec.address !== null) await this.#rules.whenLoaded(node);
+    if (spec.address === null) return node;
+    this.#withdrawals.set(sandbox, portTable()?.addNamespace(spec.address, { thread: threadId, parent: threadId }));
+    await this.#rules.whenLoaded(node);
     return node;
   }
 
   async removeSandbox(sandbox: string): Promise<void> {
     this.#hostPorts.close(sandbox);
+    this.#withdrawals.get(sandbox)?.();
+    this.#withdrawals.delete(sandbox);
     if (!this.#sandboxes.delete(sandbox) || this.#node === undefined) return;
     const folder = this.#sandboxFolder(sandbox);
     await this.#cni?.remove(this.#node, sandbox);
@@ -253,6 +261,8 @@ export class LinuxContainers implements ProgramRuntime {
 
   close(): void {
     this.#isClosed = true;
+    for (const withdraw of this.#withdrawals.values()) withdraw?.();
+    this.#withdrawals.clear();
     this.#images.close();
     this.#hostPorts.closeAll();
     this.#rules.close(() => this.#node?.close());

@@ -7,6 +7,7 @@ import dns from 'node:dns';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import { makePrivate, peerOf } from '../../../platform/nodejs/sockets/private-ports.ts';
 import { setTcpOptions, type TcpOptions } from '../../../platform/nodejs/sockets/socket-handles.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { type Answer, type Call, done, errno, errorNumberOf, events, type Resource } from './calls.ts';
@@ -17,6 +18,8 @@ export interface RelayOptions {
   readonly address: string;
   /** Where 127.0.0.1 leads. */
   readonly loopback: string;
+  /** Is called when a connection of another user is reset. Null in simulation, which has no other users. */
+  readonly onStranger: (() => void) | null;
   /** Is called for each accepted connection. The result gets its input, and returns what the program may see. */
   readonly screen?: ((socket: Socket) => (bytes: Buffer) => Buffer) | undefined;
   /** Gets each connection before the program does, and passes it on, perhaps within TLS. */
@@ -136,9 +139,15 @@ export class RelayedSocket implements Resource {
       this.#accepted.push(accepted);
       this.#host.changed(this);
     };
-    const { upgrade } = this.#options;
-    const listener = createServer(socketOptions, (socket) => (upgrade ? upgrade(socket, accept) : accept(socket)));
+    const { address, upgrade, onStranger } = this.#options;
+    const listener = createServer(socketOptions, (socket) => {
+      const peer = onStranger === null ? 'own' : peerOf(socket);
+      if (peer === 'own') return upgrade ? upgrade(socket, accept) : accept(socket);
+      reset(socket.on('error', () => {}));
+      return peer === 'stranger' && onStranger?.();
+    });
     const { host, port } = this.#local;
+    if (onStranger !== null) makePrivate({ host: host === localhost || host === anywhere ? address : host, port });
     this.#listener = listener;
     return new Promise((resolve, reject) =>
       listener.on('error', reject).listen({ host: host === localhost ? this.#options.loopback : host, port }, () => {

@@ -17,6 +17,8 @@ export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade
   readonly endless: (work: string) => EndlessWorkError;
 }
 
+const strangerWarning = 'WARNING:  a connection was refused, because it is not known to be from the user of the cluster\n';
+
 /** Resolves with the exit code. Rejects with ServerError if the program cannot start, or had to be stopped. */
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
   const { simulation, output } = call;
@@ -26,13 +28,14 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
   const alarm = new Alarm(() => process.tick());
   const clientOf = (pid: number): SocketAddress | undefined =>
     process.handles.of(pid).flatMap((each) => (each instanceof RelayedSocket && each.remote) || [])[0];
+  const onStranger = simulation === null ? () => output('stderr', strangerWarning) : null;
   const process: LockstepProcess = new LockstepProcess({
     ...program,
     seed: call.seed,
     input: call.input,
     hasRealTime: simulation === null,
     now: processClock(),
-    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade }),
+    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, onStranger }),
     files: program.folder === undefined ? new PodFiles(call.fs, call.workingDirectory) : null,
     slowerByMs: simulation?.slowerByMs,
     output(stream, bytes) {

@@ -1,0 +1,75 @@
+/**
+ * Keeps the other users of the machine away from a port whose clients can act as the cluster's user, as those of a
+ * database can. The server checks its peers, and so must each proxy, because it connects as that user itself.
+ */
+import { readFileSync } from 'node:fs';
+import { isIPv4, type Socket } from 'node:net';
+import { threadId } from 'node:worker_threads';
+import type { PodPort } from '../../system/port-table.ts';
+import { portTable } from './port-mapping.ts';
+
+/** Linux lists its sockets in parts, so a row can be missed while others come and go. */
+const readsMax = 3;
+/** An IPv6 socket that is connected to an IPv4 address is in the second table, where its addresses have a prefix. */
+const tables = [
+  { path: '/proc/net/tcp', prefix: '' },
+  { path: '/proc/net/tcp6', prefix: '0000000000000000FFFF0000' },
+];
+
+/** Call this before the server listens. It lasts until this thread ends, because connections outlive a listener. */
+export function makePrivate(port: PodPort): void {
+  if (!isPrivate(port)) portTable()?.setPrivate(port, { thread: threadId, parent: threadId });
+}
+
+export function isPrivate(port: PodPort): boolean {
+  return portTable()?.isPrivate(port) ?? false;
+}
+
+/** Returns whether an accepted connection is from the cluster's user or one of its pods. False if that is unknown. */
+export function isOwnConnection(socket: Socket): boolean {
+  return peerOf(socket) === 'own';
+}
+
+/** Nobody can tell who has opened a connection that is `closed` already, such as that of a probe. */
+export function peerOf(socket: Socket): 'own' | 'closed' | 'stranger' {
+  const peer = endOf(socket.remoteAddress, socket.remotePort);
+  const own = endOf(socket.localAddress, socket.localPort);
+  if (peer === null || own === null) return 'closed';
+  for (let reads = 0; reads < readsMax; reads += 1) {
+    const row = rowOf(peer, own);
+    // A socket that its program has closed has no inode, and can have the user 0.
+    if (row?.inode === 0) return 'closed';
+    if (row !== null) return row.user === process.geteuid?.() ? 'own' : 'stranger';
+    if (portTable()?.hasNamespace(peer.host)) return 'own';
+  }
+  return 'stranger';
+}
+
+/** Returns an end as the operating system has it. */
+function endOf(address = '', port = 0): PodPort | null {
+  const host = address.replace('::ffff:', '');
+  return isIPv4(host) ? { host, port: portTable()?.machinePortOf('tcp', { host, port }) ?? port } : null;
+}
+
+/** Finds the socket with these ends. See proc_net_tcp in the documentation of Linux. */
+function rowOf(local: PodPort, remote: PodPort): { readonly user: number; readonly inode: number } | null {
+  for (const { path, prefix } of tables) {
+    const row = new RegExp(`: ${prefix}${hexOf(local)} ${prefix}${hexOf(remote)}(?: \\S+){4} +(\\d+) +\\S+ (\\d+)`);
+    const [, user, inode] = row.exec(textOf(path)) ?? [];
+    if (user !== undefined) return { user: Number(user), inode: Number(inode) };
+  }
+  return null;
+}
+
+function hexOf({ host, port }: PodPort): string {
+  const address = Buffer.from(host.split('.').map(Number).reverse()).toString('hex');
+  return `${address}:${port.toString(16).padStart(4, '0')}`.toUpperCase();
+}
+
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
