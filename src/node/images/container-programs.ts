@@ -73,7 +73,9 @@ export class ContainerPrograms implements Programs {
   }
 
   *#runNode(call: ToolCall, viewAt: (folder: string) => ProjectView): Task<number> {
-    const planned = planNode(call.args, viewAt(call.files.folder));
+    const view = viewAt(call.files.folder);
+    if (/^(?:-v|--version)$/.test(call.args[0] ?? '')) return yield* exec(call, ['echo', view.nodeVersion]);
+    const planned = planNode(call.args, view);
     return yield* this.#run(call, planned, planned.type === 'module' ? planned.args : []);
   }
 

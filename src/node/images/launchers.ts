@@ -20,7 +20,7 @@ type Manager = 'npm' | 'yarn' | 'pnpm';
 
 /** Only a script that runs itself gets this far. */
 const scriptDepthMax = 20;
-const notAtRunTime = /^(?:install|i|ci|add|prune|rebuild|update|dlx|workspaces?|config|cache)$/;
+const notAtRunTime = /^(?:-.*|install|i|ci|add|prune|rebuild|update|dlx|workspaces?|config|cache)$/;
 
 const forwardAll: Forward = (signal, child) => child.signal(signal);
 const forwardToGroup: Forward = (signal, child, { machine, ownProcess }) => {
@@ -155,7 +155,7 @@ function requestOf(manager: Manager, words: readonly string[]): ScriptRequest {
     else if (/^(?:-w|-F|-r|--filter|--recursive|--workspaces?)$/.test(option))
       throw new UnsupportedError(`the option ${option} is not supported: set workingDir to the folder of that package`);
   }
-  const [first = 'install'] = operands;
+  const [first = words[0]?.split('=')[0] ?? 'install'] = operands;
   const hasVerb = /^(?:run|run-script|exec|x)$/.test(first);
   if (!hasVerb && (notAtRunTime.test(first) || (manager === 'npm' && !/^(?:start|test|stop)$/.test(first))))
     throw new UnsupportedError(

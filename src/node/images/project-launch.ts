@@ -22,6 +22,8 @@ export interface ProjectView {
   /** The files that the Dockerfile copies, but the project lacks. */
   readonly unbuilt: readonly string[];
   readonly hasShell: boolean;
+  /** Such as `v24.12.0`. */
+  readonly nodeVersion: string;
   /** Whether the mapped file can read its command. */
   readsArguments(): boolean;
   /** Returns the file that `node PATH` runs in the folder of the project, or null. */

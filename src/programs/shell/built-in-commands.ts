@@ -40,7 +40,7 @@ const builtInCommands: Readonly<Record<string, BuiltIn>> = {
   eval: (shell, args) => shell.runText(args.join(' ')),
   exec: (shell, args) => shell.exec(args),
   command: describeOrRun,
-  type: (shell, args) => describeOrRun(shell, ['-v', ...args]),
+  type: (shell, args) => describeOrRun(shell, ['-v', ...args.filter((word) => !/^-[pP]$/.test(word))]),
   read: readVariables,
   mapfile: readLines,
   readarray: readLines,

@@ -32,6 +32,7 @@ function* runShell(call: ToolCall): Task<number> {
   const { stdin, stdout, stderr, ownProcess } = call;
   Object.assign(state, { dialect: dialectOf(call), ownProcess, pid: ownProcess.pid });
   ownProcess.program = 'shell';
+  if (state.isBash && isFile) state.set('BASH_SOURCE[0]', name);
   for (const option of options) state.options.add(option);
   const shell = call.newShell(state, { stdin, stdout, stderr });
   const code = yield* runIn(shell, call, script, isFile);
@@ -143,7 +144,7 @@ export function shellArguments(name: string, words: readonly string[]): ShellArg
   );
   const given = new Set<string>();
   const index = applyShellOptions(args, given);
-  const options = ['e', 'u', 'x', 'pipefail'].filter((option) => given.has(option));
+  const options = ['a', 'e', 'u', 'x', 'pipefail'].filter((option) => given.has(option));
   const operands = args.slice(args[index] === '--' ? index + 1 : index);
   if (given.has('c')) {
     const [script = '', own = name, ...rest] = operands;

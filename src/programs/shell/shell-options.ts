@@ -2,6 +2,7 @@
 
 /** Options with a letter are kept by that letter. */
 const letters: ReadonlyMap<string, string> = new Map([
+  ['allexport', 'a'],
   ['errexit', 'e'],
   ['nounset', 'u'],
   ['xtrace', 'x'],

@@ -60,7 +60,7 @@ export class ShellState {
   name: string;
   files: Files;
   lastStatus = 0;
-  /** The options of `set -e`, `set -u`, `set -x`. */
+  /** The options of `set -a`, `set -e`, `set -u`, `set -x`. */
   options: Set<string>;
   ownProcess = new Process(1);
   /** `$$`, which a subshell inherits. */
@@ -122,6 +122,7 @@ export class ShellState {
 
   /** Sets a variable or an element `NAME[KEY]`. */
   set(name: string, value: string): void {
+    if (this.options.has('a')) this.exported.add(name);
     const [, array = name, key = '0'] = elementName.exec(name) ?? [];
     if (array !== name || this.#arrays.has(name)) this.setElement(array, key, value);
     else this.variables.set(name, value);

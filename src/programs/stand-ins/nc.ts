@@ -26,7 +26,8 @@ interface Plan {
 
 export const nc: AsyncTool = async (call) => {
   const plan = planOf(call.args);
-  const { operands } = plan.options;
+  // BusyBox also takes `HOST:PORT`.
+  const operands = /^([^:]+):(\d+)$/.exec(plan.options.operands.join(' '))?.slice(1) ?? plan.options.operands;
   const isListening = plan.options.has('l');
   const port = portOf(isListening ? (plan.options.value('p') ?? operands.at(-1)) : operands[1]);
   const host = call.container.resolve(operands[0] ?? '');

@@ -99,6 +99,15 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
     },
     log: /^first migrate.js \/app -\n\{"name"/,
   },
+  'a script of bash finds its folder, and exports a file of variables': {
+    files: {
+      'ops/start.sh': `#!/bin/bash\nset -eu\ncd "$(dirname "\${BASH_SOURCE[0]}")"\nset -a; . ./env; set +a
+        fails() { false; echo tolerated; }; fails && type -p node && node -v\nexec node ../server.js`,
+      'ops/env': 'MODE=file',
+    },
+    container: { command: ['ops/start.sh'] },
+    log: `tolerated\n/bin/node\n${process.version}\nserver.js /app/ops file\n`,
+  },
   'a failed step ends the line with its exit code': {
     files: { 'fail.js': 'process.exit(3);' },
     container: line('node fail.js && node server.js'),
@@ -122,7 +131,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
       'web.js':
         "setTimeout(() => require('node:http').createServer((_, reply) => reply.end('up ')).listen(8080), 300);",
     },
-    container: line(`node web.js & until nc -z localhost 8080 2> /dev/null; do sleep 0.1; done
+    container: line(`node web.js & until nc -z localhost:8080 2> /dev/null; do sleep 0.1; done
       wget -qO- localhost:8080; curl -s localhost:8080; bash -c 'echo > /dev/tcp/localhost/8080' && kill $!; wait $!; echo $?`),
     log: 'up up 143\n',
   },

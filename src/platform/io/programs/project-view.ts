@@ -40,6 +40,7 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     main,
     unbuilt,
     hasShell: dialect !== null,
+    nodeVersion: process.version,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
     moduleInProject: (path) => moduleAt(join(place.folder, path), read),
     moduleAt: (path) =>

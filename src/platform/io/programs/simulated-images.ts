@@ -39,7 +39,7 @@ export function missingImage(url: string): Refusal {
 export function unmappedRemedy(image: string): string {
   const similar = servers.find(({ name }) => image.includes(name));
   const instead = similar === undefined ? '' : `use the official image "${similar.image}", `;
-  return `${instead}map it to its folder or a JavaScript module with the option images, list its container in notSimulated.containers`;
+  return `${instead}map it to a JavaScript module or a folder with the option images, list its container in notSimulated.containers`;
 }
 
 /** An image has the clients of all servers, and its own server. */
