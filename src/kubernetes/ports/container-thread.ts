@@ -78,8 +78,11 @@ export interface ShellStartup {
   readonly project: ContainerProject;
   readonly env: Readonly<Record<string, string>>;
   readonly stopSignal: string;
-  /** With `init`, it has its own PID namespace. With `gentle`, the stop signal always reaches Node.js. */
-  readonly signals: 'init' | 'shared' | 'gentle';
+  /**
+   * `init` is PID 1, `shared` is in the PID namespace of its pod, and `exec` in that of a running container. With
+   * `gentle`, the stop signal always reaches Node.js.
+   */
+  readonly signals: 'init' | 'shared' | 'exec' | 'gentle';
 }
 
 /** How Node.js starts a module. */

@@ -30,7 +30,7 @@ export class ContainerShell extends ShellMachine {
     this.#streams = this.streams();
     // The number 1 of an exec belongs to the container.
     this.#first =
-      host.init === undefined ? new Process(1, this.tasks.processes, host.signals === 'init') : this.tasks.fork();
+      host.signals !== 'exec' ? new Process(1, this.tasks.processes, host.signals === 'init') : this.tasks.fork();
     this.programs = new ContainerPrograms({
       ...host,
       streams: this.#streams,

@@ -149,7 +149,7 @@ export class ContainerProcesses {
       return (modules) => {
         const shell = simulatedShell({ ...spec, args, workingDirectory }, address, modules, {
           env,
-          signals: isInit ? 'init' : 'shared',
+          signals: container !== undefined ? 'exec' : isInit ? 'init' : 'shared',
           dialect: content.type === 'project' ? content.project.dialect : content.dialect,
           init: container && { signal: (name) => (later(() => container.signal(name)), 'handled') },
           viewAt: project && ((folder) => viewOf(project, folder, read)),

@@ -89,7 +89,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   'a misspelt request': idle({ when: 'any client sends POST /odrers', drop: 'that request' }, /trigger/, slow),
   'a misspelt state': idle({ when: 'pod/shpo is Ready', kill: 'random pod' }, /trigger/),
   'a step after the end': idle({ ...pause, at: '10m' }, /Raise seconds/),
-  'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /container mailer of deployment\/mailer has not run/),
+  'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /deployment\/mailer, container mailer\n.*"mailr"/),
   'a missing Secret': unknown({ mailer: { envFrom: [{ secretRef: { name: 'none' } }] } }, /has not run.*none/),
   'a pod without a node': unknown({ mailerSpec: { nodeSelector: { gpu: 'yes' } } }, /has not run.*nodes are/, slow),
   'a pod that is not admitted': unknown({ mailerSpec: { serviceAccountName: 'none' } }, /has not run.*none/),

@@ -90,8 +90,8 @@ export function outcomeOf(exitCode: number): string {
 }
 
 /** Starts a pod, deletes it once its program runs, and resolves with how its container has ended. */
-export async function outcomeInPod(cluster: Cluster, name: string): Promise<string> {
-  const spec = { containers: [{ name, image: name }], terminationGracePeriodSeconds: graceSeconds };
+export async function outcomeInPod(cluster: Cluster, name: string, container: object = {}): Promise<string> {
+  const spec = { containers: [{ name, image: name, ...container }], terminationGracePeriodSeconds: graceSeconds };
   await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name, finalizers: ['example.com/keep'] }, spec });
   await cluster.waitFor(`pod/${name}`, 'Ready', { timeoutMs: 60_000 });
   while (!(await podLog(cluster, name)).includes('running')) await cluster.sleep(100);

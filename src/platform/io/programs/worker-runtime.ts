@@ -229,7 +229,7 @@ export class WorkerRuntime implements ProgramRuntime {
       return inPulledImage(startOfImage(root, config, asked), env, { root, mounts, workingDirectory });
     }
     const running = spec.image === null ? this.#projectOf.get(container) : undefined;
-    if (running !== undefined) return inProject(running, spec, mounts, 'gentle');
+    if (running !== undefined) return inProject(running, spec, mounts, 'exec');
     const start = this.#startOf(spec, root);
     if (start.type !== 'module') return { start, argv: [...command, ...args], startError: '', env };
     const opened = openProject(

@@ -47,6 +47,13 @@ test('an init container waits for a Service, and an exec probe runs', async () =
   await cluster.waitFor('pod/web', 'Ready');
 });
 
+test('a hook can signal the first process', async () => {
+  const { files, imagesIn } = imagesOf(baseImages.dash, [{ command: ['node', 'app.js'] }]);
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(files)) });
+  const lifecycle = { preStop: { exec: { command: ['sh', '-c', 'kill -INT 1; sleep 2'] } } };
+  expect(await outcomeInPod(cluster, 'case-0', { lifecycle })).toBe('interrupted');
+});
+
 test('the exception of a process below npm reaches the verdict', async () => {
   const { text } = await run({ 'server.js': server("throw new TypeError('planted')") }, (cluster) =>
     deploy(cluster, 'web'),
