@@ -70,7 +70,7 @@ export function checkContainer(
   }
   if (!isSimulated) {
     const isKnown = found.type !== 'unknown' || parseReference(image) !== null;
-    return isKnown ? nothing : refusing(`the runtime "worker" has no image "${image}": ${unmappedRemedy(image)}`);
+    return isKnown ? nothing : refusing(`the runtime "worker" has no image "${image}": ${unmappedRemedy(image, images)}`);
   }
   const own = simulatedImageOf(image, images);
   if (own.type !== 'shell') return own.type === 'refused' ? refusing(own.message) : nothing;

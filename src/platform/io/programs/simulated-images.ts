@@ -28,7 +28,7 @@ export function simulatedImageOf(image: string, images: Readonly<Record<string, 
   if (found.type === 'builtIn' && (found.name === 'shell' || found.server !== undefined))
     return { type: 'shell', dialect: /alpine|busybox/.test(image) ? 'busybox' : 'dash', server: found.server ?? null };
   return refused(
-    `a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image)}, or leave out the option simulated`,
+    `a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image, images)}, or leave out the option simulated`,
   );
 }
 
@@ -36,10 +36,11 @@ export function missingImage(url: string): Refusal {
   return refused(`no module at ${url}: correct its path in the option images`);
 }
 
-export function unmappedRemedy(image: string): string {
+export function unmappedRemedy(image: string, images: Readonly<Record<string, string>>): string {
+  const mapped = Object.keys(images).length === 0 ? '' : ` (which has ${Object.keys(images).join(', ')})`;
   const similar = servers.find(({ name }) => image.includes(name));
   const instead = similar === undefined ? '' : `use the official image "${similar.image}", `;
-  return `${instead}map it to a JavaScript module or a folder with the option images, list its container in notSimulated.containers`;
+  return `${instead}map it to a JavaScript module or a folder with the option images${mapped}, list its container in notSimulated.containers`;
 }
 
 /** An image has the clients of all servers, and its own server. */
