@@ -3,8 +3,7 @@
  * containers as simulated processes, and serves their volumes, probes and forwarded ports.
  */
 
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { resolve } from 'node:path';
 import { must } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { Random } from '../../base/random.ts';
@@ -16,29 +15,42 @@ import {
   type ProgramsSettings,
 } from '../../kubernetes/ports/programs-port.ts';
 import { ConnectionProgram } from '../../platform/io/programs/connection-program.ts';
-import { placeProject, startOfProject } from '../../platform/io/programs/image-project.ts';
-import { findImage, serverOfImage } from '../../platform/io/programs/images.ts';
+import { warnOfDockerfile } from '../../platform/io/programs/container-check.ts';
+import { openProject } from '../../platform/io/programs/image-project.ts';
 import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
+import { type SimulatedImage, simulatedImageOf } from '../../platform/io/programs/simulated-images.ts';
+import type { SignalEffect } from '../../programs/shell/process.ts';
 import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
-import { type ContainerOptions, ContainerProcess } from '../nodejs/container-process.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { ContainerFiles } from '../nodejs/files/container-files.ts';
-import { makeFolders, partsOf, putFile } from '../nodejs/files/project-files.ts';
-import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
+import { putFile } from '../nodejs/files/project-files.ts';
 import { notSimulated } from '../nodejs/not-simulated.ts';
 import { describeOperation } from '../os/disk/change.ts';
+import type { SystemCalls } from '../os/disk/system-calls.ts';
 import type { NetworkHost } from '../os/network/network.ts';
-import type { NoteContext } from '../servers/server.ts';
+import { ContainerProcesses, type ProcessesOptions, type StartedImage } from './container-processes.ts';
 import { NodeRoutes } from './node-routes.ts';
-import type { NoteHead } from './pod-tracer.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
-import { serverCommandOf } from './server-pods.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
 
-type Launch = Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'> & { readonly ended?: () => void };
-type Note = (type: NoteHead, text: string, context?: NoteContext) => void;
+type Note = ProcessesOptions['note'];
+
+interface Running {
+  readonly processes: ContainerProcesses;
+  readonly spec: ProgramSpec;
+  readonly image: StartedImage;
+}
+
+const signalNotes: Readonly<Record<SignalEffect, string>> = {
+  handled: '',
+  ends: '',
+  ignoredByInit: ', and ignores it as PID 1 without a handler',
+  ignoredByShell: ', which its shell ignores: start the program with exec',
+  endsShell: ', which ends its shell and reaches no handler: start the program with exec',
+  endsLauncher: ', after which yarn exits without waiting for the program: start it with node',
+};
 
 export interface NodeOptions {
   readonly name: string;
@@ -58,7 +70,7 @@ export class NodePrograms {
   /** By the uid of the pod. */
   readonly #hosts = new Map<string, NetworkHost>();
   readonly #roots = new Map<string, { readonly podUid: string; readonly files: ContainerFiles }>();
-  readonly #running = new Map<number, { readonly process: ContainerProcess; readonly spec: ProgramSpec }>();
+  readonly #running = new Map<number, Running>();
   readonly #connections = new Map<number, ConnectionProgram>();
   #isClosed = false;
 
@@ -82,8 +94,8 @@ export class NodePrograms {
 
   applyPauses(): void {
     const { paused } = this.#world.faults;
-    for (const { process, spec } of this.#running.values())
-      process.loop.setPaused(paused.includes(this.#node.name) || paused.includes(spec.podUid));
+    for (const { processes, spec } of this.#running.values())
+      processes.setPaused(paused.includes(this.#node.name) || paused.includes(spec.podUid));
   }
 
   handle(command: ProgramsCommand): void {
@@ -102,7 +114,7 @@ export class NodePrograms {
     const { volumes, tracer, simulation } = this.#world;
     this.#isClosed = true;
     this.#kubelet.end();
-    for (const { process } of this.#running.values()) process.signal('SIGKILL');
+    for (const { processes } of this.#running.values()) processes.signal('SIGKILL');
     for (const host of this.#hosts.values()) host.down ??= isOrderly ? 'removal' : 'powerLoss';
     for (const { caller, text, isPossibleOnExt4 } of volumes.shutDown(this.#node.name, isOrderly))
       simulation.defer(() =>
@@ -131,7 +143,7 @@ export class NodePrograms {
         if (command.changes.isLate !== true) this.#world.latestRoutes = this.#routes;
         return this.#routes.apply(command.changes);
       case 'findImage':
-        if (serverOfImage(command.image, this.#node.settings.images) === null) this.#moduleOf(command.image);
+        this.#imageOf(command.image);
         return this.#emit({ type: 'image', id: command.id, imageId: '', sizeBytes: 0, note: '' });
       case 'readVolumeFile': {
         const mounts = [{ volume: command.volume, containerPath: '/volume', subPath: '', isReadOnly: true }];
@@ -170,12 +182,13 @@ export class NodePrograms {
   #signal({ program, signal }: Command<'signal'>): void {
     const running = this.#running.get(program);
     if (running === undefined) return;
-    if (signal === 'SIGKILL') return running.process.signal(signal);
+    const { processes, spec } = running;
+    if (signal === 'SIGKILL') return void processes.signal(signal);
     const { simulation, tracer } = this.#world;
-    const problem = running.process.sigtermProblem;
-    const text = problem === null ? signal : `${signal}, ${problem}`;
-    simulation.defer(() => tracer.note(this.#hosts.get(running.spec.podUid), 'signal', text));
-    running.process.terminate();
+    const { stopSignal } = processes;
+    // The note comes before the end of the container, which the signal can cause at once.
+    simulation.defer(() => tracer.note(this.#hosts.get(spec.podUid), 'signal', stopSignal + signalNotes[effect]));
+    const effect = processes.signal(stopSignal);
   }
 
   #hostOf({ podUid, pod, address: own }: ProgramSpec): NetworkHost {
@@ -203,15 +216,8 @@ export class NodePrograms {
     mounts,
     files: extra,
   }: Pick<Command<'makeFolder'>, 'podUid' | 'mounts' | 'files'>): ContainerFiles {
-    const { volumes, tracer, simulation } = this.#world;
-    const calls = volumes.callsOf({
-      owner: podUid,
-      defer: simulation.defer,
-      traceCall: ({ type, path }) => tracer.note(this.#hosts.get(podUid), type, path),
-      interrupted: (operation) =>
-        simulation.defer(() => tracer.note(this.#hosts.get(podUid), 'interrupted', describeOperation(operation))),
-      ...this.#machine,
-    });
+    const { volumes, simulation } = this.#world;
+    const calls = this.#callsOf(podUid);
     const files = new ContainerFiles(calls, simulation.nowMs);
     for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
     for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
@@ -222,100 +228,81 @@ export class NodePrograms {
     return files;
   }
 
-  #moduleOf(image: string | null): string {
-    if (image === null)
-      throw this.#refusal('exec', 'use httpGet or tcpSocket, list the container in notSimulated.exec');
-    const found = findImage(image, this.#node.settings.images);
-    if (found.type !== 'module')
-      throw this.#refusal(
-        `the image "${image}"`,
-        'map it to a JavaScript module with the option images, list its container in notSimulated.containers',
-      );
-    if (!existsSync(fileURLToPath(found.url))) throw new Error(`no module at ${found.url}`);
-    return found.url;
+  #callsOf(podUid: string): SystemCalls {
+    const { volumes, tracer, simulation } = this.#world;
+    return volumes.callsOf({
+      owner: podUid,
+      defer: simulation.defer,
+      traceCall: ({ type, path }) => tracer.note(this.#hosts.get(podUid), type, path),
+      interrupted: (operation) =>
+        simulation.defer(() => tracer.note(this.#hosts.get(podUid), 'interrupted', describeOperation(operation))),
+      ...this.#machine,
+    });
+  }
+
+  #imageOf(name: string): SimulatedImage {
+    const image = simulatedImageOf(name, this.#node.settings.images);
+    if (image.type === 'refused') throw this.#reported(new Error(image.message));
+    return image;
+  }
+
+  #refusal(what: string, instead: string): Error {
+    return this.#reported(notSimulated(what, `${instead}, or leave out the option simulated`));
   }
 
   /** The status of the pod has the reason, but a test that waits for something else would not show it. */
-  #refusal(what: string, instead: string): Error {
-    const error = notSimulated(what, `${instead}, or leave out the option simulated`);
-    this.#world.simulation.onLeak({ type: 'timing', caller: what, text: error.message });
+  #reported(error: Error): Error {
+    this.#world.simulation.onLeak({ type: 'notice', caller: error.message, text: error.message });
     return error;
   }
 
   #start({ program, spec }: Command<'start'>): void {
     const { tracer, simulation } = this.#world;
     if (spec.type !== 'worker') throw this.#refusal(`the runtime "${spec.type}"`, 'use "worker"');
-    const isExec = spec.image === null;
-    // The system calls of a root belong to one process, and a server's probe reads no file.
-    const { files } = isExec
-      ? { files: this.#filesOf({ podUid: spec.podUid, mounts: [], files: [] }) }
-      : must(this.#roots.get(spec.container), 'a container has a root');
+    const main = [...this.#running.values()].find((each) => each.spec.container === spec.container);
+    if (spec.image === null && main === undefined) throw new Error('the container is not running');
+    const image = main?.image ?? this.#openImage(spec);
     const host = this.#hostOf(spec);
-    const note: Note = (...args) => void (isExec || simulation.defer(() => tracer.note(host, ...args)));
-    const launch = this.#launchServer(spec, files, note) ?? this.#launchModule(spec, files);
-    files.isRootReadOnly = spec.isRootReadOnly;
-    const started = new ContainerProcess({
+    const note: Note = (...args) => void (spec.image === null || simulation.defer(() => tracer.note(host, ...args)));
+    const processes = new ContainerProcesses({
+      world: this.#world,
+      node: this.#node.name,
+      address: host.address,
       spec,
-      ...launch,
-      files,
-      ...this.#loopOptions(host),
-      startMs: spec.image === null ? 0 : this.#world.starts.begin(spec.image),
-      loaded: (startMs) => note('load', `its code after ${startMs} ms`),
-      output: (stream, bytes) => {
-        // A program of our own says itself what belongs into a trace.
-        if (launch.ownProgram === undefined) note('log', Buffer.from(bytes).toString().trimEnd());
-        this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) });
-      },
+      image,
+      container: main?.processes,
+      note,
+      newCalls: () => this.#callsOf(spec.podUid),
+      newLoop: () => this.#loopOptions(host),
+      output: (stream, bytes) => this.#emit({ type: 'output', program, stream, bytes: new Uint8Array(bytes) }),
       threw: (error) => this.#emit({ type: 'threw', program, error }),
       exited: (exitCode) => {
-        const message = files.text(spec.messagePath).slice(0, messageBytesMax);
+        const message = image.files.text(spec.messagePath).slice(0, messageBytesMax);
         this.#running.delete(program);
-        launch.ended?.();
         note('exit', `with code ${exitCode}`);
         this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
       },
     });
-    this.#running.set(program, { process: started, spec });
+    this.#running.set(program, { processes, spec, image });
     this.applyPauses();
-    note('start', `on ${this.#node.name}`, { isServer: launch.ownProgram !== undefined });
+    note('start', `on ${this.#node.name}`, { isServer: processes.isServer });
     this.#emit({ type: 'started', program });
   }
 
-  #launchModule(spec: ProgramSpec, files: ContainerFiles): Launch {
-    const url = this.#moduleOf(spec.image);
-    const place = placeProject(url, spec, files.mountPaths);
-    files.showProject(place);
-    const start = startOfProject(url, place, spec, (path) => files.textIfFile(path));
-    warnOfNodeFlags(start.flags);
-    return { start, place };
-  }
-
-  /** Returns null for another image, and for an exec that is no client of the server. */
-  #launchServer(spec: ProgramSpec, files: ContainerFiles, note: Note): Launch | null {
-    const main = [...this.#running.values()].find((each) => each.spec.container === spec.container)?.spec;
-    const image = spec.image ?? main?.image ?? null;
-    const server = serverOfImage(image, this.#node.settings.images);
-    if (server === null) return null;
-    const command = serverCommandOf(server, spec);
-    if (command === null && spec.image === null) return null;
-    if (command === null)
-      throw this.#refusal(
-        `this command of the image "${image}"`,
-        `run ${server.tools.join(' or ')}, list its container in notSimulated.containers`,
-      );
-    const place = {
-      address: spec.address ?? this.#address,
-      workingDirectory: spec.workingDirectory || server.workingDirectory,
-    };
-    makeFolders(files.root, partsOf(place.workingDirectory));
-    return this.#world.servers.launch({
-      ...command,
-      ...place,
-      image,
-      note,
-      node: this.#node.name,
-      podUid: spec.podUid,
-    });
+  /** Adds the files of its image to the root of a container. */
+  #openImage(spec: ProgramSpec): StartedImage {
+    const name = spec.image ?? '';
+    const { files } = must(this.#roots.get(spec.container), 'a container has a root');
+    const image = this.#imageOf(name);
+    files.isRootReadOnly = spec.isRootReadOnly;
+    if (image.type === 'shell') {
+      files.enter(resolve('/', spec.workingDirectory || (image.server?.workingDirectory ?? '')));
+      return { name, files, content: image };
+    }
+    const opened = openProject(image.url, spec, files.mountPaths);
+    files.showProject(opened.project.place);
+    warnOfDockerfile(opened, spec);
+    return { name, files, content: { type: 'project', ...opened } };
   }
 
   /** Serves a forwarded port. */

@@ -1,23 +1,20 @@
 /** Runs the programs of real servers in the containers of one simulation. Their code is loaded for the first one. */
 import type { Random } from '../../base/random.ts';
-import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
-import { baseName } from '../../node/images/launch.ts';
 import type { Variables } from '../../node/images/node-options.ts';
-import { simpleCommandOf } from '../../node/images/simple-command.ts';
-import { environmentOf, imagePath, machineVariables } from '../../platform/io/programs/environment.ts';
+import { machineVariables } from '../../platform/io/programs/environment.ts';
 import { warnOnce } from '../../platform/io/programs/image-project.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import type { Leak } from '../../runtime/ports/actor-scopes.ts';
-import type { ContainerOptions, OwnProgram } from '../nodejs/container-process.ts';
+import { type ContainerOptions, type OwnProgram, ownStart } from '../nodejs/container-process.ts';
 import type { PodSimulation } from '../nodejs/event-loop.ts';
-import { entryPointOf, type ServerFacts } from '../servers/catalog.ts';
+import { type ServerFacts } from '../servers/catalog.ts';
 import { EndlessWorkError, ServerError, ServerUnavailableError } from '../servers/errors.ts';
 import { runTool, serverOf } from '../servers/registry.ts';
 import type { ServerPrograms, ToolCall, ToolSimulation } from '../servers/server.ts';
 import type { PodTracer } from './pod-tracer.ts';
 import type { PodVolumes } from './pod-volumes.ts';
 
-export type ServerCommand = Pick<ToolCall, 'server' | 'tool' | 'args'> & { readonly env: Variables };
+type ServerCommand = Pick<ToolCall, 'server' | 'tool' | 'args'> & { readonly env: Variables };
 
 /** A command, and the container in which it runs. */
 export interface ServerStart extends ServerCommand, Pick<ToolCall, 'image' | 'address' | 'workingDirectory'> {
@@ -28,7 +25,7 @@ export interface ServerStart extends ServerCommand, Pick<ToolCall, 'image' | 'ad
   readonly input?: ToolCall['input'];
 }
 
-export interface ServerLaunch extends Pick<ContainerOptions, 'start' | 'place' | 'ownProgram'> {
+export interface ServerLaunch extends Pick<ContainerOptions, 'start' | 'ownProgram'> {
   /** Must be called when its process has ended. */
   readonly ended: () => void;
 }
@@ -64,12 +61,10 @@ export class ServerPods {
       const programs = await serverOf(server).load();
       return (modules) => this.#run(programs, this.#callOf(start, modules, seed, cleanUps));
     };
-    const options = { execArgv: [], flags: [], preloads: [], ignored: [] };
     this.#running.add(cleanUps);
     if (start.image !== null) this.#world.volumes.useExt4(start.podUid);
     return {
-      start: { url: import.meta.url, isMapped: false, sigterm: 'delivered', env, args, ...options },
-      place: { folder: '/', alias: null, workingDirectory, formerDirectory: null },
+      start: ownStart(args, env, workingDirectory),
       ownProgram,
       ended: () => this.#end(cleanUps),
     };
@@ -136,20 +131,4 @@ export class ServerPods {
   #report(leak: Leak): void {
     unscoped(() => this.#world.simulation.onLeak(leak));
   }
-}
-
-/** Reads the command of a server's container, or of an exec in it. Returns null for one that cannot be simulated. */
-export function serverCommandOf(server: ServerFacts, spec: ProgramSpec): ServerCommand | null {
-  const commandOf = ([name = '', ...args]: readonly string[], env: Variables): ServerCommand | null => {
-    const tool = baseName(name);
-    if (server.tools.includes(tool)) return { server, tool, args, env };
-    if (tool === 'docker-entrypoint.sh') return commandOf(entryPointOf(server, args), env);
-    const line = /^(?:ba)?sh$/.test(tool) && /^-[eux]*c$/.test(args[0] ?? '') ? args.at(-1) : undefined;
-    const simple = line === undefined ? null : simpleCommandOf(line.replace(/\|\| *exit 1\s*$/, ''), env);
-    return simple?.type === 'command' ? commandOf(simple.argv, simple.env) : null;
-  };
-  const { command, args, image } = spec;
-  const argv = command.length > 0 ? [...command, ...args] : entryPointOf(server, args);
-  const found = commandOf(argv, environmentOf(spec, imagePath, '/root'));
-  return image === null && found?.tool === server.tools[0] ? null : found;
 }

@@ -25,6 +25,9 @@ import { ownDeprecate } from './warnings.ts';
 
 export interface ContainerParts extends FileListener, FsTiming {
   readonly process: SimulatedProcess;
+  readonly pid: number;
+  /** Resolves with the next part of the standard input, or with null at its end. */
+  readonly readInput: () => Promise<Uint8Array | null>;
   readonly hostname: string;
   readonly address: string;
   readonly argv: string[];

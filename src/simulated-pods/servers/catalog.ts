@@ -55,6 +55,11 @@ export const servers: readonly ServerFacts[] = [
   },
 ];
 
+/** The programs that are no servers. The shell has them in every image. */
+export const serverClients: readonly string[] = [...new Set(servers.flatMap(({ tools }) => tools))].filter((tool) =>
+  /(?:-cli|_isready)$/.test(tool),
+);
+
 /** The variables by which servers find their programs, beside PATH. */
 export const serverVariables: readonly string[] = ['PG_CONFIG'];
 

@@ -8,11 +8,11 @@ import fs from 'node:fs';
 import { join, relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { callbackify } from 'node:util';
+import type { Access } from '../../../programs/container/container-paths.ts';
 import { globFunctions } from '../glob.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import type { MountedPath, PodPaths } from './pod-paths.ts';
-import type { Access } from './project-layer.ts';
 
 type Call = (...args: unknown[]) => unknown;
 
@@ -56,7 +56,8 @@ export function mountVolumes(volumes: PodPaths): void {
   }
   if (!('glob' in fs)) return;
   const { glob, globSync, iterate } = globFunctions(fs, setImmediate);
-  const replaceIn = (holder: object, key: string, call: unknown): unknown => replace(holder as Record<string, unknown>, key, call);
+  const replaceIn = (holder: object, key: string, call: unknown): unknown =>
+    replace(holder as Record<string, unknown>, key, call);
   replaceIn(fs, 'glob', callbackify(glob));
   replaceIn(fs, 'globSync', globSync);
   replaceIn(fs.promises, 'glob', iterate);
