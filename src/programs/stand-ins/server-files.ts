@@ -27,6 +27,7 @@ export function toolFilesOf(paths: ContainerPaths): ToolFiles {
       return fs.openSync(hostPath(path, isWrite), flags, mode);
     },
     unlinkSync: (path) => fs.unlinkSync(hostPath(path, true, false)),
+    linkSync: (from, to) => fs.linkSync(hostPath(from, true, false), hostPath(to, true, false)),
     renameSync: (from, to) => fs.renameSync(hostPath(from, true, false), hostPath(to, true, false)),
   };
 }

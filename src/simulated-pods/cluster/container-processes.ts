@@ -132,7 +132,7 @@ export class ContainerProcesses {
     if (server === null) throw new Error(`the entry point of the image runs only ${own?.tools.join(' and ')} here`);
     const place = { image: server === own ? image.name : null, address, workingDirectory, node, podUid: spec.podUid };
     return {
-      ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }),
+      ...world.servers.launch({ server, tool, args, env, note, files, ...place, ...(input && { input }) }),
       isServer: true,
       startsAtOnce: serverClients.includes(tool),
     };

@@ -61,7 +61,7 @@ export class PodVolumes {
     return new SystemCalls({
       random: new Random(universe.random.uint32(), 'disk'),
       inProgress: this.#inProgress,
-      condition: () => this.conditionOf(access.machine, access.owner),
+      condition: () => this.#conditionOf(access.machine, access.owner),
       schedule: (delayMs, run) => universe.schedule(delayMs, run),
       ...access,
     });
@@ -98,7 +98,7 @@ export class PodVolumes {
   }
 
   /** Returns the faults of the volumes of a pod. */
-  conditionOf(node: string, podUid: string): DiskCondition {
+  #conditionOf(node: string, podUid: string): DiskCondition {
     const path = volumesOf(node, podUid);
     const faults = this.#universe.hostFaults.disks.filter(({ of }) => isWithin(path, of));
     return {

@@ -1,4 +1,5 @@
 /** Runs the programs of real servers in the containers of one simulation. Their code is loaded for the first one. */
+import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import type { Variables } from '../../node/images/node-options.ts';
 import { machineVariables } from '../../platform/io/programs/environment.ts';
@@ -7,6 +8,8 @@ import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import type { Leak } from '../../runtime/ports/actor-scopes.ts';
 import { type ContainerOptions, type OwnProgram, ownStart } from '../nodejs/container-process.ts';
 import type { PodSimulation } from '../nodejs/event-loop.ts';
+import type { ContainerFiles } from '../nodejs/files/container-files.ts';
+import { makeFolders, partsOf, putFile } from '../nodejs/files/project-files.ts';
 import { type ServerFacts } from '../servers/catalog.ts';
 import { EndlessWorkError, ServerError, ServerUnavailableError } from '../servers/errors.ts';
 import { runTool, serverOf } from '../servers/registry.ts';
@@ -20,6 +23,7 @@ type ServerCommand = Pick<ToolCall, 'server' | 'tool' | 'args'> & { readonly env
 export interface ServerStart extends ServerCommand, Pick<ToolCall, 'image' | 'address' | 'workingDirectory'> {
   readonly node: string;
   readonly podUid: string;
+  readonly files: ContainerFiles;
   readonly note: ToolSimulation['note'];
   /** By default, the standard input is empty. */
   readonly input?: ToolCall['input'];
@@ -101,8 +105,8 @@ export class ServerPods {
   }
 
   #callOf(start: ServerStart, { fs, process }: Modules, seed: number, cleanUps: (() => void)[]): ToolCall {
-    const { server, node, podUid, note } = start;
-    const { tracer, volumes } = this.#world;
+    const { server, node, note, files } = start;
+    const { tracer } = this.#world;
     return {
       input: async () => null,
       ...start,
@@ -123,12 +127,24 @@ export class ServerPods {
           this.versions[server.name] = version;
           if (warning !== '') unscoped(() => warnOnce(warning));
         },
-        slowerByMs: () => volumes.conditionOf(node, podUid).slowerByMs,
+        putFiles: (folder, all) => putFiles(files, folder, all),
+        syncVolume: (path) => files.locate(path).volume.flush(node),
+        hideFileCalls: () => (files.calls.isTraced = false),
       },
     };
   }
 
   #report(leak: Leak): void {
     unscoped(() => this.#world.simulation.onLeak(leak));
+  }
+}
+
+function putFiles(files: ContainerFiles, ...[path, all]: Parameters<ToolSimulation['putFiles']>): void {
+  const { node: folder } = files.locate(path);
+  assert(folder?.type === 'folder', 'files are put into a folder', { path });
+  folder.mode = 0o700;
+  for (const [name, bytes] of all) {
+    if (bytes === null) makeFolders(folder, partsOf(name));
+    else putFile(folder, name, bytes, files.calls.wallMs(), 0o600);
   }
 }

@@ -1,4 +1,5 @@
 /** What a real server must provide to run in pods, and what its programs get from their container. */
+
 import type * as files from 'node:fs';
 import type { MachineVariables } from '../../kubernetes/ports/container-thread.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
@@ -34,7 +35,7 @@ export const writingCalls = ['mkdirSync', 'rmdirSync', 'writeFileSync', 'truncat
 export type ToolFiles = Pick<
   typeof files,
   | (typeof descriptorCalls | typeof readingCalls | typeof writingCalls)[number]
-  | ('openSync' | 'unlinkSync' | 'renameSync')
+  | ('openSync' | 'unlinkSync' | 'renameSync' | 'linkSync')
 >;
 
 /** One run of a program of a server's image, in simulation or on a thread. It uses the container's `net` and timers. */
@@ -78,6 +79,10 @@ export interface ToolSimulation {
   warn(text: string): void;
   /** Records the version of the machine's server. `warning` is for the user, unless it is empty. */
   useVersion(version: string, warning: string): void;
-  /** Returns the time that a slow disk adds to a sync. */
-  slowerByMs(): number;
+  /** Fills a folder of the container at once and durably, and makes it private. A folder in it has no bytes. */
+  putFiles(folder: string, files: Iterable<readonly [path: string, bytes: Uint8Array | null]>): void;
+  /** Does what syncfs(2) does for the volume with this path. */
+  syncVolume(path: string): void;
+  /** Keeps the file calls of this process from triggers and traces. */
+  hideFileCalls(): void;
 }

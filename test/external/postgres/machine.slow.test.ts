@@ -61,7 +61,7 @@ describe.runIf(installedPostgres !== null)('with a server', () => {
     const temporary = new TemporaryFolder(temporaryProject({}));
     onTestFinished(() => temporary.remove());
     const library = join(temporary.path, 'leaky.so');
-    const sources = sourcesOf(ownSources).filter((path) => path.endsWith('.c'));
+    const sources = sourcesOf(ownSources.machine).filter((path) => path.endsWith('.c'));
     const flags = ['-O2', '-Wall', '-Wextra', '-shared', '-fPIC', '-DRAND_bytes=unused_bytes'];
     expect(spawnSync('cc', [...flags, '-o', library, ...sources], { encoding: 'utf8' })).toMatchObject({
       status: 0,

@@ -202,20 +202,54 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
     }));
 
   test.for([
-    ['fsync=off', { args: ['-c', 'fsync=off'] }, 1],
-    ['full_page_writes=off', { args: ['-c', 'full_page_writes=off'] }, 1],
-    ['share a volume', { volume: { hostPath: { path: '/data' } } }, 2],
-  ] as const)(
-    'has a warning in its verdict for a risk that it does not simulate: %s',
-    async ([risk, options, replicas]) => {
-      const setup = async (cluster: Cluster) => {
-        await deploy(cluster, options);
-        await cluster.api.patch('statefulset/db', { spec: { replicas } });
-      };
-      const { warning } = await stress({ ...oneNode, seconds: 1, workloads: [{ run() {} }], setup });
-      expect(warning).toContain(risk);
-    },
-  );
+    ['fsync=off', true],
+    ['fsync=on', false],
+  ] as const)('with %s, a power failure can cost commits: %s', async ([setting, canLose]) => {
+    const counts: unknown[] = [];
+    const work = async (cluster: Cluster) => {
+      await deploy(cluster, { ...table, args: ['-c', setting] });
+      const run = await session();
+      await run('CREATE EXTENSION pgcrypto; CREATE TABLE large AS SELECT generate_series(1, 1e4); DROP TABLE large');
+      await run('INSERT INTO t VALUES (1); CHECKPOINT');
+      await cluster.kill('pod/db-0');
+      await untilServing(cluster);
+      expect(await query('TABLE t')).toEqual(['1']);
+      // By then, the kernel has written everything back.
+      await cluster.sleep(31_000);
+      for (let k = 2; k <= 10; k++) await query(`INSERT INTO t VALUES (${k})`);
+      await cluster.kill('node-0');
+      await cluster.restart('node-0');
+      await untilServing(cluster);
+      counts.push(await query('SELECT count(*) FROM t').then(String, String));
+    };
+    const hashes: string[] = [];
+    for (const seed of [1, 2, 3, 1]) hashes.push(await inSimulation(work, { simulated: { seed } }));
+    expect(hashes[3]).toBe(hashes[0]);
+    expect(
+      counts.some((count) => count !== '10'),
+      String(counts),
+    ).toBe(canLose);
+  });
+
+  test('meets a full disk, and recovers from it', () =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster, table);
+      const run = await session();
+      const fault = cluster.faults.run({ steps: [{ fullDisk: 'node-0', for: '1s' }] });
+      await cluster.sleep(100);
+      expect(await codeOf(run('INSERT INTO t VALUES (1)'))).toBe('53100');
+      await fault;
+      expect(await run('INSERT INTO t VALUES (2); TABLE t')).toEqual(['2']);
+    }));
+
+  test('has a warning in its verdict if two pods share a volume', async () => {
+    const setup = async (cluster: Cluster) => {
+      await deploy(cluster, { volume: { hostPath: { path: '/data' } } });
+      await cluster.api.patch('statefulset/db', { spec: { replicas: 2 } });
+    };
+    const { warning } = await stress({ ...oneNode, seconds: 2, workloads: [{ run() {} }], setup });
+    expect(warning).toContain('share a volume');
+  });
 
   test('repeats its time, random numbers and IDs with the seed, and further runs leave nothing behind', async () => {
     const values: string[][] = [];

@@ -16,15 +16,15 @@ import { deploy } from './store.mjs';
 const sources = process.env['REDIS_TESTS'];
 /** With the least number of tests that each has for an external server. Lists and sorted sets have blocking commands. */
 const units = {
-  expire: 1,
-  multi: 1,
-  scripting: 1,
-  functions: 1,
-  pubsub: 1,
-  'type/stream': 1,
-  'type/stream-cgroups': 1,
-  'type/list': 1,
-  'type/zset': 1,
+  expire: 60,
+  multi: 55,
+  scripting: 270,
+  functions: 90,
+  pubsub: 25,
+  'type/stream': 65,
+  'type/stream-cgroups': 45,
+  'type/list': 230,
+  'type/zset': 300,
 };
 
 function checkVersion(version: string): void {
@@ -53,7 +53,6 @@ test.runIf(sources).for(Object.entries(units))('the unit %s passes', { timeout: 
     const args = ['tests/test_helper.tcl', '--host', host, '--port', '6379', '--single', `unit/${unit}`, '--durable'];
     const run = promisify(execFile)(tclsh, args, { cwd, env: { PATH: process.env['PATH'] }, maxBuffer: 2 ** 27 });
     const { stdout, code = 0 } = await run.catch((failure) => failure);
-    console.log(unit, stdout.match(/^\[ok\]/gm)?.length, stdout.match(/^\[(?:ignore|skip)\]/gm)?.length);
     expect(stdout.match(/^\[(?:err|exception)\].*\n.*/gm) ?? []).toEqual([]);
     expect(stdout.match(/^\[ok\]/gm)?.length).toBeGreaterThanOrEqual(passedMin);
     expect(code).toBe(0);

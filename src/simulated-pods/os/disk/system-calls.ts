@@ -47,6 +47,8 @@ const pageCacheMs = 0.02;
 const syncMs = { min: 1, max: 5 };
 
 export class SystemCalls {
+  /** False if triggers and traces must not see its calls. */
+  isTraced = true;
   readonly mainThread: Thread;
   readonly #machine: MachineAccess;
   /** The threads of libuv's pool that are in a call. */
@@ -56,8 +58,8 @@ export class SystemCalls {
   #process: ProcessClock | null = null;
 
   constructor(machine: MachineAccess) {
-    this.#machine = machine;
-    this.mainThread = new Thread(machine, () => this.#process?.resume());
+    this.#machine = { ...machine, traceCall: (operation) => (this.isTraced ? machine.traceCall(operation) : 0) };
+    this.mainThread = new Thread(this.#machine, () => this.#process?.resume());
     this.#thread = this.mainThread;
   }
 

@@ -2,8 +2,22 @@
 import { constants } from 'node:os';
 
 export const callNames = [
-  ...['hello', 'idle', 'collect', 'refresh', 'pipe', 'read', 'write', 'flushTime'],
-  ...['open', 'seek', 'stat', 'truncate', 'sync', 'rename', 'unlink', 'mkdir', 'rmdir', 'chmod', 'chdir', 'cwd'],
+  ...['hello', 'idle', 'collect', 'refresh', 'pipe', 'read', 'write'],
+  ...[
+    'open',
+    'seek',
+    'stat',
+    'truncate',
+    'sync',
+    'rename',
+    'unlink',
+    'mkdir',
+    'rmdir',
+    'chmod',
+    'chdir',
+    'cwd',
+    'list',
+  ],
   ...['socket', 'bind', 'listen', 'accept', 'connect', 'name', 'error', 'resolve'],
   ...['send', 'option', 'shutdown', 'close', 'fork', 'gone', 'remark', 'refused', 'exit'],
 ] as const;

@@ -39,11 +39,9 @@ export interface LockstepOptions extends Command, Pick<ToolCall, 'seed' | 'input
   readonly hasRealTime: boolean;
   readonly now: () => ServerClock;
   readonly network: Network;
-  /** Null if the program's files are on the machine. */
+  /** Null if the program has no container. */
   readonly files: PodFiles | null;
   readonly output: (stream: 'stdout' | 'stderr', bytes: Buffer) => void;
-  /** Returns the time that a slow disk adds to a flush of files on the machine. */
-  readonly slowerByMs?: (() => number) | undefined;
   /** Gets what the hooks of the program have to say. */
   readonly onRemark?: ((text: string, pid: number) => void) | undefined;
   /** Is told of a call that has failed only because it is not simulated. */
@@ -181,8 +179,6 @@ export class LockstepProcess implements SocketHost {
         return this.#results.get(call.task) ?? 0;
       case 'refresh':
         return 0;
-      case 'flushTime':
-        return Math.round((options.slowerByMs?.() ?? 0) * 1_000);
       case 'pipe':
         return doubles(pipeEnds((end) => handles.touch(end)).map((end) => handles.add(end, pid)));
       case 'socket':

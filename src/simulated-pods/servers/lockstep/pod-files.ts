@@ -1,8 +1,10 @@
 /** Carries out the file calls of a program with the files of its container. */
+
 import { constants, type Stats } from 'node:fs';
 import { posix } from 'node:path';
-import type { ToolFiles } from '../server.ts';
+import type { ToolCall, ToolFiles } from '../server.ts';
 import { type Answer, type Call, done, doubles, errno, events, type Resource } from './calls.ts';
+import { inheritedFolder } from './channel.ts';
 
 const readBytesMax = 1 << 20;
 const whence = { start: 0, current: 1 };
@@ -11,8 +13,13 @@ export class PodFiles {
   readonly #fs: ToolFiles;
   /** All processes of the program share it. */
   #directory: string;
+  readonly #folder: string;
+  readonly #simulation: ToolCall['simulation'];
 
-  constructor(fs: ToolFiles, workingDirectory: string) {
+  /** `folder` is the path in the container for which the program has `inheritedFolder`. */
+  constructor({ fs, workingDirectory, simulation }: ToolCall, folder = inheritedFolder) {
+    this.#simulation = simulation;
+    this.#folder = folder;
     this.#fs = fs;
     this.#directory = workingDirectory;
   }
@@ -33,6 +40,12 @@ export class PodFiles {
     switch (name) {
       case 'stat':
         return fieldsOf(fs.statSync(path));
+      case 'sync':
+        return done(this.#simulation?.syncVolume(path));
+      case 'list': {
+        const names = Buffer.from(['.', '..', ...fs.readdirSync(path), ''].join('\0'));
+        return names.length <= b ? names : -errno.ENOMEM;
+      }
       case 'chdir':
         return fs.statSync(path).isDirectory() ? done((this.#directory = path)) : -errno.ENOTDIR;
       case 'truncate':
@@ -40,7 +53,7 @@ export class PodFiles {
       case 'chmod':
         return done(fs.chmodSync(path, b));
       case 'rename':
-        return done(fs.renameSync(path, other));
+        return done(b ? fs.linkSync(path, other) : fs.renameSync(path, other));
       case 'unlink':
         return done(fs.unlinkSync(path));
       case 'mkdir':
@@ -55,7 +68,12 @@ export class PodFiles {
   #pathsIn(bytes: Buffer): readonly [string, ...string[]] {
     const paths = bytes.toString().split('\0');
     if (paths.includes('')) throw Object.assign(new Error('the path is empty'), { code: 'ENOENT' });
-    return paths.map((path) => posix.resolve(this.#directory, path)) as [string];
+    return paths.map((path) =>
+      posix.resolve(
+        this.#directory,
+        path.replace(inheritedFolder, () => this.#folder),
+      ),
+    ) as [string];
   }
 }
 
@@ -81,8 +99,9 @@ class OpenFile implements Resource {
     const fd = this.#fd;
     switch (name) {
       case 'read':
-        return this.#read(Buffer.allocUnsafe(Math.min(b, readBytesMax)));
+        return this.#read(Buffer.allocUnsafe(Math.min(b, readBytesMax)), c);
       case 'write': {
+        if (c > 0) return fs.writeSync(fd, bytes, 0, bytes.length, c - 1);
         const at = this.#isAppend ? null : this.#position;
         const count = fs.writeSync(fd, bytes, 0, bytes.length, at);
         this.#position = at === null ? null : at + count;
@@ -113,10 +132,11 @@ class OpenFile implements Resource {
     this.#fs.closeSync(this.#fd);
   }
 
-  #read(buffer: Buffer): Buffer {
-    const at = this.#offset();
+  /** `given` is an offset plus one, or 0 for the position of the file. */
+  #read(buffer: Buffer, given: number): Buffer {
+    const at = given > 0 ? given - 1 : this.#offset();
     const count = this.#fs.readSync(this.#fd, buffer, 0, buffer.length, at);
-    this.#position = at + count;
+    if (given === 0) this.#position = at + count;
     return buffer.subarray(0, count);
   }
 

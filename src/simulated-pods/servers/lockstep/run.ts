@@ -8,6 +8,8 @@ import { PodFiles } from './pod-files.ts';
 import { RelayedSocket, type RelayOptions, relayOf } from './relay.ts';
 
 export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade'> {
+  /** The path in the container that the program sees in place of its `folder`. */
+  readonly folderInPod?: string;
   /** Null for a client, which ends at once when it is asked to stop. */
   readonly stopSignal: NodeJS.Signals | null;
   /** Finds the parts of its log that belong into a trace. */
@@ -33,8 +35,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     hasRealTime: simulation === null,
     now: processClock(),
     network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade }),
-    files: program.folder === undefined ? new PodFiles(call.fs, call.workingDirectory) : null,
-    slowerByMs: simulation?.slowerByMs,
+    files: new PodFiles(call, program.folderInPod),
     output(stream, bytes) {
       output(stream, bytes);
       if (tracedLog && simulation) for (const [line] of String(bytes).matchAll(tracedLog)) simulation.note('log', line);

@@ -16,7 +16,8 @@ export interface ServerOptions {
   readonly settings: readonly string[];
 }
 
-const defaults = ['shared_buffers=16MB'];
+/** A simulated sync takes its time even for a clean file, and a recovery would sync a thousand. */
+const defaults = ['shared_buffers=16MB', 'recovery_init_sync_method=syncfs'];
 /** These come last, so that a manifest cannot change them. */
 const fixed = [
   // The server must keep to its folder.

@@ -1,5 +1,8 @@
-/** Finds the folder on the machine that has the data for a path in a container. */
-import { existsSync, renameSync, rmSync } from 'node:fs';
+/**
+ * Prepares the data for a path in a container, and finds its folder on the machine. In simulation, the volume gets a
+ * copy of that folder, which from then on has only the server's shared memory.
+ */
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
 import { must } from '../../../base/assert.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
@@ -47,7 +50,7 @@ async function openOnThread(call: ToolCall, folder: string, recipe: () => Promis
 
 async function openInSimulation(
   call: ToolCall,
-  { whole, warn }: ToolSimulation,
+  { whole, warn, putFiles }: ToolSimulation,
   folder: string,
   recipe: () => Promise<DataRecipe>,
 ): Promise<Folder> {
@@ -76,7 +79,21 @@ async function openInSimulation(
     warn(risk);
     throw new ServerError(`another server uses this data directory, because ${risk}`);
   }
+  if (!fs.existsSync(`${folder}/PG_VERSION`))
+    putFiles(
+      folder,
+      unscoped(() => [...filesIn(database.folder.path, '')]),
+    );
   database.isInUse = true;
   call.atEnd(() => (database.isInUse = false));
   return database.folder;
+}
+
+function* filesIn(root: string, path: string): Generator<readonly [string, Uint8Array | null]> {
+  const entries = readdirSync(`${root}${path}`, { withFileTypes: true });
+  for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1))) {
+    const inner = `${path}/${entry.name}`;
+    if (entry.isFile()) yield [inner, readFileSync(`${root}${inner}`)];
+    if (entry.isDirectory()) yield* [[inner, null] as const, ...filesIn(root, inner)];
+  }
 }

@@ -1,5 +1,5 @@
 /** The programs of the image `postgres`. */
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import { ServerError } from '../errors.ts';
 import { libraryFor, requireLinux } from '../lockstep/build.ts';
@@ -22,8 +22,8 @@ import { templateOf } from './template.ts';
 import { tlsOf } from './tls.ts';
 import { waitReporter } from './waits.ts';
 
-/** The data stays on the machine. ADR 0041 gives the reason. */
-export const ownSources = ['machine-files.c', 'postgres-hooks.c'];
+/** On threads, and while a new data directory is filled, the files are on the machine. */
+export const ownSources = { machine: ['machine-files.c', 'postgres-hooks.c'], volume: ['files.c', 'postgres-hooks.c'] };
 const minuteMs = 60_000;
 const builds = new Map<string, Build>();
 /** The rest of the log is routine, or repeats the errors that a trace has as replies. */
@@ -47,8 +47,12 @@ export async function start(call: ToolCall): Promise<number> {
   const dataPath = dataPathOf(input);
   const upgrade = await tlsOf(input, args.settings, dataPath, simulation !== null);
   const data = await openData(call, dataPath, () => recipeOf(call, input, build, args.settings));
+  const used = simulation === null ? build : unscoped(() => buildOf(call, majorOf(image), 'volume'));
+  // Its statements and the flushes of its WAL say more than thousands of writes.
+  simulation?.hideFileCalls();
   return runInLockstep(call, {
-    ...commandOf({ build, data, settings: args.settings }, args.port, args.host),
+    ...commandOf({ build: used, data, settings: args.settings }, args.port, args.host),
+    folderInPod: posix.resolve('/', dataPath),
     // The stop signal of the official image, for a fast shutdown.
     stopSignal: 'SIGINT',
     tracedLog,
@@ -76,13 +80,20 @@ function inputOf({ args, env, fs, output, simulation }: ToolCall, image: string)
   };
 }
 
-export function buildOf(where: ServerOnMachine, major: number | null): Build {
-  const key = JSON.stringify([where.machine, major]);
+export function buildOf(
+  where: ServerOnMachine,
+  major: number | null,
+  files: keyof typeof ownSources = 'machine',
+): Build {
+  const key = JSON.stringify([where.machine, major, files]);
   const known = builds.get(key);
   if (known !== undefined) return known;
   requireLinux(where.server);
   const installation = findInstallation(where.machine, major);
-  const build = { library: libraryFor(where, join(installation.folder, 'postgres'), ownSources), ...installation };
+  const build = {
+    library: libraryFor(where, join(installation.folder, 'postgres'), ownSources[files]),
+    ...installation,
+  };
   builds.set(key, build);
   return build;
 }

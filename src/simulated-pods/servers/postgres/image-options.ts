@@ -72,7 +72,7 @@ export function dataPathOf({ image, env, files, warn }: ImageInput): string {
   return `${home}/${major}/docker`;
 }
 
-export async function readArguments({ args, env, files, warn }: ImageInput): Promise<ServerArguments> {
+export async function readArguments({ args, env, files }: ImageInput): Promise<ServerArguments> {
   const given = settingsIn(args);
   const file = lastValue(given, 'config_file');
   const ofFile = file === undefined ? settingsOfImage(env) : settingsInFile(await textOf(files, file));
@@ -83,9 +83,6 @@ export async function readArguments({ args, env, files, warn }: ImageInput): Pro
   }
   const port = Number(lastValue(settings, 'port') ?? (env['PGPORT'] || 5_432));
   if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new ServerError('the port must be from 1 to 65535');
-  for (const name of ['fsync', 'full_page_writes'])
-    if (/^(?:of|f|n|0)/i.test(lastValue(settings, name) ?? ''))
-      warn(`with ${name}=off, a real power failure can lose or corrupt the database, but this one cannot: leave it on`);
   const addresses = (lastValue(settings, 'listen_addresses') ?? 'localhost').split(',');
   const isLocal = addresses.every((address) => /^(?:localhost|127\.0\.0\.1|::1|)$/.test(address.trim()));
   return { settings, port, host: isLocal ? '127.0.0.1' : undefined };

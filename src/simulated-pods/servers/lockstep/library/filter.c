@@ -60,7 +60,7 @@ void install_filter(void) {
   ADD(EQUALS, SYS_sendto, 1, 0), ADD(EQUALS, SYS_recvfrom, 0, 4);
   LOAD(args[0]), ADD(EQUALS, CONTROL_FD, 0, 1), ALLOW, DENY;
   for (size_t at = 0; at < COUNT(harmless_calls); at++) ADD(EQUALS, harmless_calls[at], 0, 1), ALLOW;
-  for (size_t at = 0; has_machine_files && at < COUNT(file_calls); at++) ADD(EQUALS, file_calls[at], 0, 1), ALLOW;
+  for (size_t at = 0; is_machine_path && at < COUNT(file_calls); at++) ADD(EQUALS, file_calls[at], 0, 1), ALLOW;
   ADD(EQUALS, SYS_openat, 0, 3);
   LOAD(args[2]), ADD(BPF_JMP | BPF_JSET, O_ACCMODE | O_CREAT | O_TRUNC, 1, 0), ALLOW;
   DENY;

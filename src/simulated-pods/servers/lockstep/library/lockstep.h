@@ -6,9 +6,9 @@
  * until it would wait. Then it parks, and the seed chooses another that can go on. Clocks, timers, signals, process IDs
  * and random bytes are virtual.
  *
- * THE CALLS (driver.c). The program has no real socket or pipe, and with files.c no real file. Each such call goes to
- * the driver (lockstep-process.ts), which carries it out with the `net`, `dns` and `fs` of the pod. So faults of the
- * network and the disk need no code here. When no task can go on, the last one tells the driver, and blocks until its
+ * THE CALLS (driver.c). The program has no real socket or pipe, and its files are those of its pod. Each such call goes
+ * to the driver (lockstep-process.ts), which carries it out with the `net`, `dns` and `fs` of the pod. So faults of
+ * the network and the disk need no code here. When no task can go on, the last one tells the driver, and blocks until its
  * reply. The program thus runs only while the driver waits for it:
  *
  *     program                                       driver
@@ -46,8 +46,8 @@
 /* calls.ts has the same numbers. The calls from SEND on are posted. */
 enum { CONTROL_FD = 3, LIBRARY_FD, FOLDER_FD, GUARD_FD };
 enum {
-  HELLO, IDLE, COLLECT, REFRESH, PIPE, READ, WRITE, FLUSH_TIME,
-  OPEN, SEEK, STAT, TRUNCATE, SYNC, RENAME, UNLINK, MKDIR, RMDIR, CHMOD, CHDIR, CWD,
+  HELLO, IDLE, COLLECT, REFRESH, PIPE, READ, WRITE,
+  OPEN, SEEK, STAT, TRUNCATE, SYNC, RENAME, UNLINK, MKDIR, RMDIR, CHMOD, CHDIR, CWD, LIST,
   SOCKET, BIND, LISTEN, ACCEPT, CONNECT, NAME, ERROR, RESOLVE,
   SEND, OPTION, SHUTDOWN, CLOSE, FORK, GONE, REMARK, REFUSED, EXIT
 };
@@ -127,8 +127,6 @@ extern Lockstep *lockstep;
 /* NULL in the constructors of other libraries, which can call us before ours has run. */
 extern __thread Task *self __attribute__((tls_model("initial-exec")));
 extern Descriptor descriptors[FDS_MAX];
-/* Either files.c or machine-files.c is linked, and says which. */
-extern const bool has_machine_files;
 
 /* driver.c */
 void post(int type, double a, double b, const void *bytes, size_t length);
@@ -175,5 +173,7 @@ void before_fork(void) __attribute__((weak));
 void before_wait(void) __attribute__((weak));
 void before_flush(void) __attribute__((weak));
 const char *current_work(void) __attribute__((weak));
+/* Without this one, a program has only the files of its pod. */
+bool is_machine_path(const char *path) __attribute__((weak));
 
 #pragma GCC visibility pop
