@@ -25,8 +25,16 @@ export interface ServerPrograms {
 }
 
 export const descriptorCalls = [
-  ...['closeSync', 'readSync', 'writeSync', 'fstatSync', 'ftruncateSync', 'fchmodSync'],
-  ...['fsyncSync', 'fdatasyncSync', 'fsync', 'fdatasync'],
+  'closeSync',
+  'readSync',
+  'writeSync',
+  'fstatSync',
+  'ftruncateSync',
+  'fchmodSync',
+  'fsyncSync',
+  'fdatasyncSync',
+  'fsync',
+  'fdatasync',
 ] as const;
 export const readingCalls = ['existsSync', 'statSync', 'readFileSync', 'readdirSync'] as const;
 export const writingCalls = ['mkdirSync', 'rmdirSync', 'writeFileSync', 'truncateSync', 'chmodSync'] as const;

@@ -6,9 +6,11 @@ import type { ToolCall } from '../server.ts';
 /** These come last, so that a manifest cannot change them. */
 const fixed = [
   // These threads wait in busy loops.
-  ...['--io-threads', '1'],
+  '--io-threads',
+  '1',
   // The allocator starts this thread past the library.
-  ...['--jemalloc-bg-thread', 'no'],
+  '--jemalloc-bg-thread',
+  'no',
 ];
 const includesMax = 16;
 
