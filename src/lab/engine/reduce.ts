@@ -26,24 +26,41 @@ const messagesMax = 400_000;
 /** Below this length, most of a run is its start and its checks. */
 const secondsMin = 10;
 
-/** Resolves with the smallest steps that fail, or with the smallest so far when `isOver` returns true. */
+/**
+ * Resolves with the smallest steps that fail, or with the smallest so far when `isOver` returns true. `fails` also gets
+ * the plans that come next if this one passes, so that it can begin their runs.
+ */
 export async function reduce<Step extends object>(
   steps: readonly Step[],
-  fails: (steps: readonly Step[]) => boolean | Promise<boolean>,
+  fails: (steps: readonly Step[], upcoming: Iterable<readonly Step[]>) => boolean | Promise<boolean>,
   isOver: () => boolean = () => false,
 ): Promise<readonly Step[]> {
   const reduction = reduceSteps(steps);
   const passing = new Set<string>();
+  const results: boolean[] = [];
   let smallest = steps;
   let next = reduction.next(false);
   while (next.done !== true && !isOver()) {
     const key = JSON.stringify(next.value);
-    const hasFailed: boolean = !passing.has(key) && (await fails(next.value));
+    const hasFailed: boolean = !passing.has(key) && (await fails(next.value, upcomingPlans(steps, results, passing)));
+    results.push(hasFailed);
     if (hasFailed) smallest = next.value;
     else passing.add(key);
     next = reduction.next(hasFailed);
   }
   return smallest;
+}
+
+/** A generator cannot be copied, so this repeats the reduction with its results so far, and lets all others pass. */
+function* upcomingPlans<Step extends object>(
+  steps: readonly Step[],
+  results: readonly boolean[],
+  passing: ReadonlySet<string>,
+): Generator<readonly Step[]> {
+  const reduction = reduceSteps(steps);
+  for (const hasFailed of [false, ...results]) reduction.next(hasFailed);
+  for (let next = reduction.next(false); next.done !== true; next = reduction.next(false))
+    if (!passing.has(JSON.stringify(next.value))) yield next.value;
 }
 
 /** A plan needs a step, a removed step may have been named by another one, and some times depend on each other. */
@@ -66,6 +83,8 @@ export interface ReduceOptions {
   readonly signal?: AbortSignal | undefined;
   /** The option `seconds` is not the choice of the test, so it can be reduced, too. */
   readonly mayShorten?: boolean | undefined;
+  /** The number of runs at a time. The result does not depend on it. Default: 1. */
+  readonly threads?: number;
   /** Is called after each run. `smallest` is another object than before if that run has failed. */
   readonly onRun?: (runs: number, smallest: FailedTrial) => void;
 }
@@ -74,17 +93,19 @@ export interface ReduceOptions {
 export async function reduceTrial(
   failed: FailedTrial,
   run: (trial: Trial) => Promise<RecordedTrial>,
-  { signal, mayShorten = false, onRun }: ReduceOptions = {},
+  { signal, mayShorten = false, threads = 1, onRun }: ReduceOptions = {},
 ): Promise<ReducedTrial> {
   const kind = kindOfFailure(failed.trial, failed.violation);
   let smallest = failed;
   let runs = 0;
   let messages = 0;
-  const fails = async (change: Partial<Trial>): Promise<boolean> => {
+  const early = new EarlyRuns(run, threads);
+  const fails = async (change: Partial<Trial>, upcoming: Iterable<Trial['steps']> = []): Promise<boolean> => {
     const trial = { ...smallest.trial, ...change };
-    const plan = clusterFaults(trial);
-    if (plan !== null && !isPlan(plan)) return false;
-    const result = await run(trial).catch((error: unknown) => (signal?.aborted ? null : Promise.reject(error)));
+    if (!hasPlan(trial)) return false;
+    const result = await early
+      .run(trial, upcoming)
+      .catch((error: unknown) => (signal?.aborted ? null : Promise.reject(error)));
     if (result === null || signal?.aborted) return false;
     const { verdict, trace, coverage } = result;
     runs += 1;
@@ -100,8 +121,49 @@ export async function reduceTrial(
   // The length goes first, because it makes all later runs cheaper.
   for (const seconds of mayShorten ? shorterLengths(failed) : [])
     if (isOver() || !(await fails({ options: { ...failed.trial.options, seconds } }))) break;
-  await reduce(failed.trial.steps, (steps) => fails({ steps }), isOver);
+  await reduce(failed.trial.steps, (steps, upcoming) => fails({ steps }, upcoming), isOver);
   return isStopped || signal?.aborted ? { ...smallest, stoppedAfter: runs } : smallest;
+}
+
+function hasPlan(trial: Trial): boolean {
+  const plan = clusterFaults(trial);
+  return plan === null || isPlan(plan);
+}
+
+/** Begins the runs that a reduction will probably ask for next. A run counts only when it is asked for. */
+class EarlyRuns {
+  readonly #run: (trial: Trial) => Promise<RecordedTrial>;
+  readonly #threads: number;
+  readonly #begun = new Map<string, Promise<RecordedTrial>>();
+  #running = 0;
+
+  constructor(run: (trial: Trial) => Promise<RecordedTrial>, threads: number) {
+    this.#run = run;
+    this.#threads = threads;
+  }
+
+  run(trial: Trial, upcoming: Iterable<Trial['steps']>): Promise<RecordedTrial> {
+    const result = this.#begin(trial);
+    let ahead = 1;
+    for (const steps of this.#threads > 1 ? upcoming : []) {
+      if (this.#running >= this.#threads || ahead >= this.#threads) break;
+      ahead += 1;
+      if (hasPlan({ ...trial, steps })) void this.#begin({ ...trial, steps });
+    }
+    return result;
+  }
+
+  #begin(trial: Trial): Promise<RecordedTrial> {
+    const key = JSON.stringify([trial.options['seconds'], trial.steps]);
+    const known = this.#begun.get(key);
+    if (known !== undefined) return known;
+    this.#running += 1;
+    const result = this.#run(trial).finally(() => (this.#running -= 1));
+    // Nobody may ever ask for it.
+    result.catch(() => {});
+    this.#begun.set(key, result);
+    return result;
+  }
 }
 
 /** Halves the length of a run again and again. A violation that came while clients worked must stay in that time. */

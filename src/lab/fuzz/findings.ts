@@ -105,7 +105,7 @@ export class Findings {
       if (isSmaller) saved = { failed, found: save(failed) };
       onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
     };
-    const reduced = await reduceTrial(first, run, { signal, mayShorten, onRun });
+    const reduced = await reduceTrial(first, run, { signal, mayShorten, threads: runner.threads, onRun });
     save(reduced);
     if (signal?.aborted || reduced.trace === null) return;
     const rerun = await rerunFailure(reduced, runner).catch((error) =>
