@@ -132,7 +132,7 @@ export class ContainerProcesses {
     if (server === null) throw new Error(`the entry point of the image runs only ${own?.tools.join(' and ')} here`);
     const place = { image: server === own ? image.name : null, address, workingDirectory, node, podUid: spec.podUid };
     return {
-      ...world.servers.launch({ server, tool, args, env, note, ...place, ...(input && { input }) }),
+      ...world.servers.launch({ server, tool, args, env, note, files, ...place, ...(input && { input }) }),
       isServer: true,
       startsAtOnce: serverClients.includes(tool),
     };
@@ -149,7 +149,7 @@ export class ContainerProcesses {
       return (modules) => {
         const shell = simulatedShell({ ...spec, args, workingDirectory }, address, modules, {
           env,
-          signals: isInit ? 'init' : 'shared',
+          signals: container !== undefined ? 'exec' : isInit ? 'init' : 'shared',
           dialect: content.type === 'project' ? content.project.dialect : content.dialect,
           init: container && { signal: (name) => (later(() => container.signal(name)), 'handled') },
           viewAt: project && ((folder) => viewOf(project, folder, read)),
