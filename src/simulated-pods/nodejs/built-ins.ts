@@ -33,6 +33,7 @@ export interface ContainerParts extends FileListener, FsTiming {
   readonly argv: string[];
   readonly execArgv: string[];
   readonly modules: ContainerModules;
+  readonly loadAddOn: (url: string) => object;
   readonly files: ContainerFiles;
   readonly network: ProcessNetwork;
   readonly activeResources: () => string[];
@@ -126,7 +127,7 @@ const aliases: Readonly<Record<string, string>> = {
 
 /** Returns undefined for a file or a package that the container loads as it is. */
 export function builtInOf(parts: ContainerParts, url: string): object | undefined {
-  if (url.endsWith('.node')) return parts.modules.addOns.load(url);
+  if (url.endsWith('.node')) return parts.loadAddOn(url);
   if (url in aliases) return builtInOf(parts, aliases[url] as string);
   const create = modules[replacedPackage.exec(url)?.[1] ?? url];
   if (create !== undefined) return parts.network.singleton(url, () => create(parts));

@@ -22,6 +22,7 @@ import type { FileListener } from './files/descriptors.ts';
 import { threadPool } from './files/thread-pool.ts';
 import { NoFinalization } from './net/fetch.ts';
 import { notSimulated, refusals } from './not-simulated.ts';
+import { loadPureAddOn } from './pure-add-ons.ts';
 
 /** A program of this package. It gets the container's modules, and resolves with its exit code. */
 export type OwnProgram = (modules: {
@@ -91,6 +92,7 @@ export class ContainerProcess {
         url: start.url,
         refuseAddOn,
       }),
+      loadAddOn: (url) => loadPureAddOn(url, this.loop) ?? this.#parts.modules.addOns.load(url),
       output(stream, bytes) {
         const copy = new Uint8Array(bytes);
         if (isAlive()) files.calls.mainThread.afterCalls(() => output(stream, copy));

@@ -61,6 +61,8 @@ const uptimeMs = { min: 60_000, max: 30 * 24 * 3_600_000 };
 export class EventLoop {
   readonly network: ProcessNetwork;
   readonly simulated: Simulated;
+  /** Keeps the process busy for a time. */
+  readonly spend: (durationMs: number) => void;
   readonly #simulation: PodSimulation;
   readonly #scope: Scope;
   readonly #stack: SocketStack;
@@ -92,6 +94,7 @@ export class EventLoop {
     const spend = (durationMs: number): number => (this.#busyUntilMs = read().monotonicMs + durationMs);
     // After a callback for I/O, the timers have their turn, and the other way round.
     const resume = (): void => this.#resume(!this.#wasLastTaskTimer);
+    this.spend = spend;
     this.#calls = program?.calls;
     program?.calls.attach({ wallMs: () => read().wallMs, spend, resume });
     this.#simulation = simulation;

@@ -74,7 +74,7 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
       return true;
     },
     dlopen(module: { exports: unknown }, path: string): void {
-      module.exports = parts.modules.addOns.load(pathToFileURL(path).href);
+      module.exports = parts.loadAddOn(pathToFileURL(path).href);
     },
     getBuiltinModule: (name: string) => builtIn(name.replace(/^(node:)?/, 'node:')),
   };

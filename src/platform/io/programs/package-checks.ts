@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { foldersAround } from '../../nodejs/project-paths.ts';
+import { pureAddOns } from '../user-modules/container/add-ons.ts';
 import { manifestIn, readIfFile } from './project-view.ts';
 
 /** The bins of these do their work in child processes. */
@@ -22,7 +23,7 @@ export function installProblems(folder: string): readonly string[] {
 /** Only the project's own dependencies count, because others mostly have an add-on as an option. */
 export function addOnProblems(folder: string): readonly string[] {
   return dependenciesOf(folder)
-    .filter((name) => hasAddOn(name, folder))
+    .filter((name) => !pureAddOns.some((pure) => pure === name) && hasAddOn(name, folder))
     .map(
       (name) =>
         `the package ${name} has a native add-on, which a pod in simulation cannot call: if the test reaches it, install one in JavaScript under its name (npm install ${name}@npm:OTHER), ${ofThreads}`,

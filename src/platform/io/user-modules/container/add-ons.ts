@@ -3,6 +3,15 @@
  * load. If that makes its package fail, the package is loaded again, and gets a stub that fails at its first call.
  */
 
+/**
+ * The packages whose add-ons run as they are, because their results depend only on their arguments. Such an add-on has
+ * no clock, random numbers, file or socket, and no state, as all pods share it. These two draw their salts with
+ * `node:crypto`, unlike `@node-rs/bcrypt` and `@node-rs/argon2`.
+ */
+export const pureAddOns = ['bcrypt', 'argon2'] as const;
+
+export type PureAddOn = (typeof pureAddOns)[number];
+
 /** Returns the error for a use of the add-on at a URL. */
 export type Refuse = (url: string) => Error;
 
