@@ -23,9 +23,20 @@ const databasesBySimulation = new WeakMap<ToolSimulation['whole'], Database[]>()
 /** `recipe` is only for a new folder. Throws ServerError if the folder cannot be used. */
 export function openData(call: ToolCall, path: string, recipe: () => Promise<DataRecipe>): Promise<Folder> {
   const inContainer = posix.resolve('/', path);
+  const checked = (): Promise<DataRecipe> => {
+    requireEmpty(call, inContainer);
+    return recipe();
+  };
   return call.simulation === null
-    ? openOnThread(call, inContainer, recipe)
-    : openInSimulation(call, call.simulation, inContainer, recipe);
+    ? openOnThread(call, inContainer, checked)
+    : openInSimulation(call, call.simulation, inContainer, checked);
+}
+
+/** Refuses the folder of a new database as `initdb` does. */
+function requireEmpty({ fs }: ToolCall, folder: string): void {
+  const [other] = fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => !name.startsWith(ownName)) : [];
+  if (other !== undefined)
+    throw new ServerError(`directory "${folder}" exists but is not empty (it has ${other}): set PGDATA to a subfolder`);
 }
 
 /** The data has a folder of its own within PGDATA, so that a hostPath cannot lead to the files of another server. */

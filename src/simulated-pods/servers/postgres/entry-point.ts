@@ -104,7 +104,9 @@ async function recipeOf(
   build: Build,
   settings: readonly string[],
 ): Promise<DataRecipe> {
-  const initial = await readInitialData(input);
+  const read = await readInitialData(input);
+  // On threads, the clients of other pods and of the machine also come from localhost.
+  const initial = call.simulation === null ? { ...read, localAuthMethod: read.authMethod } : read;
   // The scripts run in the recent past, at a time that most runs of a search share.
   const wallMs = (Math.floor(Date.now() / minuteMs) - 1) * minuteMs;
   for (const { path } of initial.scripts) call.output('stderr', `running ${path}\n`);

@@ -33,11 +33,14 @@ export interface InitialData {
   readonly password: string;
   readonly database: string;
   readonly authMethod: string;
+  /** That of the clients on localhost. */
+  readonly localAuthMethod: string;
   readonly initdbArgs: readonly string[];
   readonly scripts: readonly { readonly path: string; readonly sql: string }[];
 }
 
 const scriptsFolder = '/docker-entrypoint-initdb.d';
+export const imageLocale = 'en_US.utf8';
 const home = '/var/lib/postgresql';
 const formerData = `${home}/data`;
 /** Stands for the image's own VOLUME, which ends with its container. */
@@ -88,7 +91,8 @@ export async function readArguments({ args, env, files }: ImageInput): Promise<S
   return { settings, port, host: isLocal ? '127.0.0.1' : undefined };
 }
 
-export async function readInitialData({ env, files }: ImageInput): Promise<InitialData> {
+export async function readInitialData(input: ImageInput): Promise<InitialData> {
+  const { env, files } = input;
   const variable = async (name: string): Promise<string> => {
     const file = env[`${name}_FILE`];
     if (file && env[name]) throw new ServerError(`both ${name} and ${name}_FILE are set: remove one`);
@@ -96,18 +100,49 @@ export async function readInitialData({ env, files }: ImageInput): Promise<Initi
   };
   const user = (await variable('POSTGRES_USER')) || 'postgres';
   const password = await variable('POSTGRES_PASSWORD');
-  const authMethod = env['POSTGRES_HOST_AUTH_METHOD'] || 'scram-sha-256';
-  if (!['trust', 'password', 'md5', 'scram-sha-256'].includes(authMethod))
-    throw new ServerError(
-      `POSTGRES_HOST_AUTH_METHOD must be scram-sha-256, md5, password or trust, not "${authMethod}"`,
-    );
+  const encryption = lastValue((await readArguments(input)).settings, 'password_encryption')?.toLowerCase();
+  const given = env['POSTGRES_HOST_AUTH_METHOD'] || (encryption === 'md5' ? 'md5' : 'scram-sha-256');
+  const authMethod = checkedMethod('POSTGRES_HOST_AUTH_METHOD', given);
   if (password === '' && authMethod !== 'trust')
     throw new ServerError(
       'the database is uninitialized and the superuser has no password: set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust',
     );
   const database = (await variable('POSTGRES_DB')) || user;
-  const initdbArgs = initdbArgsIn(await variable('POSTGRES_INITDB_ARGS'));
-  return { user, password, database, authMethod, initdbArgs, scripts: await readScripts(files) };
+  const args = initdbArgsIn(await variable('POSTGRES_INITDB_ARGS'));
+  const local = lastValue(args, '--auth-host') ?? lastValue(args, '--auth') ?? 'trust';
+  const localAuthMethod = checkedMethod('--auth-host in POSTGRES_INITDB_ARGS', local);
+  const initdbArgs = withLocaleOf(
+    env,
+    args.filter((word) => !word.startsWith('--auth')),
+  );
+  return { user, password, database, authMethod, localAuthMethod, initdbArgs, scripts: await readScripts(input) };
+}
+
+function checkedMethod(name: string, method: string): string {
+  if (['trust', 'password', 'md5', 'scram-sha-256'].includes(method)) return method;
+  throw new ServerError(`${name} must be scram-sha-256, md5, password or trust, not "${method}"`);
+}
+
+/** Returns the locale of a category such as `LC_COLLATE`. The image sets LANG. */
+function localeOf(env: ImageInput['env'], category: string): string {
+  return env['LC_ALL'] || env[category] || (env['LANG'] ?? imageLocale) || 'C';
+}
+
+/** Adds what `initdb` takes from the variables of its container, if that is not the default. */
+function withLocaleOf(env: ImageInput['env'], args: readonly string[]): readonly string[] {
+  if (args.some((word) => /^--(?:no-locale$|locale=)/.test(word))) return args;
+  const locales = { '--lc-collate': localeOf(env, 'LC_COLLATE'), '--lc-ctype': localeOf(env, 'LC_CTYPE') };
+  const chosen = Object.entries(locales).filter(([, locale]) => !isImageLocale(locale));
+  const encoding = isAscii(locales['--lc-ctype']) ? ['--encoding=SQL_ASCII'] : [];
+  return [...encoding, ...chosen.map((option) => option.join('=')), ...args];
+}
+
+export function isImageLocale(locale: string): boolean {
+  return /^en_US\.utf-?8$/i.test(locale);
+}
+
+function isAscii(locale: string): boolean {
+  return locale === 'C' || locale === 'POSIX';
 }
 
 /** Returns what the configuration file of the image says. A `config_file` replaces it. */
@@ -143,24 +178,30 @@ export function lastValue(settings: readonly string[], name: string): string | u
   return settings.findLast((setting) => setting.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-/** The other options of `initdb` name files of the machine. Those for authentication only concern local clients. */
+/** The other options of `initdb` name files of the machine. */
 function initdbArgsIn(text: string): readonly string[] {
   const joined = text
     .replace(/["']/g, '')
     .replace(/(?<=^|\s)-E\s*/, '--encoding=')
     .replace(/\s+(?=[^\s-])/g, '=');
-  const args = joined.split(/\s+/).filter((word) => word !== '' && !word.startsWith('--auth'));
+  const args = joined.split(/\s+/).filter((word) => word !== '');
   const refused = args.find(
-    (word) => !/^(?:-k|--(?:no-)?(?:data-checksums|locale)|--(?:encoding|locale|lc-|icu-).*)$/.test(word),
+    (word) => !/^(?:-k|--(?:no-)?(?:data-checksums|locale)|--(?:auth|encoding|locale|lc-|icu-).*)$/.test(word),
   );
   if (refused === undefined) return args;
   throw new ServerError(`POSTGRES_INITDB_ARGS can choose the encoding, the locale and checksums: remove ${refused}`);
 }
 
-async function readScripts(files: ImageInput['files']): Promise<InitialData['scripts']> {
+async function readScripts({ image, env, files }: ImageInput): Promise<InitialData['scripts']> {
   const names = files.exists(scriptsFolder) ? await files.readdir(scriptsFolder) : [];
+  // The image's shell sorts them. Alpine has no collations, and glibc's skips punctuation.
+  const byBytes = image.includes('alpine') || !isImageLocale(localeOf(env, 'LC_COLLATE'));
+  const order = byBytes ? undefined : new Intl.Collator('en-US', { ignorePunctuation: true }).compare;
   const scripts: InitialData['scripts'][number][] = [];
-  for (const name of names.filter((each) => !each.startsWith('.')).sort()) {
+  for (const name of names
+    .filter((each) => !each.startsWith('.'))
+    .sort()
+    .sort(order)) {
     const path = `${scriptsFolder}/${name}`;
     if (/\.(?:sh|sql\.xz|sql\.zst)$/.test(name))
       throw new ServerError(`${path} cannot be run: put its statements into a file that ends with .sql or .sql.gz`);

@@ -8,7 +8,8 @@ import { setAuthMethod } from './template.ts';
 type Options = Parameters<typeof PrivateServer.use>[0];
 
 /** Throws ServerError if a statement fails. */
-export function initialize(options: Options, { user, password, database, authMethod, scripts }: InitialData): void {
+export function initialize(options: Options, initial: InitialData): void {
+  const { user, password, database, scripts } = initial;
   PrivateServer.use(options, (server) => {
     server.connect('postgres', 'postgres');
     // ALTER ROLE cannot rename the user of the session, and there is no other one.
@@ -19,7 +20,7 @@ export function initialize(options: Options, { user, password, database, authMet
       server.query(`CREATE DATABASE "${database.replaceAll('"', '""')}"`);
     for (const script of scripts) runScript(server, script, user, database);
   });
-  setAuthMethod(options.data, authMethod);
+  setAuthMethod(options.data, initial.authMethod, initial.localAuthMethod);
 }
 
 function runScript(

@@ -7,6 +7,7 @@ import { cached, type ServerOnMachine } from '../lockstep/cache.ts';
 import { inheritedFolder } from '../lockstep/channel.ts';
 import { type Folder, giveToServer, serverUser } from '../lockstep/folders.ts';
 import type { Build } from './command.ts';
+import { imageLocale, isImageLocale, lastValue } from './image-options.ts';
 import { checkDeterminism } from './self-test.ts';
 
 /** Small WAL segments make a data directory half as large. */
@@ -17,7 +18,7 @@ const locales = [['--locale=C.UTF-8', '--locale-provider=icu', '--icu-locale=en-
 /** Returns a data directory as `initdb` leaves it with these arguments, which nobody may change. */
 export function templateOf(where: ServerOnMachine, build: Build, args: readonly string[]): string {
   const { mtimeMs } = statSync(join(build.folder, 'postgres'));
-  const key = [build.library, build.folder, build.version, mtimeMs, initdbOptions, locales, args];
+  const key = [build.library, build.folder, build.version, mtimeMs, initdbOptions, locales, args, imageLocale];
   return cached(where, 'data', key, (temporary) => {
     const data = temporary.add();
     initdb(build, data, args);
@@ -28,18 +29,25 @@ export function templateOf(where: ServerOnMachine, build: Build, args: readonly 
 }
 
 /** Sets how the clients of a data directory log in. They all use TCP. */
-export function setAuthMethod({ path }: Folder, method: string): void {
+export function setAuthMethod({ path }: Folder, method: string, localMethod = method): void {
   const file = join(path, 'pg_hba.conf');
   // It can be a link that the server has made, which must not be followed.
   rmSync(file, { force: true });
-  writeFileSync(file, `host all all all ${method}\n`, { flag: 'wx', mode: 0o600 });
+  writeFileSync(file, `host all all 127.0.0.1/32 ${localMethod}\nhost all all all ${method}\n`, {
+    flag: 'wx',
+    mode: 0o600,
+  });
   giveToServer(file);
 }
 
-function initdb({ folder }: Build, data: Folder, args: readonly string[]): void {
-  const hasLocale = args.some((each) => /^--(?:locale|lc-|no-locale|icu-)/.test(each));
+function initdb({ folder }: Build, data: Folder, given: readonly string[]): void {
+  const general = given.includes('--no-locale') ? 'C' : (lastValue(given, '--locale') ?? imageLocale);
+  const isEnglish = isImageLocale(lastValue(given, '--lc-collate') ?? general);
+  const args = given
+    .filter((word) => word !== '--locale-provider=libc')
+    .map((word) => word.replace(/(?<=^--(?:locale|lc-\w+)=).*/, (name) => (isImageLocale(name) ? 'C.UTF-8' : name)));
   let problem = '';
-  for (const locale of hasLocale ? [[]] : locales) {
+  for (const locale of locales.slice(isEnglish ? 0 : 1)) {
     const all = [`--pgdata=${inheritedFolder}`, ...initdbOptions, ...locale, ...args];
     const { status, stderr } = runBriefly(join(folder, 'initdb'), all, data, { env: { TZ: 'UTC' }, ...serverUser() });
     if (status === 0) return;

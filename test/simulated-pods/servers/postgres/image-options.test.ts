@@ -39,8 +39,23 @@ test('a variable can come from a file, and the database has the name of the user
   expect(await readInitialData(input({ env, files: { '/user': 'shop\n' } }))).toMatchObject({
     user: 'shop',
     database: 'shop',
+    localAuthMethod: 'md5',
     initdbArgs: ['--encoding=UTF8', '--locale=C', '-k'],
   });
+});
+
+/** As Bash lists them with glibc's en_US.utf8. */
+const english = ['01', '10_a', '1_b', '1-c', '1', 'a', 'B', 'init2', 'init_a', 'init-data', 'init', 'Init', '_z'];
+
+test.for([
+  [{}, false],
+  [{ env: { LANG: 'C' } }, true],
+  [{ image: 'postgres:16-alpine' }, true],
+] as const)('with %j, the scripts run in the order of their bytes: %s', async ([given, byBytes]) => {
+  const paths = english.map((name) => `/docker-entrypoint-initdb.d/${name}.sql`);
+  const files = Object.fromEntries(paths.toReversed().map((path) => [path, '']));
+  const { scripts } = await readInitialData(input({ files, ...given }));
+  expect(scripts.map(({ path }) => path)).toEqual(byBytes ? paths.toSorted() : paths);
 });
 
 test.for([

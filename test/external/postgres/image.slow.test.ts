@@ -1,0 +1,58 @@
+/** The image `postgres` initializes its data as the entry point of the official one does. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { installedPostgres } from '../../support/installed-postgres.ts';
+import { inSimulation, modes, onThreads } from '../redis/modes.ts';
+import { database, deploy, query } from './database.mjs';
+
+describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_000 }, () => {
+  test.for([
+    [{ LANG: 'C' }, ['B', 'a', 'SQL_ASCII']],
+    [{ POSTGRES_INITDB_ARGS: '--locale=en_US.UTF-8' }, ['a', 'B', 'UTF8']],
+  ] as const)('with %j, has the order and the encoding %j', ([env, expected]) =>
+    inSimulation(async (cluster) => {
+      await deploy(cluster, { env });
+      expect(await query("VALUES ('a'), ('B') ORDER BY 1; SHOW server_encoding")).toEqual(expected);
+    }),
+  );
+
+  test('with password_encryption=md5, accepts the right password on threads, and no other', () =>
+    onThreads(async (cluster) => {
+      await deploy(cluster, { env: { POSTGRES_HOST_AUTH_METHOD: '' }, args: ['-c', 'password_encryption=md5'] });
+      const { podIP } = (await cluster.api.get('pod/db-0')).status;
+      const logIn = (password: string) =>
+        promisify(execFile)(join(installedPostgres.folder, 'psql'), [
+          `postgres://shop:${password}@${podIP}`,
+          '-XAtc',
+          'SELECT 7',
+        ]);
+      expect((await logIn('sesame')).stdout).toBe('7\n');
+      await expect(logIn('wrong')).rejects.toThrow('password authentication failed');
+    }));
+
+  test('in simulation, trusts localhost, but not its own address', () => {
+    const objects = database();
+    const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+    objects.at(-1).spec.template.spec.containers.push({ name: 'sidecar', image: 'sidecar', env });
+    return inSimulation(
+      async (cluster) => {
+        await cluster.apply(objects);
+        await cluster.waitFor('pod/db-0', 'Ready');
+        await cluster.sleep(5_000);
+        expect(await cluster.podLog('pod/db-0', { container: 'sidecar' })).toContain('shop 28P01');
+      },
+      { images: { sidecar: new URL('sidecar.mjs', import.meta.url).href } },
+    );
+  });
+
+  test.for(modes)('%s, refuses a new data directory that has other files', ([, run]) =>
+    run(async (cluster) => {
+      const command = ['sh', '-c', 'echo > /var/lib/postgresql/data/notes && exec postgres'];
+      await cluster.apply(database({ command }));
+      await cluster.waitFor('pod/db-0', ({ status }) => status?.containerStatuses?.[0]?.lastState?.terminated);
+      expect(await cluster.podLog('pod/db-0', { previous: true })).toContain('exists but is not empty');
+    }),
+  );
+});
