@@ -1,5 +1,6 @@
 /** Connections to pods of another machine, through its tunnel. */
 
+import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
@@ -15,6 +16,9 @@ import { DatagramRelay } from '../../../src/platform/io/forwarding/datagram-rela
 import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts';
 import { openTunnel } from '../../../src/platform/io/forwarding/tunnel.ts';
 import { WorkerConnections } from '../../../src/platform/io/programs/worker-connections.ts';
+import { mapPodPorts } from '../../../src/platform/nodejs/sockets/port-mapping.ts';
+import { makePrivate } from '../../../src/platform/nodejs/sockets/private-ports.ts';
+import { PortTable } from '../../../src/platform/system/port-table.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 import { freePort } from '../../support/free-port.ts';
@@ -117,6 +121,22 @@ test('reaches a pod on another machine, regardless of which side sends first', a
   client.end('world');
   expect(await text(client)).toBe('hello world');
 });
+
+test.runIf(has('linux') && process.getuid?.() === 0)(
+  'another user reaches only ports that are not private',
+  async () => {
+    mapPodPorts(new PortTable());
+    const podPort = await listenAsPod((socket) => socket.on('error', () => {}).end('hello'));
+    const { port } = await routeTo('tcp', podPort);
+    const replyTo = (uid: number) =>
+      new Promise((resolve) =>
+        execFile('bash', ['-c', `cat </dev/tcp/${host}/${port}`], { uid, cwd: '/' }, (_, output) => resolve(output)),
+      );
+    expect(await replyTo(65_534)).toBe('hello');
+    makePrivate({ host, port: podPort });
+    expect([await replyTo(65_534), await replyTo(0)]).toEqual(['', 'hello']);
+  },
+);
 
 test('a client that half-closes receives all data', async () => {
   const client = await reach((socket) => {

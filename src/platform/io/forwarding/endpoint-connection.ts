@@ -8,24 +8,23 @@ import { connect, type Socket } from 'node:net';
 import { type SocketAddress, waysTo } from '../../../kubernetes/ports/routes.ts';
 import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
-import { isPrivate } from '../../nodejs/sockets/private-ports.ts';
+import { isPrivatePort } from '../../nodejs/sockets/private-ports.ts';
 import { dialerHost, endpointConnectMs } from './limits.ts';
 
-type Connected = (socket: Socket) => void;
+/** If the port `isPrivate`, only a client of the cluster's own user may get the connection. */
+type Connected = (socket: Socket, isPrivate: boolean) => void;
 type Failed = (reason: string) => void;
 
-/** For whom a connection is opened, and how if it is a direct one. */
-interface ConnectOptions {
-  /** Returns whether the client may reach a private port. Is called only if that matters, because it is slow. */
-  readonly isOwnClient: () => boolean;
+/** How a direct connection is opened. */
+interface DirectOptions {
   /** The address from which it comes. */
   readonly source?: string | undefined;
   /** Takes the function that gives up the attempt, which then has no time limit but that of the system. */
   readonly onAttempt?: (giveUp: () => void) => void;
 }
 
-/** Tells a tunnel that the client may reach private ports. */
-export const ownClientHeader = 'threemaster-own-client';
+/** With this header, a tunnel says that it has connected to a private port. */
+export const privateHeader = 'threemaster-private';
 
 /** The name in the serving certificates of all machines. */
 const serverName = 'kubernetes';
@@ -39,20 +38,18 @@ export function connectEndpoint(
   credentials: TunnelCredentials | null,
   connected: Connected,
   failed: Failed,
-  options: ConnectOptions,
+  direct: DirectOptions = {},
 ): void {
   const { via } = endpoint;
   if (via !== undefined) {
     if (credentials === null) return failed('no other machine can be reached');
-    const headers = options.isOwnClient() ? { [ownClientHeader]: 'yes' } : {};
-    const asked = request({ headers, ...optionsOfTunnel(via, credentials), ...askFor(endpoint) });
-    return connectThrough(asked, connected, failed);
+    return connectThrough(request({ ...optionsOfTunnel(via, credentials), ...askFor(endpoint) }), connected, failed);
   }
   const [first, second] = waysTo(endpoint);
   const attempt = (way: SocketAddress, failedThere: Failed): void =>
     way.isSimulated
       ? connectSimulated(way, connected, failedThere)
-      : connectDirectly(way, connected, failedThere, options);
+      : connectDirectly(way, connected, failedThere, direct);
   return attempt(first, (reason) => attempt(second, () => failed(reason)));
 }
 
@@ -68,7 +65,7 @@ function connectDirectly(
   { host, port }: SocketAddress,
   connected: Connected,
   failed: Failed,
-  { isOwnClient, source, onAttempt }: ConnectOptions,
+  { source, onAttempt }: DirectOptions,
 ): void {
   const socket = connect({ host, port, localAddress: source, noDelay: true, allowHalfOpen: true });
   const decide = once();
@@ -81,15 +78,12 @@ function connectDirectly(
   const giveUp = (): void => fail(new Error(`${host}:${port} does not respond`));
   if (onAttempt === undefined) socket.setTimeout(endpointConnectMs, giveUp);
   else onAttempt(giveUp);
-  socket.on('connect', () => {
-    // Before the connection is made, the server may not have made its port private yet.
-    if (isPrivate({ host, port }) && !isOwnClient())
-      return fail(new Error(`${host}:${port} only accepts the user of the cluster`));
-    return decide(() => {
+  socket.on('connect', () =>
+    decide(() => {
       socket.setTimeout(0);
-      connected(socket);
-    });
-  });
+      connected(socket, isPrivatePort({ host, port }));
+    }),
+  );
 }
 
 /** Returns the options of a request to the tunnel of another machine. */
@@ -111,14 +105,14 @@ function connectThrough(asked: ClientRequest, connected: Connected, failed: Fail
   asked.on('timeout', () => asked.destroy(new Error('the tunnel does not respond')));
   // Any other reply than to CONNECT.
   asked.on('response', () => asked.destroy(new Error('this is no tunnel')));
-  asked.on('connect', ({ statusCode }, socket, first) => {
+  asked.on('connect', ({ statusCode, headers }, socket, first) => {
     if (statusCode !== 200) {
       socket.destroy();
       return decide(() => failed(`CONNECT failed with status ${statusCode}`));
     }
     socket.setTimeout(0);
     if (first.length > 0) socket.unshift(first);
-    decide(() => connected(socket as Socket));
+    decide(() => connected(socket as Socket, privateHeader in headers));
   });
   asked.end();
 }

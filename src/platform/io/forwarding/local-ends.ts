@@ -5,7 +5,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
-import { isOwnConnection } from '../../nodejs/sockets/private-ports.ts';
+import { peerOf } from '../../nodejs/sockets/private-ports.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { joinSockets } from './joined-sockets.ts';
@@ -13,7 +13,7 @@ import { dialerHost, idleLocalEndsMax } from './limits.ts';
 
 interface Waiting {
   readonly remote: Socket;
-  /** True if `remote` can lead to a private port. */
+  /** True if `remote` leads to a private port. */
   readonly isPrivate: boolean;
   readonly joined: (client: Socket) => void;
 }
@@ -72,7 +72,11 @@ export class LocalEnds {
 
   #accept(end: LocalEnd, client: Socket): void {
     const { waiting } = end;
-    if (waiting === null || (waiting.isPrivate && !isOwnConnection(client))) return reset(client);
+    if (waiting === null) return reset(client);
+    const peer = waiting.isPrivate ? peerOf(client) : 'own';
+    // That may have been the program, which will not come again.
+    if (peer === 'closed') this.#close(end);
+    if (peer !== 'own') return reset(client);
     end.waiting = null;
     if (this.#idle.length < idleLocalEndsMax) this.#idle.push(end);
     else this.#close(end);

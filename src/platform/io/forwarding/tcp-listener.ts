@@ -1,7 +1,7 @@
 /** Listens at one address of a Service and connects each client to an endpoint. */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
-import { isOwnConnection } from '../../nodejs/sockets/private-ports.ts';
+import { peerOf } from '../../nodejs/sockets/private-ports.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { connectEndpoint } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
@@ -48,13 +48,13 @@ export class TcpListener implements Listener {
   #tryNext(client: Socket, endpoints: readonly SocketAddress[], index: number): void {
     const endpoint = endpoints[index];
     if (endpoint === undefined || client.destroyed) return reset(client);
-    const join = (server: Socket): void => {
+    const join = (server: Socket, isPrivate: boolean): void => {
+      if (isPrivate && peerOf(client) !== 'own') reset(client);
       if (client.destroyed) return reset(server);
       this.#hold(server);
       return joinSockets(client, server);
     };
-    const failed = (): void => this.#tryNext(client, endpoints, index + 1);
-    return connectEndpoint(endpoint, this.#options.tunnel, join, failed, { isOwnClient: () => isOwnConnection(client) });
+    return connectEndpoint(endpoint, this.#options.tunnel, join, () => this.#tryNext(client, endpoints, index + 1));
   }
 
   #hold(socket: Socket): void {

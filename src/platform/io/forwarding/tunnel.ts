@@ -11,7 +11,7 @@ import { reset } from '../../nodejs/sockets/resets.ts';
 import { organizationsOf } from '../crypto/organizations.ts';
 import { listenAt } from '../sockets/listening.ts';
 import { datagramProtocol, datagramTarget, linkDatagrams, readCapsules, writeCapsule } from './datagram-link.ts';
-import { connectEndpoint, ownClientHeader } from './endpoint-connection.ts';
+import { connectEndpoint, privateHeader } from './endpoint-connection.ts';
 import { joinSockets } from './joined-sockets.ts';
 import { connectionsMax } from './limits.ts';
 
@@ -55,20 +55,19 @@ function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: Tunn
     const target = admit(client, (isForDatagrams ? datagramTarget(url) : null) ?? '');
     if (target !== null) exchangeDatagrams(client, first, target);
   });
-  server.on('connect', ({ url = '', headers }, stream, first) => {
+  server.on('connect', ({ url = '' }, stream, first) => {
     const client = stream as TLSSocket;
     const target = admit(client, url);
     if (target === null) return undefined;
-    const join = (endpoint: Socket): void => {
+    const join = (endpoint: Socket, isPrivate: boolean): void => {
       if (client.destroyed) return reset(endpoint);
       sockets.add(endpoint);
       endpoint.on('close', () => sockets.delete(endpoint));
-      client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
+      client.write(`HTTP/1.1 200 Connection Established\r\n${isPrivate ? `${privateHeader}: yes\r\n` : ''}\r\n`);
       if (first.length > 0) client.unshift(first);
       joinSockets(client, endpoint);
     };
-    const isOwnClient = (): boolean => ownClientHeader in headers;
-    return connectEndpoint(target, null, join, () => refuse(client, '502 Bad Gateway'), { isOwnClient });
+    return connectEndpoint(target, null, join, () => refuse(client, '502 Bad Gateway'));
   });
   listenAt(server, { host, port }, tell, (message) => tell({ type: 'failed', message }));
   return server;

@@ -40,16 +40,17 @@ class Backend {
 
   /** Calls `connected` or reports that the endpoint was not reached, unless the exchange is closed by then. */
   connect(endpoint: SocketAddress, connected: (socket: Socket) => void): void {
-    const take = (socket: Socket): void => {
+    const take = (socket: Socket, isPrivate: boolean): void => {
+      // No server with a private port speaks HTTP.
+      if (this.#isClosed || isPrivate) socket.destroy();
+      if (this.#isClosed) return;
+      if (isPrivate) return this.#unreached('an Ingress cannot lead to a database');
       this.#socket = socket;
-      if (this.#isClosed) socket.destroy();
-      else connected(socket);
+      connected(socket);
     };
-    const failed = (reason: string): void => {
+    connectEndpoint(endpoint, null, take, (reason) => {
       if (!this.#isClosed) this.#unreached(reason);
-    };
-    // No server with a private port speaks HTTP.
-    connectEndpoint(endpoint, null, take, failed, { isOwnClient: () => false });
+    });
   }
 
   close(): void {

@@ -14,7 +14,6 @@ import {
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
 import { isBroken, type Link, type PodFaults, PodLinks, type PodLocation } from '../../../runtime/ports/pod-faults.ts';
-import { isPrivate } from '../../nodejs/sockets/private-ports.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { followPodFaults } from '../../pod-fault-board.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';
@@ -81,20 +80,18 @@ export class WorkerConnections {
       if (address === null) settled();
       return reply(address);
     };
-    const connected = (remote: Socket): void => {
+    const connected = (remote: Socket, isPrivate: boolean): void => {
       if (isCancelled) return reset(remote);
       const joined = (client: Socket): void => {
         settled();
         this.#add(client, { from, dial, remote });
       };
-      const { peer } = dial;
-      cancelEnd = this.#ends.open({ remote, joined, isPrivate: peer.via !== undefined || isPrivate(peer) }, opened);
+      cancelEnd = this.#ends.open({ remote, joined, isPrivate }, opened);
       return undefined;
     };
     // A peer with a full backlog lets the program wait.
     const onAttempt = (giveUp: () => void): void => void (cancelEnd = giveUp);
-    const options = { isOwnClient: () => true, source: dial.source, onAttempt };
-    connectEndpoint(dial.peer, this.#credentials, connected, () => opened(null), options);
+    connectEndpoint(dial.peer, this.#credentials, connected, () => opened(null), { source: dial.source, onAttempt });
     return () => {
       isCancelled = true;
       cancelEnd();

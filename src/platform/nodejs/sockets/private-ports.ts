@@ -18,19 +18,17 @@ const tables = [
 
 /** Call this before the server listens. It lasts until this thread ends, because connections outlive a listener. */
 export function makePrivate(port: PodPort): void {
-  if (!isPrivate(port)) portTable()?.setPrivate(port, { thread: threadId, parent: threadId });
+  if (!isPrivatePort(port)) portTable()?.setPrivate(port, { thread: threadId, parent: threadId });
 }
 
-export function isPrivate(port: PodPort): boolean {
+export function isPrivatePort(port: PodPort): boolean {
   return portTable()?.isPrivate(port) ?? false;
 }
 
-/** Returns whether an accepted connection is from the cluster's user or one of its pods. False if that is unknown. */
-export function isOwnConnection(socket: Socket): boolean {
-  return peerOf(socket) === 'own';
-}
-
-/** Nobody can tell who has opened a connection that is `closed` already, such as that of a probe. */
+/**
+ * Returns `own` if an accepted connection is known to be from the cluster's user or one of its pods. Nobody can tell
+ * who has opened one that is `closed` already, such as that of a probe.
+ */
 export function peerOf(socket: Socket): 'own' | 'closed' | 'stranger' {
   const peer = endOf(socket.remoteAddress, socket.remotePort);
   const own = endOf(socket.localAddress, socket.localPort);

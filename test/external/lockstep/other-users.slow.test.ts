@@ -3,6 +3,8 @@ import { execFile } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { installedRedis } from '../../support/installed-redis.ts';
+import { containerBlocker } from '../containers/container-blocker.ts';
+import { busybox, ImageRoot } from '../containers/debian-images.ts';
 import { deploy as deployDatabase } from '../postgres/database.mjs';
 import { onThreads } from '../redis/modes.ts';
 import { command, deploy, runJob, until } from '../redis/store.mjs';
@@ -37,10 +39,34 @@ describe.runIf(process.getuid?.() === 0)('another user', () => {
         await until(cluster, async () => (await replyTo(0, address, 'PING\\r\\n')) === 'connected:+');
         expect(await replyTo(nobody, address, 'INCR strangers\\r\\n'), way).not.toContain('::');
       }
+      const backend = { service: { name: 'open', port: { number: 6_379 } } };
+      const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: 'open' } };
+      await cluster.apply([{ ...ingress, spec: { defaultBackend: backend } }]);
+      await until(cluster, async () => {
+        const [{ ip }] = (await cluster.api.get('ingress/open')).status.loadBalancer.ingress;
+        return (await fetch(`http://${ip}`)).status === 502;
+      });
+      expect(await command(pod, 'INFO', 'commandstats')).not.toContain('cmdstat_get:');
       expect(await command(pod, 'GET', 'strangers')).toBeNull();
       expect(await runJob(cluster, 'client', ['redis-cli', '-h', 'open', 'ping'])).toContain('PONG');
       expect(await cluster.podLog('pod/redis-0')).toContain('not known to be from the user of the cluster');
     }),
+  );
+
+  test.runIf(installedRedis && containerBlocker() === null && busybox)('is accepted in a Linux container', () =>
+    onThreads(
+      async (cluster) => {
+        const [pod] = await deploy(cluster, { pod: { runtimeClassName: 'worker' } });
+        using root = new ImageRoot();
+        const { image } = await cluster.pushImage('client:1', { directory: root.folder });
+        const script = `(echo INCR containers; sleep 60) | nc ${pod} 6379`;
+        const containers = [{ name: 'client', image, command: ['sh', '-c', script] }];
+        const spec = { containers, securityContext: { runAsUser: nobody }, terminationGracePeriodSeconds: 0 };
+        await cluster.apply([{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'client' }, spec }]);
+        await until(cluster, () => command(pod, 'GET', 'containers'));
+      },
+      { runtime: 'containers', registry: true },
+    ),
   );
 
   test.runIf(installedPostgres !== null)('gets no reply from PostgreSQL', () =>
