@@ -2,8 +2,9 @@
  * The messages between the thread of a container and the thread of its node, and the data with which a container
  * starts.
  */
+
 import type { PodFaults, PodLocation } from '../../runtime/ports/pod-faults.ts';
-import type { NameServerAddress, ProgramUser } from './programs-port.ts';
+import type { NameServerAddress, ProgramUser, Uncaught } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
 /** A module of `--require` or `--import`. */
@@ -248,7 +249,7 @@ export type FromContainer =
   | { readonly type: 'child'; readonly pid: number; readonly isRunning: boolean }
   | { readonly type: 'thread'; readonly isRunning: boolean }
   | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
-  | { readonly type: 'threw'; readonly error: string }
+  | { readonly type: 'threw'; readonly error: Uncaught }
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }
   /**

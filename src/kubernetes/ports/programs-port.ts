@@ -325,8 +325,7 @@ export type ProgramsEvent =
       readonly stream: 'stdout' | 'stderr';
       readonly bytes: Uint8Array;
     }
-  /** An exception or a rejection has reached the top of its event loop. `error` has the stack and the causes. */
-  | { readonly type: 'threw'; readonly program: number; readonly error: string }
+  | { readonly type: 'threw'; readonly program: number; readonly error: Uncaught }
   /** The last event of a program. `message` is the content of the file at `messagePath`. */
   | {
       readonly type: 'exited';
@@ -335,6 +334,13 @@ export type ProgramsEvent =
       readonly isOutOfMemory: boolean;
       readonly message: string;
     };
+
+/** An exception or a rejection that has reached the top of a program's event loop. */
+export interface Uncaught {
+  /** With the stack and the causes. */
+  readonly text: string;
+  readonly isRejection: boolean;
+}
 
 export interface ProgramReading {
   readonly program: number;

@@ -1,10 +1,14 @@
 /** Collects the evidence about the pods and the options of a run. `core/evidence/rule.ts` has the rule. */
+
 import { Subscription } from 'rxjs';
+import { diagnosisMs, readSecretValues } from '../../cluster/api/pod-reports.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
+import { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { trafficOf } from '../../runtime/host/traffic.ts';
+import { Deadline } from '../../waiting/deadline.ts';
 import { attempt, poll } from '../common/attempt.ts';
 import { isProgram } from '../replay/core/participants.ts';
 import {
@@ -29,7 +33,7 @@ export interface PodWait {
   readonly withinMs: number;
   readonly hasEnded: () => boolean;
   readonly isFaultInForce: boolean;
-  /** The names of the containers that the test lets crash. */
+  /** The pods that fail on purpose, as `namespace/name`. */
   readonly exempt: ReadonlySet<string>;
 }
 
@@ -43,6 +47,8 @@ const withoutTraffic =
   'none of them has talked to a pod, or used the cluster that it gets as its argument. Let one call your service';
 
 export class Evidence {
+  /** Those that exist when the clients start. The paths of requests can have them. */
+  secrets = new SecretValues();
   readonly #cluster: Cluster;
   readonly #names: TestNames;
   /** By name and image. Their manifests may be gone at the end. */
@@ -64,10 +70,11 @@ export class Evidence {
 
   /** Must be called before the clients start. */
   async noteStart(): Promise<void> {
-    const { options, observer } = this.#cluster.inspection;
+    const { options, observer, clock } = this.#cluster.inspection;
     if (hasFakeContainers(options) || !options.kubernetes) return;
     const listed = await attempt(() => observer.api.list<Pod>('pods', { namespace: '' }));
     if (listed.type === 'done') this.#formerPods = listed.value;
+    this.secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
   }
 
   /** Must be called when the clients start. */
@@ -124,12 +131,13 @@ export class Evidence {
 
   /** Judges the workloads together. Each of them has a finding of its own if it never succeeds. */
   #unreached(workloads: readonly Own[], hasPods: boolean): readonly Finding[] {
-    if (workloads.length === 0 || workloads.some((each) => each.whyUntested() !== null)) return [];
+    const tested = workloads.filter((each) => each.whyUntested() === null);
+    if (tested.length === 0) return [];
     const isSilent = hasPods && this.#hasTraffic === false && !workloads.some(({ hasUsedCluster }) => hasUsedCluster);
     return gapsOf(
       'work',
       'workloads',
-      isSilent ? [withoutTraffic] : vainRequests(workloads.map(({ replies }) => replies)),
+      isSilent ? [withoutTraffic] : vainRequests(tested.map(({ replies }) => replies)),
     );
   }
 }

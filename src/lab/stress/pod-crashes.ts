@@ -49,6 +49,8 @@ export interface PodCrash {
 type CrashClassifier = (crash: PodCrash) => 'expected' | 'violation' | undefined;
 
 const allowanceCharacters = 60;
+/** A service can throw at each request. */
+const survivedMax = 20;
 
 export class PodCrashes {
   readonly #cluster: Cluster;
@@ -82,7 +84,7 @@ export class PodCrashes {
       );
       if (seen >= 0) this.#ends.splice(seen, 1);
       const end = this.#timed(reported);
-      if (end.type === 'threw' && !isCrash(end)) return;
+      if (end.type === 'threw' && (!isCrash(end) || this.#survivedLike(end) >= survivedMax)) return;
       this.#faults.look();
       this.#ends.push(end);
       if (isCrash(end)) watching.add(clock.after(eventSlackMs, judge(end)));
@@ -95,9 +97,11 @@ export class PodCrashes {
     return this.#looping.size > 0 || this.#judged().some(({ explanation }) => explanation === null);
   }
 
-  /** The names of the containers whose crashes the test has called expected. */
-  get expected(): ReadonlySet<string> {
-    return new Set(this.#ends.flatMap(({ ruling, container }) => (ruling === 'expected' ? container : [])));
+  /** The pods that fail on purpose, as `namespace/name`: the test expects their crashes, and these need no fault. */
+  get failingPods(): ReadonlySet<string> {
+    const [firstFaultMs = Infinity] = this.#faults.momentsMs;
+    const expected = this.#ends.filter(({ ruling, atMs }) => ruling === 'expected' && atMs < firstFaultMs);
+    return new Set(expected.map(({ namespace, pod }) => `${namespace}/${pod}`));
   }
 
   /** Must be called when the clients start, and now and then while they work. */
@@ -144,6 +148,10 @@ export class PodCrashes {
       invariant.note(text.join('\n'), sight);
     }
     return invariant.results();
+  }
+
+  #survivedLike({ ruling }: TimedEnd): number {
+    return this.#ends.filter((end) => end.type === 'threw' && end.ruling === ruling).length;
   }
 
   #judged(): readonly JudgedCrash[] {
@@ -199,8 +207,8 @@ export class PodCrashes {
       if (status?.phase === 'Failed' && early.has(end)) return !listed.value.some((pod) => succeeds(pod, end));
       const isOver = isTerminalPhase(status?.phase) || state?.terminated?.exitCode === 0;
       if (state === undefined || isOver || spec?.restartPolicy === 'Never') return false;
-      // A status lags behind a crash, and its start time is rounded down to a second.
-      const upMs = clock.wallMs() - Date.parse(state.running?.startedAt ?? '') - 1_000;
+      // A status lags behind a crash, and its start time is rounded down to a second, on a clock that may be skewed.
+      const upMs = Math.abs(clock.wallMs() - Date.parse(state.running?.startedAt ?? '')) - 1_000;
       // A container that has crashed after a restart must outlive that attempt.
       const isRepeated = isCrash(end) && failures.filter((other) => keyOf(other) === keyOf(end)).length > 1;
       return !(Math.min(upMs, clock.trueMs() - end.atMs) >= startupMs + (isRepeated ? end.uptimeMs : 0));
@@ -231,12 +239,10 @@ function allowanceOf({ container, exception, ruling }: TimedEnd, head = ''): rea
   ];
 }
 
-/** Returns the beginning of an error's first line, without the values that differ between runs. */
+/** Returns the longest part of an error's first line that has no value which differs between runs. */
 function stablePartOf(line: string): string {
-  return line
-    .slice(0, allowanceCharacters)
-    .replace(/(?<=.)(?:\d|<redacted>).*/, '')
-    .trim();
+  const [longest = ''] = line.split(/\S*(?:\d|<redacted>)\S*/).toSorted((one, other) => other.length - one.length);
+  return longest.slice(0, allowanceCharacters).trim();
 }
 
 /** The last lines of a container that hangs say nothing about the cause. */

@@ -249,7 +249,7 @@ export class StressRun {
     if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
     const own = this.#workloads.filter((each) => each instanceof Own);
     const hasFailed = (): boolean => this.#hasEnded || this.#findings.some(({ outcome }) => outcome === 'violated');
-    const wait = { withinMs: this.#load.recoveryMs, hasEnded: hasFailed, exempt: this.#podCrashes.expected };
+    const wait = { withinMs: this.#load.recoveryMs, hasEnded: hasFailed, exempt: this.#podCrashes.failingPods };
     if (!hasFailed() && !this.#podCrashes.hasViolation)
       this.#add(...(await this.#evidence.findings(own, { ...wait, isFaultInForce: this.#faultTimes.isInForce() })));
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
@@ -364,6 +364,7 @@ export class StressRun {
         make({ name, clients, prefix: `${run}-${index}`, hasConverged, explain, onOperation, ...shared }),
       );
     for (const workload of this.#workloads) {
+      if (workload instanceof Own) workload.secrets = this.#evidence.secrets;
       // A feed that began late could miss a deleted object.
       await workload.catchUp();
       await workload.begin();

@@ -10,8 +10,8 @@ interface Exchange {
   readonly response: { readonly statusCode: number };
 }
 
-/** The HTTP status for each status code of gRPC, from google/rpc/code.proto. */
-const grpcStatuses = [200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401];
+/** The HTTP status for each status code of gRPC, as in google/rpc/code.proto, but FAILED_PRECONDITION is a conflict. */
+const grpcStatuses = [200, 499, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401];
 
 /** A reply arrives in the scope of its connection, which another client may have opened. */
 const open = new WeakMap<object, ((status: number | null) => void) | undefined>();
@@ -51,10 +51,11 @@ function followStream(stream: ClientHttp2Stream): void {
     else if (Number(status) !== 200 || !String(type).startsWith('application/grpc')) end(stream, Number(status));
   };
   begin(stream, method, path);
+  // A client can cancel a stream of gRPC before its trailers.
   stream
     .once('response', take)
     .once('trailers', take)
-    .once('close', () => end(stream, null));
+    .once('close', () => end(stream, stream.readableDidRead ? 200 : null));
 }
 
 let followers = 0;

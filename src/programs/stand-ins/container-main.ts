@@ -67,7 +67,11 @@ async function start(
     const code = await main?.(container);
     if (typeof code === 'number') process.exit(code);
   } catch (error) {
-    if (how.type === 'module') port.postMessage({ type: 'threw', error: exceptionText(error) } satisfies FromContainer);
+    if (how.type === 'module')
+      port.postMessage({
+        type: 'threw',
+        error: { text: exceptionText(error), isRejection: false },
+      } satisfies FromContainer);
     container.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
     process.exit(1);
   }

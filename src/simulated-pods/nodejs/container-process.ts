@@ -1,8 +1,9 @@
 /** The simulated process of a container, from the loading of its main module to its exit code. */
+
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import type { ChildProcess, ChildRequest } from '../../kubernetes/ports/container-thread.ts';
-import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
+import type { ProgramSpec, Uncaught } from '../../kubernetes/ports/programs-port.ts';
 import type { ProjectStart } from '../../platform/io/programs/image-project.ts';
 import { ContainerModules } from '../../platform/io/user-modules/container/container-modules.ts';
 import { exceptionText } from '../../platform/nodejs/exception-text.ts';
@@ -38,7 +39,7 @@ export interface ContainerOptions extends LoopOptions, FileListener, Pick<ChildR
   readonly loaded: (startMs: number) => void;
   readonly exited: (exitCode: number) => void;
   /** Takes each uncaught exception and unhandled rejection, even if the program has a handler for these. */
-  readonly threw: (error: string) => void;
+  readonly threw: (error: Uncaught) => void;
   /** Asks for one call of `input`. Without it, the standard input is empty. */
   readonly wantsInput?: () => void;
   /** Loads what runs in place of the module of `start`. */
@@ -206,7 +207,11 @@ export class ContainerProcess {
     const origin = rejected === undefined ? 'uncaughtException' : 'unhandledRejection';
     const { events, captureError } = this.#process;
     if (error instanceof ProcessExit) return;
-    if (this.loop.simulated.isAlive()) this.#options.threw(exceptionText(error));
+    if (this.loop.simulated.isAlive())
+      this.#options.threw({
+        text: exceptionText(error),
+        isRejection: rejected !== undefined && events.listenerCount(origin) > 0,
+      });
     try {
       if (rejected !== undefined && events.emit(origin, error, rejected)) return;
       events.emit('uncaughtExceptionMonitor', error, origin);

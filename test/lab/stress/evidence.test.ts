@@ -38,10 +38,17 @@ describe('progress', () => {
     expect(progress.hasRecovered(1_000)).toBe(true);
   });
 
-  test('shows in the replies of a long operation, but not in those before a failure', () => {
+  test('does not show in the replies to an operation that polls in vain', () => {
     const progress = new Progress();
     progress.noteOperation(0, 100, null);
-    progress.noteOperation(100, 2_000, 'timeout');
+    progress.noteReply(7_000);
+    expect(progress.hasRecovered(1_000)).toBe(false);
+  });
+
+  test('shows in the later replies of an operation that lasts until it is told to end', () => {
+    const progress = new Progress();
+    progress.noteOperation(0, 100, null);
+    progress.noteLastOperation(100, 2_000, null);
     progress.noteReply(2_100);
     expect(progress.hasRecovered(1_000)).toBe(false);
     progress.noteReply(7_000);

@@ -156,6 +156,22 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
     },
     /code 2: TypeError/,
   ),
+  ...Object.fromEntries(
+    [0, -1].map((code) => [
+      `an error event whose handler exits with ${code}`,
+      violated(
+        {
+          prelude: `process.on('uncaughtException', () => process.exit(${code}))`,
+          handler: `if (wasPaused) createServer().emit('error', new Error('gone'))`,
+        },
+        /exited with code \d+: Error: gone/,
+      ),
+    ]),
+  ),
+  'a Secret in the path of a request that fails': unknown(
+    { protocol: 'fetch', manifests: [secret('zqWkPvTnRb')], handler: `if (path.includes('hook')) return 404`, workload: `order(host).then(() => call(host, '/hook/zqWkPvTnRb'))` },
+    /no POST \/hook\/<redacted> has succeeded/,
+  ),
   'a Secret with the word of a trigger': violated(
     {
       protocol: 'fetch',

@@ -6,7 +6,7 @@ import { clusterFaults, layersOf, type Trial, withNeededLayers } from '../../eng
 import { undecidedOf } from '../../engine/core/violation.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { CrashRun } from '../../operators/core/crash-report.ts';
-import { isGap } from '../../stress/core/evidence/rule.ts';
+import { evidenceClaims, isGap } from '../../stress/core/evidence/rule.ts';
 import { escapesOf, warningSeparator } from '../../stress/core/leaks.ts';
 import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
@@ -44,8 +44,9 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
   readonly #checks = new CheckTally();
-  /** The gaps of the first run that no later one has closed. */
+  /** The gaps of the run with the fewest, and those in the work of the best run without faults, which nothing excuses. */
   #gaps: readonly Finding[] | undefined;
+  #quietGaps: readonly Finding[] | undefined;
   readonly #workloads = new Set<string>();
   readonly #warnings = new Set<string>();
   readonly #escapes = new Set<string>();
@@ -85,7 +86,12 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const { workload } of verdict.workloads) this.#workloads.add(workload);
     const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
     const gaps = verdict.findings.filter(isGap);
-    if (!hasFailed) this.#gaps = (this.#gaps ?? gaps).filter(({ about }) => gaps.some((gap) => gap.about === about));
+    if (!hasFailed) this.#gaps = fewer(this.#gaps, gaps);
+    if (!hasFailed && trial.steps.length === 0)
+      this.#quietGaps = fewer(
+        this.#quietGaps,
+        gaps.filter(({ claim }) => claim === evidenceClaims.work),
+      );
     const newPoints = this.points.size - known;
     this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, needsAllLayers, requests: controller?.requests });
   }
@@ -110,7 +116,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       doubts: [
         ...this.#escapes,
         ...(this.#hasFaults || !needsFaults ? [] : ['no fault was injected']),
-        ...(this.#gaps ?? []).flatMap(({ about, details }) =>
+        ...(this.#gaps?.length ? this.#gaps : (this.#quietGaps ?? [])).flatMap(({ about, details }) =>
           details.map((reason) =>
             this.#workloads.has(about)
               ? `the workload ${about} made no progress in any run; run the test with stress and without faults to see its errors. In the first run, ${reason}`
@@ -120,6 +126,10 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       ],
     };
   }
+}
+
+function fewer(known: readonly Finding[] | undefined, gaps: readonly Finding[]): readonly Finding[] {
+  return known === undefined || gaps.length < known.length ? gaps : known;
 }
 
 /** Counts the faults that have happened, for as long as they lasted. Nobody waits for a killed process. */

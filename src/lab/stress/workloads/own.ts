@@ -8,6 +8,7 @@ import type { Random } from '../../../base/random.ts';
 import { StatusError } from '../../../cluster/api/api-client.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { withoutNumbers } from '../../../cluster/faults/core/requests.ts';
+import { SecretValues } from '../../../kubernetes/api/secret-values.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt, hadNoEffect } from '../../common/attempt.ts';
@@ -43,6 +44,9 @@ export interface OwnWorkloadContext {
  */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 
+/** A service says with this that something is sold out, and hardly because of a fault. */
+const unprocessable = 422;
+
 const outcomesByClass = {
   refused: 'refused',
   indeterminate: 'unclear',
@@ -59,6 +63,7 @@ export class Own extends Workload {
   readonly progress = new Progress();
   readonly replies = new Replies();
   hasUsedCluster = false;
+  secrets = new SecretValues();
   #isResumed = false;
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
@@ -138,10 +143,11 @@ export class Own extends Workload {
       // The end of the run cancels requests.
       if (status === null && this.signal.aborted) return;
       end(status);
-      const kind = withoutNumbers(request);
-      const failure = isRejection(status) ? `HTTP status ${status}` : failureOf(status);
+      const kind = withoutNumbers(this.secrets.redact(request));
+      const isTurnedAway = isRejection(status) && status !== unprocessable;
+      const failure = isTurnedAway ? `HTTP status ${status}` : failureOf(status);
       this.replies.add(kind, status);
-      this.progress.noteRequest(kind, this.cluster.nowMs(), failure, isRejection(status));
+      this.progress.noteRequest(kind, this.cluster.nowMs(), failure, isTurnedAway);
     };
   }
 

@@ -3,7 +3,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import { utf8Text } from '../../../base/bytes.ts';
-import type { ProgramSpec, ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
+import type { ProgramSpec, ProgramsEvent, ProgramType, Uncaught } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerEnd } from '../../../kubernetes/protocol/container-end.ts';
 import type {
   ContainerConfig,
@@ -32,10 +32,13 @@ const fallbackCharactersMax = 2_048;
 const lastLogMs = 1_000;
 const lastLinesMax = 1_000;
 const lastCharactersMax = 65_536;
-/** A handler of uncaught exceptions may take this long to flush its logs and close its servers before it exits. */
-const shutdownMs = 30_000;
-/** A greater exit code stands for a signal. */
-const ownExitCodeMax = 128;
+/**
+ * How long a handler may flush its logs and close its servers before it exits. A handler of rejections mostly goes on,
+ * so a later exit has another cause.
+ */
+const shutdownMs = { exception: 30_000, rejection: 1_000 };
+/** The exit codes after SIGKILL and SIGTERM. */
+const signalExitCodes: ReadonlySet<number> = new Set([killedExitCode, 143]);
 
 export class ProgramContainer {
   readonly id: string;
@@ -55,7 +58,7 @@ export class ProgramContainer {
   #exitCode = 0;
   #reason = '';
   #message = '';
-  #thrown: { readonly error: string; readonly atMs: WallMs } | null = null;
+  #thrown: { readonly error: string; readonly untilMs: number } | null = null;
 
   constructor(
     id: string,
@@ -147,23 +150,23 @@ export class ProgramContainer {
       isOutOfMemory: this.#reason === 'OOMKilled',
       uptimeMs: wallMs - (this.#startedAtMs ?? wallMs),
       log: hasFailed ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
-      ...this.#fatalException(wallMs),
+      ...this.#fatalException(type, wallMs),
     };
   }
 
   /** Returns the text of an exception, or null if it only repeats the last one. */
-  threw(whole: string, atMs: WallMs): string | null {
-    const error = whole.slice(0, lastCharactersMax);
+  threw({ text, isRejection }: Uncaught, atMs: WallMs): string | null {
+    const error = text.slice(0, lastCharactersMax);
     const isNew = error !== this.#thrown?.error;
-    this.#thrown = { error, atMs };
+    this.#thrown = { error, untilMs: atMs + (isRejection ? shutdownMs.rejection : shutdownMs.exception) };
     return isNew ? error : null;
   }
 
-  /** A handler that logs an exception and then exits with an error has not recovered from it. */
-  #fatalException(wallMs: WallMs): Pick<ContainerEnd, 'exception'> {
-    const hasFailed = this.#exitCode !== 0 && this.#exitCode <= ownExitCodeMax;
+  /** A handler that logs an exception and then exits has not recovered from it, whatever the exit code is. */
+  #fatalException(type: ContainerEnd['type'], wallMs: WallMs): Pick<ContainerEnd, 'exception'> {
+    const isOwnExit = !signalExitCodes.has(this.#exitCode) && (type === 'exited' || this.#exitCode !== 0);
     const thrown = this.#thrown;
-    return hasFailed && thrown !== null && wallMs - thrown.atMs <= shutdownMs ? { exception: thrown.error } : {};
+    return isOwnExit && thrown !== null && wallMs <= thrown.untilMs ? { exception: thrown.error } : {};
   }
 
   started(wallMs: WallMs): void {

@@ -1,6 +1,6 @@
 /** The interface between the port and a running program, for all types of programs. */
 
-import type { ProgramLimits, ProgramReading } from '../../../kubernetes/ports/programs-port.ts';
+import type { ProgramLimits, ProgramReading, Uncaught } from '../../../kubernetes/ports/programs-port.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 
@@ -10,7 +10,7 @@ export interface ProgramListener {
   startFailed(message: string): void;
   output(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
   /** Only for programs whose uncaught exceptions the runtime sees. */
-  threw?(error: string): void;
+  threw?(error: Uncaught): void;
   exited(exitCode: number, isOutOfMemory: boolean): void;
 }
 

@@ -29,8 +29,9 @@ export function becomeProcess({ mark, node }: ContainerStartup, port: MessagePor
 function reportExceptions(tell: Tell): void {
   const emit = process.emit.bind(process) as (event: string, ...args: unknown[]) => boolean;
   replace(process, 'emit', ((event: string, ...args: unknown[]) => {
-    const isThrown = event === 'uncaughtExceptionMonitor' || event === 'unhandledRejection';
-    if (isThrown) tell({ type: 'threw', error: exceptionText(args[0]) });
+    const isRejection = event === 'unhandledRejection';
+    if (isRejection || event === 'uncaughtExceptionMonitor')
+      tell({ type: 'threw', error: { text: exceptionText(args[0]), isRejection } });
     return emit(event, ...args);
   }) as typeof process.emit);
 }

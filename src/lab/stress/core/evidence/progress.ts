@@ -32,7 +32,9 @@ const kindsMax = 200;
 export const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
 const intervalsMax = 10;
-/** An operation that takes longer, such as that of a leader, shows its progress by the replies that it gets. */
+/** An operation that has lasted this long and then ends well when it is told to, as that of a leader does, has no end. */
+const heldMs = 1_000;
+/** Such an operation shows its progress by the replies that it still gets after this time. */
 const longOperationMs = 5_000;
 
 export class Progress {
@@ -42,6 +44,7 @@ export class Progress {
   #servedMs = -Infinity;
   #hasBegun = false;
   #isResumed = false;
+  #lastsUntilTold = false;
 
   /** False for a workload that never succeeds, or whose operations last until they are told to end. */
   get hasBegun(): boolean {
@@ -61,6 +64,7 @@ export class Progress {
 
   /** Takes an operation that has ended after it was told to. */
   noteLastOperation(startMs: number, endMs: number, failure: string | null): void {
+    this.#lastsUntilTold ||= failure === null && endMs - startMs >= heldMs;
     this.#end(this.#isResumed ? endMs : startMs, endMs, failure);
   }
 
@@ -78,7 +82,7 @@ export class Progress {
 
   /** Takes a successful reply of any server. */
   noteReply(nowMs: number): void {
-    if (!this.#hasBegun || nowMs - this.#endedMs < longOperationMs) return;
+    if (!this.#lastsUntilTold || nowMs - this.#endedMs < longOperationMs) return;
     this.#note(operation, nowMs, null);
     this.#servedMs = nowMs;
   }

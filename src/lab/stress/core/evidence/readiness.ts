@@ -17,7 +17,7 @@ export interface Unready {
 export interface ReadinessFacts {
   /** The pods when the clients started. */
   readonly former: readonly Pod[];
-  /** The names of the containers that the test lets crash. */
+  /** The pods that fail on purpose, as `namespace/name`. */
   readonly exempt: ReadonlySet<string>;
   readonly wallMs: number;
 }
@@ -35,7 +35,7 @@ export function unreadyOwners(
     const isOwn = (pod: Pod): boolean =>
       namespaceOf(pod) === namespaceOf(object) && matchesLabels(selector, labelsOf(pod)) && !isBeingDeleted(pod);
     const own = pods.filter(isOwn);
-    if (own.some(({ spec }) => spec.containers.some(({ name }) => exempt.has(name)))) return [];
+    if ([...former, ...pods].some((pod) => isOwn(pod) && exempt.has(`${namespaceOf(pod)}/${nameOf(pod)}`))) return [];
     const before = former.filter((pod) => isOwn(pod) && isReady(pod)).length;
     const wanted = Math.min(object.spec?.replicas ?? own.length, Math.max(1, before));
     const down = own.filter((pod) => !isReady(pod) || statusesOf(pod).some((status) => isLooping(status, wallMs)));
@@ -54,9 +54,9 @@ function statusesOf({ status }: Pod): readonly ContainerStatus[] {
   return status?.containerStatuses ?? [];
 }
 
-/** A container without a probe is ready for a moment at each turn of a restart loop. */
+/** A container without a probe is ready for a moment at each turn of a restart loop. Its clock may be skewed. */
 function isLooping({ restartCount, state }: ContainerStatus, wallMs: number): boolean {
-  return restartCount > 0 && !(wallMs - Date.parse(state?.running?.startedAt ?? '') >= startupMs);
+  return restartCount > 0 && !(Math.abs(wallMs - Date.parse(state?.running?.startedAt ?? '')) >= startupMs);
 }
 
 function troubleOf(pod: Pod): string {

@@ -6,7 +6,7 @@ import { failuresMin } from './progress.ts';
 type StatusCounts = Map<number | null, number>;
 
 const kindsMax = 200;
-const readMethod = /^(?:GET|HEAD|OPTIONS|DELETE) /;
+const readMethod = /^(?:GET|HEAD|OPTIONS) /;
 /** With these, a server says that it has considered a request, and that its state forbids it. */
 const conflicts: ReadonlySet<number> = new Set([402, 409, 410, 412]);
 
@@ -47,8 +47,7 @@ export function vainRequests(ofWorkloads: readonly Replies[]): readonly string[]
   for (const [kind, counts] of ofWorkloads.flatMap(({ byKind }) => [...byKind]))
     for (const [status, count] of counts) joined.add(kind, status, count);
   const isVain = (counts: StatusCounts): boolean =>
-    [...counts.keys()].some(isRejection) &&
-    [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
+    counts.size > 0 && [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
   const advice = 'Check the URL, the body and the credentials. If that is expected, also send one that succeeds';
   const all = total(joined.byKind.values());
   if (isVain(all)) return [`no HTTP request has succeeded (${listed(all)}). ${advice}`];

@@ -1,6 +1,6 @@
 /**
- * What `OK` needs besides the absence of violations. A gap in this evidence makes a run `UNKNOWN`. It makes a search
- * `UNKNOWN` if all its runs have it, because a fault can keep a single run from its work.
+ * What `OK` needs besides the absence of violations. A gap in this evidence makes a run `UNKNOWN`. A search needs
+ * only one run without a gap, because a fault can keep a single run from its work.
  */
 import { type Finding, unknownFinding } from '../verdict.ts';
 
