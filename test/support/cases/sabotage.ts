@@ -94,11 +94,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   'a misspelt request': idle({ when: 'any client sends POST /odrers', drop: 'that request' }, /trigger/, slow),
   'a misspelt state': idle({ when: 'pod/shpo is Ready', kill: 'random pod' }, /trigger/),
   'a step after the end': idle({ ...pause, at: '10m' }, /Raise seconds/),
-<<<<<<< HEAD
-  'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /deployment\/mailer, container mailer\n.*"mailr"/),
-=======
   'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /deployment\/mailer[^]*image "mailr"/),
->>>>>>> main
   'a missing Secret': unknown({ mailer: { envFrom: [{ secretRef: { name: 'none' } }] } }, /has not run.*none/),
   'a pod without a node': unknown({ mailerSpec: { nodeSelector: { gpu: 'yes' } } }, /has not run.*nodes are/, slow),
   'a pod that is not admitted': unknown({ mailerSpec: { serviceAccountName: 'none' } }, /has not run.*none/),
