@@ -165,7 +165,12 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
     ]),
   ),
   'a Secret in the path of a request that fails': unknown(
-    { protocol: 'fetch', manifests: [secret('zqWkPvTnRb')], handler: `if (path.includes('hook')) return 404`, workload: `order(host).then(() => call(host, '/hook/zqWkPvTnRb'))` },
+    {
+      protocol: 'fetch',
+      manifests: [secret('zqWkPvTnRb')],
+      handler: `if (path.includes('hook')) return 404`,
+      workload: `order(host).then(() => call(host, '/hook/zqWkPvTnRb'))`,
+    },
     /no POST \/hook\/<redacted> has succeeded/,
   ),
   'a Secret with the word of a trigger': violated(

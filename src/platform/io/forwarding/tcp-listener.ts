@@ -54,7 +54,9 @@ export class TcpListener implements Listener {
       return joinSockets(client, server);
     };
     const failed = (): void => this.#tryNext(client, endpoints, index + 1);
-    return connectEndpoint(endpoint, this.#options.tunnel, join, failed, { isOwnClient: () => isOwnConnection(client) });
+    return connectEndpoint(endpoint, this.#options.tunnel, join, failed, {
+      isOwnClient: () => isOwnConnection(client),
+    });
   }
 
   #hold(socket: Socket): void {

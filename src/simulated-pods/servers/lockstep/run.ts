@@ -19,7 +19,8 @@ export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade
   readonly endless: (work: string) => EndlessWorkError;
 }
 
-const strangerWarning = 'WARNING:  a connection was refused, because it is not known to be from the user of the cluster\n';
+const strangerWarning =
+  'WARNING:  a connection was refused, because it is not known to be from the user of the cluster\n';
 
 /** Resolves with the exit code. Rejects with ServerError if the program cannot start, or had to be stopped. */
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
