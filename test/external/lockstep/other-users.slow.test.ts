@@ -44,7 +44,7 @@ describe.runIf(process.getuid?.() === 0)('another user', () => {
       await cluster.apply([{ ...ingress, spec: { defaultBackend: backend } }]);
       await until(cluster, async () => {
         const [{ ip }] = (await cluster.api.get('ingress/open')).status.loadBalancer.ingress;
-        return (await fetch(`http://${ip}`)).status === 502;
+        return (await (await fetch(`http://${ip}`)).text()).startsWith('no pod behind');
       });
       expect(await command(pod, 'INFO', 'commandstats')).not.toContain('cmdstat_get:');
       expect(await command(pod, 'GET', 'strangers')).toBeNull();
