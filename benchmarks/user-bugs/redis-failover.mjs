@@ -10,4 +10,7 @@ export const faults = {
   steps: [{ at: '1s', partition: ['pod/db-0', ['pod/standby-0', 'every pod with app=sentinel']], for: '5s' }],
 };
 export const symptom = /lost id-/;
-export const cause = [/lost (id-\d+)[^]*SADD orders "?\1\b/, /switch-master|REPLICAOF|SLAVEOF/i];
+export const cause = [
+  /lost (id-\d+)[^]*SADD orders \["\1"/,
+  /logs .*(?:switch-master|MASTER MODE)|(?:REPLICA|SLAVE)OF/,
+];
