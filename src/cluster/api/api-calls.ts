@@ -1,5 +1,5 @@
 /** The arguments of the methods of `cluster.api`. */
-import { type Check, callback, either, number, object, oneOf, text } from '../../base/argument-checks.ts';
+import { type Check, callback, either, listOf, number, object, oneOf, text } from '../../base/argument-checks.ts';
 import { argumentChecks } from '../../kubernetes/client/operations.ts';
 import { requestForResource } from '../../kubernetes/protocol/request-check.ts';
 import { callOptions, emits, rejects, textOptions } from '../../runtime/spawned/checked-calls.ts';
@@ -28,7 +28,12 @@ export const apiCalls = {
   evict: rejects({ pod: text('the name of a pod'), options: requestOptions('namespace', 'uid') }),
   apply: rejects({
     manifest,
-    options: callOptions({ namespace: text(), validate: oneOf('strict', 'warn', 'ignore'), timeoutMs: number }),
+    options: callOptions({
+      namespace: text(),
+      validate: oneOf('strict', 'warn', 'ignore'),
+      skipKinds: listOf(text('a kind')),
+      timeoutMs: number,
+    }),
   }),
   watch: emits({ resource, options: watchOptions }),
   watch$: emits({ resource, options: watchOptions }),

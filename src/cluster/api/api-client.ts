@@ -68,8 +68,7 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { type RetryPolicy, retry } from '../../waiting/retry.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import type { Environment } from '../options/environment.ts';
-import { type Duplicates, describeObject, type Manifest } from '../options/manifest.ts';
-import { objectsToApply } from '../options/manifest-folders.ts';
+import type { Manifest } from '../options/manifest.ts';
 import { apiCalls } from './api-calls.ts';
 import { type ApiGate, openGate } from './api-gate.ts';
 import {
@@ -84,7 +83,7 @@ import {
   type UpdateOptions,
   type WatchOptions,
 } from './api-options.ts';
-import { type Applied, type ApplyOptions, applyError, applyObject, quotaStatusTimeoutMs } from './apply-manifest.ts';
+import { type Applied, type ApplyOptions, applyManifest, quotaStatusTimeoutMs } from './apply-manifest.ts';
 import { administrator, buildRequest, objectIn, pathDefaults, requestDefaults } from './build-request.ts';
 import { type ApiEvent, eventsFrom, type WatchError, type WatchedEvent, watchOver } from './retry-watcher.ts';
 import { runFlow } from './run-flow.ts';
@@ -282,10 +281,10 @@ export class ApiClient {
    * one does not have are removed, and those of others stay. A manifest is YAML or JSON, given as the path of a file,
    * a string or bytes. A folder stands for its kustomization, or else for the manifests directly in it. Resolves with a
    * result for each object, in order. Rejects at the first error, and for a manifest without objects.
+   * For unknown kinds, it rejects only after it has applied the other objects.
    * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
-    const applied: Applied[] = [];
     const { environment } = this.#parts;
     const deadline = this.#deadlineOf(options);
     const client = {
@@ -295,15 +294,7 @@ export class ApiClient {
       quotaDeadline: () =>
         new Deadline(this.#fabric, Math.min(quotaStatusTimeoutMs, deadline?.remainingMs ?? Infinity)),
     };
-    const repeats = new Map<unknown, Duplicates>();
-    const onDuplicates = (found: Duplicates): void => void repeats.set(found.object, found);
-    for (const object of await objectsToApply(manifest, environment.os, { onDuplicates })) {
-      const duplicates = repeats.get(object);
-      const kind = this.#find(findKindOf, object, deadline);
-      const result = kind.then((info) => applyObject(object, { info, duplicates, ...client }, options));
-      applied.push(await result.catch((error) => Promise.reject(applyError(error, describeObject(object, manifest)))));
-    }
-    return applied;
+    return applyManifest(manifest, client, (object) => this.#find(findKindOf, object, deadline), options);
   }
 
   /**

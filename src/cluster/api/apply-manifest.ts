@@ -1,5 +1,6 @@
 /** Applies the objects of a manifest on the client's side, as `kubectl apply` does. */
 
+import { must } from '../../base/assert.ts';
 import { duplicateKeysText } from '../../kubernetes/api/body.ts';
 import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
@@ -18,7 +19,8 @@ import type { ApiResponse, ResourceRequest } from '../../kubernetes/protocol/api
 import type { Deadline } from '../../waiting/deadline.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
 import type { Environment } from '../options/environment.ts';
-import type { Duplicates } from '../options/manifest.ts';
+import { type Duplicates, describeObject, type Manifest } from '../options/manifest.ts';
+import { objectsToApply } from '../options/manifest-folders.ts';
 import { type CallOptions } from './api-options.ts';
 import { recordIn, withRecord } from './applied-record.ts';
 import { buildRequest, objectIn, type RequestDetails } from './build-request.ts';
@@ -32,6 +34,8 @@ export interface ApplyOptions extends CallOptions {
    * them. Of a duplicate key, the last value stays. Default: `warn`.
    */
   readonly validate?: 'strict' | 'warn' | 'ignore';
+  /** Leaves out the objects of these kinds, such as `['ServiceMonitor']` in a cluster without that operator. */
+  readonly skipKinds?: readonly string[];
 }
 
 /** An object of a manifest, and what `apply` did to it. */
@@ -58,8 +62,34 @@ const validationModes = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as 
 export const quotaStatusTimeoutMs = 10_000;
 const quotaRefusal = /forbidden: (exceeded|status unknown for) quota: ([^,]+),/;
 
+/** Applies the objects in their order. Rejects with StatusError: at once, or for unknown kinds at the end. */
+export async function applyManifest(
+  manifest: Manifest,
+  client: Omit<ApplyTarget, 'info' | 'duplicates'>,
+  findKind: (object: AnyObject) => Promise<ResourceInfo>,
+  options: ApplyOptions,
+): Promise<Applied[]> {
+  const results: Applied[] = [];
+  const repeats = new Map<unknown, Duplicates>();
+  const unknown = new Map<StatusError, string>();
+  const onDuplicates = (found: Duplicates): void => void repeats.set(found.object, found);
+  for (const object of await objectsToApply(manifest, client.environment.os, { onDuplicates })) {
+    if (options.skipKinds?.includes(object.kind)) continue;
+    try {
+      const target = { info: await findKind(object), duplicates: repeats.get(object), ...client };
+      results.push(await applyObject(object, target, options));
+    } catch (cause) {
+      const error = applyError(cause, describeObject(object, manifest));
+      if (!isUnknownKind(error)) throw error;
+      unknown.set(error, object.kind);
+    }
+  }
+  if (unknown.size > 0) throw unknownKindsError(unknown);
+  return results;
+}
+
 /** Creates an object, or changes the fields that differ. Rejects with StatusError. */
-export async function applyObject(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
+async function applyObject(object: AnyObject, target: ApplyTarget, options: ApplyOptions): Promise<Applied> {
   const { info, duplicates } = target;
   if (duplicates !== undefined && options.validate === 'strict') {
     const { encoding, messages } = duplicates;
@@ -82,10 +112,24 @@ export async function applyObject(object: AnyObject, target: ApplyTarget, option
 }
 
 /** Returns an error whose message names the refused object. Its `status` remains that of the API server. */
-export function applyError(error: unknown, object: string): unknown {
+function applyError(error: unknown, object: string): unknown {
   if (!(error instanceof StatusError)) return error;
   const { status } = error;
   return Object.assign(statusErrorOf({ ...status, message: `cannot apply ${object}: ${error.message}` }), { status });
+}
+
+export function isUnknownKind(error: unknown): error is StatusError {
+  return error instanceof StatusError && error.status.message?.startsWith('no matches for kind') === true;
+}
+
+/** Returns one error for all objects whose kinds the cluster does not have. */
+function unknownKindsError(kinds: ReadonlyMap<StatusError, string>): unknown {
+  const errors = [...kinds.keys()];
+  const { status } = must(errors[0], 'a kind is unknown');
+  const list = [...new Set(kinds.values())].map((kind) => `'${kind}'`).join(', ');
+  const remedy = `Apply their definitions first, update their apiVersion, or leave them out: apply(manifest, { skipKinds: [${list}] })`;
+  const message = [...errors.map((each) => each.message), remedy].join('\n');
+  return Object.assign(statusErrorOf({ ...status, message }), { status });
 }
 
 /** Returns whether the controller has copied the limits of a quota into its status, which admission reads. */

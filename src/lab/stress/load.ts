@@ -43,7 +43,7 @@ export class Load {
     this.durationMs = seconds * 1_000;
   }
 
-  /** The time that the user's code gets after the faults. The backoff after an outage is about as long as the outage. */
+  /** The time that the user's code gets to recover. The backoff after an outage is about as long as the outage. */
   get recoveryMs(): number {
     return Math.max(maxWaitMs, this.#settleMs) + this.durationMs;
   }

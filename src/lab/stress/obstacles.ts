@@ -30,7 +30,7 @@ export async function surveyPods(cluster: Cluster): Promise<Survey> {
   if (!options.kubernetes || hasFakeContainers(options)) return nothing;
   const listed = await attempt(async () => {
     const groups = podGroupsOf(await listManifests(cluster));
-    const kinds = [...new Set(groups.flatMap(needsOf).map(({ kind }) => kind))];
+    const kinds = [...new Set(groups.flatMap((group) => needsOf(group)).map(({ kind }) => kind))];
     const listOf = async (kind: NeededKind): Promise<[NeededKind, readonly NeededObject[]]> => [
       kind,
       await observer.api.list<NeededObject>(`${kind.toLowerCase()}s`, { namespace: '' }),
@@ -42,7 +42,11 @@ export async function surveyPods(cluster: Cluster): Promise<Survey> {
   const surveys = groups.flatMap((group) => {
     const lookup: Lookup = (kind, name) =>
       objects.get(kind)?.find((each) => nameOf(each) === name && namespaceOf(each) === group.namespace);
-    const missing = unmetNeeds(needsOf(group), lookup).map((text) => ({ where: group.title, text, isFinal: false }));
+    const missing = unmetNeeds(needsOf(group, options.notSimulated.containers), lookup).map((text) => ({
+      where: group.title,
+      text,
+      isFinal: false,
+    }));
     const isWorker = (group.spec.runtimeClassName ?? options.runtime) === 'worker';
     const containers = isWorker ? containersOf({ spec: group.spec } as Pod) : [];
     return [

@@ -56,8 +56,8 @@ export interface StressOptions {
   /** Closes what the test has opened. It runs last, even after a violation or a failed `setup`, and has 10 s. */
   readonly teardown?: (cluster: Cluster) => unknown;
   /**
-   * Throws or returns false if the final state is wrong. It runs after all clients and faults have ended, and is retried
-   * until it passes, so it must not change the data that it compares.
+   * Throws or returns false if the final state is wrong. It runs after all clients and faults have ended, and is
+   * retried until it passes, so it must not change the data that it compares.
    */
   readonly check?: (cluster: Cluster) => unknown;
   /**

@@ -93,6 +93,16 @@ export class PodCrashes {
     return watching;
   }
 
+  /** Describes a crash whose cause is a limit of the simulation, if there was one. */
+  get refusal(): string | null {
+    const end = this.#ends.find(
+      ({ exception, ruling }) => ruling === undefined && exception?.includes('ERR_NOT_SIMULATED'),
+    );
+    return end === undefined
+      ? null
+      : `${podName(end.namespace, end.pod)}, container ${end.container}: ${end.error.split('\n')[0]}`;
+  }
+
   get hasViolation(): boolean {
     return this.#looping.size > 0 || this.#judged().some(({ explanation }) => explanation === null);
   }

@@ -3,10 +3,12 @@
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, merge, Subscription } from 'rxjs';
+import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
+import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
@@ -27,6 +29,7 @@ import { ActorCrashes } from './actor-crashes.ts';
 import { idleSteps } from './core/evidence/plan.ts';
 import { stillWaiting } from './core/evidence/recovery.ts';
 import { gapsOf } from './core/evidence/rule.ts';
+import { startClaim } from './core/leaks.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues, namesIn } from './core/names.ts';
@@ -41,6 +44,7 @@ import {
   unknownFinding,
   verdictOf,
   type WorkloadFigures,
+  withAdvice,
 } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Evidence } from './evidence.ts';
@@ -144,23 +148,27 @@ export class StressRun {
     const workloads = this.#workloads;
     const begun = Promise.race([this.#begin(), this.#ended]);
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
+    let logs: readonly string[] = [];
     const judging = working.then(async (result) => {
       const crashes = await this.#podCrashes.results();
       // A crash can be the cause of the violation that has ended the run.
       if (!this.#hasEnded || crashes.some(({ outcome }) => outcome === 'violated')) this.#findings.push(...crashes);
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
+      logs = await this.#logsOfPods();
       return result;
     });
     const report = await judging.finally(() =>
       this.#options.teardown === undefined ? this.#close() : this.#tearDown(),
     );
     this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
+    const { refusal } = this.#podCrashes;
     const verdict = verdictOf({
       seed: this.#seed,
       profile: this.#cluster.inspection.options.profile,
       seconds: this.#load.durationMs / 1_000,
       workloads: workloads.map((each) => figuresOf(each, each.meter.total(this.#load.workedMsOf(each)))),
-      findings: [...this.#findings],
+      // All else that went wrong can follow from such a crash.
+      findings: refusal === null ? [...this.#findings] : [unknownFinding('pods', startClaim, refusal)],
       slowMasters: this.#slowMasters.found(),
       faults: report,
       history: workloads.flatMap(({ histories }) => histories.kept),
@@ -168,7 +176,16 @@ export class StressRun {
     // After a violation, the objects are kept, so that the user can inspect them.
     const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
     if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
-    return withSurvey(verdict, this.#survey);
+    return withSurvey(logs.length === 0 ? verdict : withAdvice(verdict, logs.join('\n')), this.#survey);
+  }
+
+  /** A workload that has never succeeded leaves no trace, so the logs have to tell why. */
+  async #logsOfPods(): Promise<readonly string[]> {
+    const { observer, clock, options } = this.#cluster.inspection;
+    const isIdle = this.#workloads.some((each) => each instanceof Own && each.whyUntested() !== null);
+    return isIdle && !this.#hasEnded && !this.#conduct.endsEarly && !hasFakeContainers(options)
+      ? diagnosePods(observer.api, clock, true)
+      : [];
   }
 
   /** Ends the run at once, with the findings so far. It does not wait for clients and faults, so stop the cluster. */

@@ -1,4 +1,5 @@
 /** Runs the `setup` of a test. If it fails, its error gets the state and the logs of the pods, and their obstacles. */
+import { isUnknownKind } from '../../cluster/api/apply-manifest.ts';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -33,10 +34,10 @@ export async function runSetup(cluster: Cluster, options: StressOptions): Promis
   return survey;
 }
 
-/** A `setup` that has waited in vain has not applied its later manifests, so it runs again, without waiting. */
+/** A `setup` that has failed has not applied its later manifests, so it runs again, and nothing stops it. */
 async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOptions): Promise<readonly string[]> {
   const first = await surveyPods(cluster);
-  const goesOn = first.obstacles.length > 0 && error instanceof WaitTimeoutError;
+  const goesOn = isUnknownKind(error) || (first.obstacles.length > 0 && error instanceof WaitTimeoutError);
   if (goesOn) {
     const again = attempt(async () => options.setup?.(withoutWaits(cluster)));
     await withinTime<unknown>(cluster.inspection.clock, again, dryRunMs, null);
@@ -48,9 +49,10 @@ async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOpt
 function withoutWaits(cluster: Cluster): Cluster {
   const waitFor = (reference: string, _: unknown, options?: object): Promise<unknown> =>
     cluster.waitFor(reference, () => true, { ...options, timeoutMs: 100 }).catch(() => ({}));
+  const apply: Cluster['apply'] = (...args) => cluster.apply(...args).catch(() => []);
   return new Proxy(cluster, {
     get(real, name) {
-      const value: unknown = name === 'waitFor' ? waitFor : Reflect.get(real, name);
+      const value: unknown = name === 'waitFor' ? waitFor : name === 'apply' ? apply : Reflect.get(real, name);
       return typeof value === 'function' && name !== 'constructor' ? value.bind(real) : value;
     },
   });

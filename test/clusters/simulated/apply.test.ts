@@ -83,8 +83,15 @@ test('an error names the object and its file, and keeps the status', async () =>
   for (const kind of ['ConfigMap', 'Unknown']) {
     writeFileSync(file, JSON.stringify(object(kind, 'culprit', { data: { port: 8080 } })));
     const { message, status } = await cluster.apply(folder).catch((error) => error);
-    expect(message).toBe(`cannot apply ${kind} culprit of ${file}: ${status.message}`);
+    expect(message.split('\n')[0]).toBe(`cannot apply ${kind} culprit of ${file}: ${status.message}`);
   }
+});
+
+test('unknown kinds are reported together, after the other objects, and can be left out', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated });
+  const objects = [object('Monitor', 'a'), object('Probe', 'b'), object('ConfigMap', 'c')];
+  await expect(cluster.apply(objects)).rejects.toThrow(/Monitor a.*\n.*Probe b.*\n.*skipKinds: \['Monitor', 'Probe'\]/);
+  expect(await cluster.apply(objects, { skipKinds: ['Monitor', 'Probe'] })).toMatchObject([{ change: 'unchanged' }]);
 });
 
 test('an object that was exported from one cluster can be applied to another', async () => {

@@ -4,8 +4,8 @@ import { expect } from 'vitest';
 import { stress } from '../../../src/lab/index.ts';
 import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 
-export const protocols = ['fetch', 'http', 'http2', 'grpc', 'tcp'] as const;
-export type Protocol = (typeof protocols)[number];
+const protocols = ['fetch', 'http', 'http2', 'grpc', 'tcp'] as const;
+type Protocol = (typeof protocols)[number];
 
 export interface Blueprint {
   readonly protocol: Protocol;

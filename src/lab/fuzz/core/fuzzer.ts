@@ -44,7 +44,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
   readonly #checks = new CheckTally();
-  /** The gaps of the run with the fewest, and those in the work of the best run without faults, which nothing excuses. */
+  /** The gaps of the run with the fewest, and those in the work of the best run without faults. */
   #gaps: readonly Finding[] | undefined;
   #quietGaps: readonly Finding[] | undefined;
   readonly #workloads = new Set<string>();

@@ -64,8 +64,8 @@ export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
   });
 }
 
-/** Returns the objects without which the pods do not start. */
-export function needsOf({ spec, ownClaims }: PodGroup): readonly Need[] {
+/** Returns the objects without which the pods do not start. A `fake` container reads no variables. */
+export function needsOf({ spec, ownClaims }: PodGroup, fake: readonly string[] = []): readonly Need[] {
   type Reference = {
     readonly name?: string | undefined;
     readonly key?: string;
@@ -73,13 +73,15 @@ export function needsOf({ spec, ownClaims }: PodGroup): readonly Need[] {
   };
   const need = (kind: NeededKind, { name, key, optional }: Reference = {}): readonly Need[] =>
     name === undefined || optional === true ? [] : [{ kind, name, ...(key !== undefined && { key }) }];
-  const ofContainers = containersOf({ spec } as Pod).flatMap(({ env = [], envFrom = [] }) => [
-    ...envFrom.flatMap((each) => [...need('ConfigMap', each.configMapRef), ...need('Secret', each.secretRef)]),
-    ...env.flatMap(({ valueFrom: from }) => [
-      ...need('ConfigMap', from?.configMapKeyRef),
-      ...need('Secret', from?.secretKeyRef),
-    ]),
-  ]);
+  const ofContainers = containersOf({ spec } as Pod)
+    .filter(({ name }) => !fake.includes(name))
+    .flatMap(({ env = [], envFrom = [] }) => [
+      ...envFrom.flatMap((each) => [...need('ConfigMap', each.configMapRef), ...need('Secret', each.secretRef)]),
+      ...env.flatMap(({ valueFrom: from }) => [
+        ...need('ConfigMap', from?.configMapKeyRef),
+        ...need('Secret', from?.secretKeyRef),
+      ]),
+    ]);
   const ofVolumes = (spec.volumes ?? []).flatMap(({ name, configMap, secret, projected, persistentVolumeClaim }) => [
     ...need('ConfigMap', configMap),
     ...need('Secret', { name: secret?.secretName, optional: secret?.optional }),

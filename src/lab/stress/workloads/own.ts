@@ -169,7 +169,12 @@ export class Own extends Workload {
 
   protected override async judge(): Promise<void> {
     if (this.#firstError === null || this.#firstError.atMs >= this.firstFaultMs) return;
-    this.#invariant.doubt = `an operation failed before any fault was injected: ${errorText(this.#firstError.error)}. If the service was still starting, wait in setup until it responds`;
+    const text = errorText(this.#firstError.error);
+    const advice =
+      !this.isSimulated && text.includes('getaddrinfo')
+        ? 'On threads, a test cannot resolve the name of a Service: call its clusterIP, or the port of cluster.publish'
+        : 'If the service was still starting, wait in setup until it responds';
+    this.#invariant.doubt = `an operation failed before any fault was injected: ${text}. ${advice}`;
   }
 
   override whyUntested(): string | null {

@@ -73,7 +73,9 @@ export function containerConfigOf(
   attempt: number,
   { imageId, mounted, files }: FoundParts,
 ): ConfigVerdict {
-  const settings = settingsOf(spec, scope, files);
+  const notSimulated = notSimulatedPartOf(spec.name, scope);
+  // A container that does not run needs none of its Secrets.
+  const settings = settingsOf(notSimulated === 'container' ? { ...spec, env: [], envFrom: [] } : spec, scope, files);
   if (settings.type !== 'made') return settings;
   const { values, mounts } = settings;
   const expanded = (parts: readonly string[] = []): string[] =>
@@ -81,7 +83,6 @@ export function containerConfigOf(
   const privileges = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
   const { targetContainerName = '' }: EphemeralContainer = spec;
-  const notSimulated = notSimulatedPartOf(spec.name, scope);
   const config: ContainerConfig = {
     name: spec.name,
     attempt,

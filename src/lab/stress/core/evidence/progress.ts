@@ -32,7 +32,7 @@ const kindsMax = 200;
 export const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
 const intervalsMax = 10;
-/** An operation that has lasted this long and then ends well when it is told to, as that of a leader does, has no end. */
+/** An operation such as a leader's has no end: it lasts at least this long, and ends well when it is told to. */
 const heldMs = 1_000;
 /** Such an operation shows its progress by the replies that it still gets after this time. */
 const longOperationMs = 5_000;

@@ -24,7 +24,7 @@ export interface ReadinessFacts {
 
 const longRunning: ReadonlySet<string> = new Set(['deployment', 'statefulset', 'daemonset']);
 
-/** Standbys are often unready on purpose, so each needs only as many ready pods as it had at first, and at least one. */
+/** Standbys can be unready on purpose, so each needs only as many ready pods as it had at first, and at least one. */
 export function unreadyOwners(
   { pods, owners }: Manifests,
   { former, exempt, wallMs }: ReadinessFacts,
