@@ -17,8 +17,10 @@ const rounds = { warming: 5, measured: 15 };
 /** Counts its requests in Redis, or without REDIS in a variable. */
 const service = `import { createServer } from 'node:http';
   import { connect } from 'node:net';
+  import { createInterface } from 'node:readline';
   const waiting = [];
-  const redis = process.env.REDIS && connect(6379, 'redis').on('data', (reply) => waiting.shift().end(reply));
+  const redis = process.env.REDIS && connect(6379, 'redis');
+  if (redis) createInterface(redis).on('line', (reply) => waiting.shift().end(reply));
   let count = 0;
   createServer((_, response) => {
     if (!redis) return response.end(String(++count));

@@ -6,7 +6,7 @@ import type { ToolCall } from '../server.ts';
 import { reportVersion } from '../version.ts';
 import { serverArguments } from './image-options.ts';
 import { buildOf } from './installation.ts';
-import { isAnswered, pingOf } from './ping.ts';
+import { pingOf, sendPing } from './ping.ts';
 
 /** INFO shows the statistics of jemalloc. They would depend on the processors, and on chance that it draws. */
 const jemalloc = 'narenas:1,dirty_decay_ms:-1,muzzy_decay_ms:-1,cache_oblivious:false';
@@ -17,15 +17,20 @@ const tracedLog =
 
 const isClient = ({ tool }: ToolCall): boolean => tool.endsWith('-cli');
 
-/** If the server does not reply with PONG, the real client asks again, and says what is wrong. */
+/** After an unusual reply, the real client asks again, and says what is wrong. */
 export function checkReadiness(call: ToolCall): Promise<number> | null {
   const ping = isClient(call) ? pingOf(call) : null;
   if (ping === null) return null;
-  return isAnswered(ping, call.loopback).then((isReady) => {
-    if (!isReady) return start(call);
+  return sendPing(ping, call.loopback).then((outcome) => {
+    if (outcome === 'other') return start(call);
     if (ping.warning !== '') call.output('stderr', ping.warning);
-    call.output('stdout', 'PONG\n');
-    return 0;
+    if (outcome === 'pong') call.output('stdout', 'PONG\n');
+    else
+      call.output(
+        'stderr',
+        `Could not connect to ${call.server.title} at ${ping.host}:${ping.port}: Connection refused\n`,
+      );
+    return outcome === 'pong' ? 0 : 1;
   });
 }
 

@@ -1,4 +1,4 @@
-/** Does what `redis-cli ping` does if all goes well, for the probes of a pod. */
+/** Does what `redis-cli ping` does in the usual cases, for the probes of a pod. */
 import { connect } from 'node:net';
 import type { ToolCall } from '../server.ts';
 
@@ -35,13 +35,13 @@ export function pingOf({ server, args, env }: Pick<ToolCall, 'server' | 'args' |
   return { host, port, commands: [...login, ['PING']], warning };
 }
 
-/** Resolves with false if the server does anything but reply with PONG. */
-export function isAnswered({ host, port, commands }: Ping, loopback: string): Promise<boolean> {
+export function sendPing({ host, port, commands }: Ping, loopback: string): Promise<'pong' | 'refused' | 'other'> {
   const expected = `${'+OK\r\n'.repeat(commands.length - 1)}+PONG\r\n`;
   return new Promise((resolve) => {
     const socket = connect({ host: host === '127.0.0.1' || host === 'localhost' ? loopback : host, port, family: 4 });
     let replies = '';
-    socket.on('error', () => {}).on('close', () => resolve(replies === expected));
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && resolve('refused'));
+    socket.on('close', () => resolve(replies === expected ? 'pong' : 'other'));
     socket.on('data', (bytes: Buffer) => {
       replies += bytes.toString();
       if (replies === expected || !expected.startsWith(replies)) socket.destroy();

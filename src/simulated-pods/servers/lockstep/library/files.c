@@ -24,6 +24,8 @@ int open(const char *path, int flags, ...) {
   if (self != NULL && (strcmp(path, "/dev/stdout") == 0 || strcmp(path, "/dev/stderr") == 0))
     return dup(strcmp(path, "/dev/stdout") == 0 ? STDOUT_FILENO : STDERR_FILENO);
   if (is_exempt(path)) return syscall(SYS_openat, AT_FDCWD, path, flags, mode);
+  /* A pod has no such file, and a server can look for its resident memory many times a second. */
+  if (strcmp(path, "/proc/self/stat") == 0 || strcmp(path, "/proc/1/stat") == 0) return fail(ENOENT);
   /* The other flags have other numbers on other processors. */
   flags &= O_ACCMODE | O_CREAT | O_EXCL | O_TRUNC | O_APPEND | O_SYNC;
   return descriptor_for(FILE_FD, ON_PATH(OPEN, path, flags, mode, NULL), 0);
