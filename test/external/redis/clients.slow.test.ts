@@ -13,7 +13,7 @@ const source = `import assert from 'node:assert/strict';
   const expected = 'ioredis 1\\nredis pushed\\nbullmq 42\\n';
   let host, calls = 0;
   export default {
-    masters: 1, nodes: 1, runtime: 'worker', seconds: 1, settleMs: 2000, images: { clients: './clients.mjs' },
+    masters: 1, nodes: 1, runtime: 'worker', seconds: 1, settleMs: 2000,
     async setup(cluster) {
       [host] = await deploy(cluster);
       const spec = { restartPolicy: 'Never', containers: [{ name: 'clients', image: 'clients' }] };
@@ -31,7 +31,12 @@ test.runIf(installed && installedRedis).for([true, false])(
     const clients = readFileSync(new URL('clients.mjs', import.meta.url), 'utf8');
     const folder = temporaryProject({ 'clients.mjs': clients, 'test.mjs': source });
     symlinkSync(join(installed, 'node_modules'), join(folder, 'node_modules'), 'junction');
-    const verdict = await stress({ module: join(folder, 'test.mjs'), ...(isSimulated && { simulated: { seed: 1 } }) });
+    const images = { clients: join(folder, 'clients.mjs') };
+    const verdict = await stress({
+      module: join(folder, 'test.mjs'),
+      images,
+      ...(isSimulated && { simulated: { seed: 1 } }),
+    });
     expect(verdict.outcome, verdict.text).toBe('ok');
     expect(verdict.workloads[0]?.outcomes.done?.count).toBeGreaterThan(0);
   },
