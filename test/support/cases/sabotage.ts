@@ -94,11 +94,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   'a misspelt request': idle({ when: 'any client sends POST /odrers', drop: 'that request' }, /trigger/, slow),
   'a misspelt state': idle({ when: 'pod/shpo is Ready', kill: 'random pod' }, /trigger/),
   'a step after the end': idle({ ...pause, at: '10m' }, /Raise seconds/),
-<<<<<<< HEAD
-  'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /deployment\/mailer, container mailer\n.*"mailr"/),
-=======
   'a misspelt image': unknown({ mailer: { image: 'mailr' } }, /deployment\/mailer[^]*image "mailr"/),
->>>>>>> main
   'a missing Secret': unknown({ mailer: { envFrom: [{ secretRef: { name: 'none' } }] } }, /has not run.*none/),
   'a pod without a node': unknown({ mailerSpec: { nodeSelector: { gpu: 'yes' } } }, /has not run.*nodes are/, slow),
   'a pod that is not admitted': unknown({ mailerSpec: { serviceAccountName: 'none' } }, /has not run.*none/),
@@ -155,6 +151,27 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
       handler: `if (wasPaused) setImmediate(() => undefined.total)`,
     },
     /code 2: TypeError/,
+  ),
+  ...Object.fromEntries(
+    [0, -1].map((code) => [
+      `an error event whose handler exits with ${code}`,
+      violated(
+        {
+          prelude: `process.on('uncaughtException', () => process.exit(${code}))`,
+          handler: `if (wasPaused) createServer().emit('error', new Error('gone'))`,
+        },
+        /exited with code \d+: Error: gone/,
+      ),
+    ]),
+  ),
+  'a Secret in the path of a request that fails': unknown(
+    {
+      protocol: 'fetch',
+      manifests: [secret('zqWkPvTnRb')],
+      handler: `if (path.includes('hook')) return 404`,
+      workload: `order(host).then(() => call(host, '/hook/zqWkPvTnRb'))`,
+    },
+    /no POST \/hook\/<redacted> has succeeded/,
   ),
   'a Secret with the word of a trigger': violated(
     {
