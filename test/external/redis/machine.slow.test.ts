@@ -67,7 +67,8 @@ describe.runIf(installedRedis !== null)('with a server', () => {
 
   test('a probe prints what the real client does', () =>
     onThreads(async (cluster) => {
-      const [host] = await deploy(cluster, { args: ['--requirepass', 'sesame'] });
+      const readinessProbe = { tcpSocket: { port: 6_379 }, periodSeconds: 1 };
+      const [host] = await deploy(cluster, { args: ['--requirepass', 'sesame'], readinessProbe });
       // Only the real client knows the option -n.
       const script = `cli() { redis-cli -h ${host} "$@"; }
         for login in '-a sesame' '--user default --pass sesame --no-auth-warning --raw' '-a wrong' '-p 1'; do
