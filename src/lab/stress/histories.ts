@@ -61,16 +61,17 @@ export class Histories {
   readonly #conflicts: Conflict[] = [];
   readonly #undecided: string[] = [];
   #judged = 0;
-  readonly #operations = new Set<KeyCall['op']>();
+  #hasCalls = false;
+  #canConflict = false;
 
   constructor(nowMs: () => number, options: HistoryOptions) {
     this.#options = options;
     this.#nowMs = nowMs;
   }
 
-  /** Any history of nothing but puts is linearizable. */
-  get hasOnlyPuts(): boolean {
-    return this.#operations.size === 1 && this.#operations.has('put');
+  /** True after `finish` if the history could not have failed. */
+  get isVacuous(): boolean {
+    return this.#hasCalls && !this.#canConflict;
   }
 
   /** Runs a call and records it. Rejects like the call. `isVoid` tells whether a failed call had no effect. */
@@ -81,7 +82,7 @@ export class Histories {
     isVoid = hadNoEffect,
   ): Promise<Reply> {
     const { startMs } = this.#options;
-    this.#operations.add(call.op);
+    this.#hasCalls = true;
     const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
     const outcome = await attempt(run);
     const return_ns = Math.ceil((this.#nowMs() - startMs) * nanosecondsPerMs);
@@ -98,6 +99,7 @@ export class Histories {
     const records = this.#open.get(key);
     if (records === undefined) return;
     this.#open.delete(key);
+    this.#canConflict ||= records.some(({ op }) => op !== 'put') && records.some(({ op }) => op !== 'get');
     if (this.#options.file !== null) {
       appendFileSync(this.#options.file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
     }

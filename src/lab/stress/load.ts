@@ -76,34 +76,37 @@ export class Load {
 
   /**
    * Runs the workloads of the user again, until each has made progress since the last fault. Must be called after the
-   * check of the final state, because a further operation can repair what a fault has damaged.
+   * check of the final state, because a further operation can repair what a fault has damaged. Resolves with null if they
+   * need not run again.
    */
-  async recover(): Promise<readonly Finding[]> {
+  async recover(): Promise<readonly Finding[] | null> {
     const { workloads, faultTimes, hasEnded } = this.#parts;
     // Clients that are still waiting have a finding already.
-    if (this.#workedMs.size < workloads.length) return [];
+    if (this.#workedMs.size < workloads.length) return null;
     const repeated = workloads.filter((each) => each instanceof Own).filter((each) => this.#isRepeated(each));
     const awaited = repeated.filter(({ progress }) => progress.hasBegun);
     faultTimes.look();
     const healedMs = faultTimes.lastMs;
-    const isOver = (): boolean => hasEnded() || awaited.every(({ progress }) => progress.hasRecovered(healedMs));
+    const isOver = (): boolean =>
+      hasEnded() || awaited.every(({ progress }) => progress.hasRecovered(healedMs) || progress.isIdle);
     const withinMs = this.recoveryMs;
     const fromMs = this.#cluster.nowMs();
-    if (isOver() || (await this.#resume(repeated, isOver, withinMs))) return [];
+    const resumes = !isOver();
+    if (resumes) await this.#resume(repeated, isOver, withinMs);
     const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce() };
-    return awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
+    const findings = awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
+    return resumes || findings.length > 0 ? findings : null;
   }
 
-  /** All workloads resume, because one may need another. Resolves with whether `isOver` came true in time. */
-  async #resume(workloads: readonly Own[], isOver: () => boolean, withinMs: number): Promise<boolean> {
+  /** All workloads resume, because one may need another. */
+  async #resume(workloads: readonly Own[], isOver: () => boolean, withinMs: number): Promise<void> {
     const cluster = this.#cluster;
     const over = new AbortController();
     const endMs = (): number => cluster.nowMs() + (over.signal.aborted ? 0 : stepMs);
     for (const workload of workloads) workload.resume(over.signal);
     const working = Promise.all(workloads.map((workload) => this.#runClients(workload, endMs)));
-    const hasRecovered = await poll(cluster, isOver, Boolean, withinMs, recoveryPauseMs).finally(() => over.abort());
+    await poll(cluster, isOver, Boolean, withinMs, recoveryPauseMs).finally(() => over.abort());
     await withinTime<unknown>(cluster.inspection.clock, working, maxWaitMs, null);
-    return hasRecovered;
   }
 
   /** A client with a single operation may be a script that cannot run twice. */

@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { interval, merge, Subscription } from 'rxjs';
+import { interval, Subscription } from 'rxjs';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
@@ -15,11 +15,8 @@ import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { auditClaims } from '../checks/core/claim.ts';
 import { Exemptions, recoveryOf } from '../checks/core/exemptions.ts';
-import { oneLeaderATerm } from '../checks/core/invariants/built-in.ts';
-import { each, type Invariant, never } from '../checks/core/invariants/operators.ts';
 import { schedulerOf } from '../checks/invariants/clock.ts';
-import { leaderClaims$ } from '../checks/invariants/streams.ts';
-import { type InvariantWatch, type Violation, watchInvariants } from '../checks/invariants/watch-invariants.ts';
+import { watchInvariants } from '../checks/invariants/watch-invariants.ts';
 import { ModelCheck } from '../checks/model-check.ts';
 import type { Attempt } from '../common/attempt.ts';
 import { asError, attempt, kindOf } from '../common/attempt.ts';
@@ -32,14 +29,13 @@ import { gapsOf } from './core/evidence/rule.ts';
 import { startClaim } from './core/leaks.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
-import { comparedValues, namesIn } from './core/names.ts';
+import { comparedValues } from './core/names.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
 import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import {
   type CheckResult,
   type Finding,
   findingOf,
-  notApplied,
   type StressVerdict,
   unknownFinding,
   verdictOf,
@@ -52,6 +48,7 @@ import { FaultTimes } from './fault-times.ts';
 import { runFaults } from './faults.ts';
 import { runCheck } from './final-check.ts';
 import { FirstFault } from './first-fault.ts';
+import { invariantFinding, invariantsOf, judgeInvariants } from './invariants.ts';
 import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
@@ -66,10 +63,6 @@ const progressMs = 500;
 const slowestMs = 5_000;
 const teardownMs = 10_000;
 const seedMax = 2 ** 32;
-
-const builtInNames = { leaders: 'one leader a term', crashes: 'nothing crashes by itself' };
-
-type Invariants = Readonly<Record<string, Invariant>>;
 
 /** How a run on a cluster of its own differs. */
 export interface RunConduct extends Pick<SubjectContext, 'onFaultTime' | 'onOperation' | 'changesMessages'> {
@@ -207,7 +200,7 @@ export class StressRun {
   /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
   async #work(): Promise<unknown> {
     const cluster = this.#cluster;
-    const invariants = this.#invariants();
+    const invariants = invariantsOf(cluster, this.#options, this.#crashes);
     const watch = watchInvariants(cluster, invariants);
     this.#subscriptions.add(
       watch.violations$.subscribe({
@@ -238,7 +231,7 @@ export class StressRun {
     const report = await this.#finish(working, failing);
     progress.unsubscribe();
     await this.#judge(report);
-    if (!this.#hasEnded) await this.#judgeInvariants(invariants, watch);
+    if (!this.#hasEnded) this.#add(...(await judgeInvariants(invariants, watch)));
     return report;
   }
 
@@ -247,10 +240,7 @@ export class StressRun {
     const cluster = this.#cluster;
     const { faults, zeroDowntime } = this.#options;
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const checked = await runCheck(cluster, this.#options, () => this.#hasEnded);
-    const stalls = checked.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown')
-      ? []
-      : await this.#load.recover();
+    const checked = await this.#checkAndRecover();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#conduct.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
@@ -259,7 +249,7 @@ export class StressRun {
       if (zeroDowntime === true) this.#maintenance.judge(workload, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
-    this.#add(...checked, ...stalls);
+    this.#add(...checked);
     await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
     if (faults && this.#conduct.placed === null)
       this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
@@ -276,6 +266,15 @@ export class StressRun {
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
       this.#add(...claim.results());
     }
+  }
+
+  /** The operations that show the recovery change the state, so the check then runs again. */
+  async #checkAndRecover(): Promise<readonly CheckResult[]> {
+    const check = (): Promise<readonly CheckResult[]> => runCheck(this.#cluster, this.#options, () => this.#hasEnded);
+    const first = await check();
+    if (first.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown')) return first;
+    const stalls = await this.#load.recover();
+    return stalls?.length === 0 ? check() : [...first, ...(stalls ?? [])];
   }
 
   /** For workloads. A failure counts, even if the cluster converges later. */
@@ -388,18 +387,6 @@ export class StressRun {
     }
   }
 
-  /** The built-in claims and the claims of the user. */
-  #invariants(): Invariants {
-    const cluster = this.#cluster;
-    return {
-      [builtInNames.leaders]: each(leaderClaims$(cluster), oneLeaderATerm()),
-      [builtInNames.crashes]: never(merge(cluster.events$, cluster.inspection.logs$), (item) =>
-        this.#crashes.isOfCluster(item),
-      ),
-      ...this.#options.invariants?.(cluster),
-    };
-  }
-
   #tellProgress(startMs: number): Subscription {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
@@ -454,33 +441,10 @@ export class StressRun {
     }
   }
 
-  async #judgeInvariants(invariants: Invariants, watch: InvariantWatch): Promise<void> {
-    const watched = await attempt(() => watch.violations());
-    for (const name of Object.keys(invariants)) {
-      if (watched.type !== 'done') {
-        this.#add(unknownFinding('cluster', name, watched.error.message));
-        continue;
-      }
-      const violations = watched.value.filter(({ invariant }) => invariant === name);
-      const unused =
-        violations.length > 0 || Object.values(builtInNames).includes(name) ? undefined : watch.unused.get(name);
-      if (unused?.isVacuous === true) this.#add(...gapsOf('check', `invariant ${name}`, [unused.reason]));
-      else this.#add(invariantFinding(name, violations, invariants));
-      if (unused?.isVacuous === false) this.#add(notApplied('cluster', name, unused.reason));
-    }
-  }
-
   /** Resolves with null if the promise takes too long. */
   #inTime<T>(promise: Promise<T>, withinMs = maxWaitMs): Promise<T | null> {
     return withinTime<T | null>(this.#cluster.inspection.clock, promise, withinMs, null);
   }
-}
-
-function invariantFinding(name: string, violations: readonly Violation[], invariants: Invariants): Finding {
-  const texts = violations.map(({ text }) => text);
-  const source = sourceOf(invariants[name]);
-  const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item), source }));
-  return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
 }
 
 function figuresOf({ name, clients }: Workload, reading: MeterReading): WorkloadFigures {

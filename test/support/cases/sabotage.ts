@@ -81,6 +81,16 @@ const cronJob = {
   },
 };
 
+const lateJob = {
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name: 'late' },
+  spec: {
+    activeDeadlineSeconds: 1,
+    template: { spec: { ...cronJob.spec.jobTemplate.spec.template.spec, terminationGracePeriodSeconds: 0 } },
+  },
+};
+
 /** These do not depend on how the workload talks to the shop. */
 export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   'a misspelt label': idle({ ...pause, pause: 'every pod with app=shpo' }, /shpo/),
@@ -105,6 +115,21 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
     isOfPlan: true,
   }),
   'a workload that only sleeps': unknown({ workload: 'cluster.sleep(10)' }, /talked to a pod/, slow),
+  'a workload that gives up': unknown(
+    {
+      protocol: 'fetch',
+      isCareless: false,
+      handler: 'if (wasPaused) return null',
+      workload: '(gaveUp ? null : order(host).catch(() => (gaveUp = true)))',
+    },
+    /stopped sending/,
+    { ...slow, isOfPlan: true },
+  ),
+  'a programming error with the exit code 0': violated(
+    { mailerCode: `setTimeout(() => { try { undefined.send(); } catch (error) { console.error(error); } }, 2500)` },
+    /exited with code 0: TypeError/,
+  ),
+  'a Job that misses its deadline': unknown({ manifests: [lateJob] }, /job\/late has failed/),
   'a check that returns false': violated({ code: 'check: () => false, settleMs: 0' }, /returned false/),
   'an invariant of a misspelt prefix': unknown(
     { code: `invariants: (c) => ({ paid: always(keys$(c, 'odrers/'), () => false) })` },
@@ -116,7 +141,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   ),
   'a history without reads': unknown(
     { workload: `record({ op: 'put', key: 'k', value: 'v' }, () => order(host))` },
-    /only puts/,
+    /both a write and a read/,
   ),
   'a worker that always ends at once': {
     change: { mailerCode: 'void 0' },
@@ -327,7 +352,7 @@ async function order(host) {
 }
 const { images, ...options } = ${JSON.stringify(options)};
 const files = Object.entries({ shop: 'shop.mjs', mailer: 'mailer.mjs', ...images });
-let [host, port] = ['shop', 80];
+let [host, port, gaveUp] = ['shop', 80, false];
 export default {
   nodes: 1, runtime: 'worker', seconds: 3, log() {},
   images: Object.fromEntries(files.map(([name, file]) => [name, new URL(file, import.meta.url)])),

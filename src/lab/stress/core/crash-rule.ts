@@ -66,7 +66,11 @@ export function isCrash(end: Omit<TimedEnd, 'ruling'>): boolean {
   if (end.type === 'threw') return isProgrammingError(end);
   if (end.exception !== undefined) return true;
   if (end.type === 'stopped') return end.exitCode === uncaughtExitCode && isProgrammingError(end);
-  return end.type === 'unhealthy' || end.type === 'notStarted' || (end.type === 'exited' && end.exitCode !== 0);
+  return (
+    end.type === 'unhealthy' ||
+    end.type === 'notStarted' ||
+    (end.type === 'exited' && (end.exitCode !== 0 || isProgrammingError(end)))
+  );
 }
 
 export function keyOf({ namespace, pod, container }: ContainerEnd): string {

@@ -154,7 +154,9 @@ export class Own extends Workload {
   #noteProgress(outcome: Attempt<unknown>, requests: OperationRequests, startMs: number): void {
     const endMs = this.cluster.nowMs();
     const failure = stallOf(outcome, requests);
-    if (!this.signal.aborted) this.progress.noteOperation(startMs, endMs, failure);
+    const isIdle = outcome.type === 'done' && endMs === startMs && this.replies.byKind.size > 0;
+    if (isIdle) this.progress.noteIdle();
+    else if (!this.signal.aborted) this.progress.noteOperation(startMs, endMs, failure);
     else if (outcome.type === 'done' || !isAbort(outcome.error))
       this.progress.noteLastOperation(startMs, endMs, failure);
   }
@@ -178,8 +180,8 @@ export class Own extends Workload {
   }
 
   override whyUntested(): string | null {
-    const unread = this.histories.hasOnlyPuts
-      ? 'it has recorded only puts, which cannot conflict: record its reads, too'
+    const unread = this.histories.isVacuous
+      ? 'no key of its history has both a write and a read, so nothing can conflict: record both'
       : null;
     const reasons = [super.whyUntested(), this.replies.whyUnserved, unread];
     return reasons.filter((reason) => reason !== null).join(', and ') || null;

@@ -139,7 +139,7 @@ export class ProgramContainer {
   endReport(type: ContainerEnd['type'], sandbox: SandboxConfig | undefined, wallMs: WallMs): ContainerEnd {
     const { ring } = this.log;
     const from = ring.start({ tailLines: lastLinesMax, sinceMs: (wallMs - lastLogMs) as WallMs });
-    const hasFailed = type === 'unhealthy' || this.#exitCode !== 0;
+    const needsLog = type === 'unhealthy' || type === 'exited' || this.#exitCode !== 0;
     return {
       namespace: sandbox?.namespace ?? '',
       pod: sandbox?.name ?? '',
@@ -149,7 +149,7 @@ export class ProgramContainer {
       exitCode: this.#state === 'exited' ? this.#exitCode : null,
       isOutOfMemory: this.#reason === 'OOMKilled',
       uptimeMs: wallMs - (this.#startedAtMs ?? wallMs),
-      log: hasFailed ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
+      log: needsLog ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
       ...this.#fatalException(type, wallMs),
     };
   }

@@ -28,6 +28,7 @@ export interface Stall {
 
 const operation = 'operation';
 const kindsMax = 200;
+const idleMax = 50;
 /** Fewer failures in a row can be bad luck. */
 export const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
@@ -44,11 +45,22 @@ export class Progress {
   #servedMs = -Infinity;
   #hasBegun = false;
   #isResumed = false;
+  #idleOperations = 0;
   #lastsUntilTold = false;
 
   /** False for a workload that never succeeds, or whose operations last until they are told to end. */
   get hasBegun(): boolean {
     return this.#hasBegun;
+  }
+
+  /** True for a workload that has given up, or has finished its work. */
+  get isIdle(): boolean {
+    return this.#idleOperations >= idleMax;
+  }
+
+  /** Takes an operation that has sent nothing and taken no time, although others of the workload send requests. */
+  noteIdle(): void {
+    this.#idleOperations += 1;
   }
 
   resume(nowMs: number): void {
@@ -71,6 +83,7 @@ export class Progress {
   #end(servedMs: number, endMs: number, failure: string | null): void {
     this.#note(operation, endMs, failure);
     this.#operations += 1;
+    this.#idleOperations = 0;
     this.#endedMs = endMs;
     if (failure === null) this.#servedMs = Math.max(this.#servedMs, servedMs);
   }

@@ -19,6 +19,10 @@ export interface RecoveryTime {
 }
 
 export function recoveryFindings(name: string, progress: Progress, time: RecoveryTime): readonly Finding[] {
+  if (progress.isIdle && !progress.hasRecovered(time.healedMs))
+    return gapsOf('service', name, [
+      'it has stopped sending requests, so none has shown that the service works after the faults. Let it go on',
+    ]);
   const stall = progress.stallAfter(time.fromMs + time.withinMs / 2, time.healedMs);
   if (stall === null) return progress.isServedSince(time.healedMs) ? [] : [unknownFinding(name, claim, stillWaiting)];
   const { subject, text, atMs, hasSucceeded } = stall;

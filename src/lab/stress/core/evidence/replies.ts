@@ -48,13 +48,16 @@ export function vainRequests(ofWorkloads: readonly Replies[]): readonly string[]
     for (const [status, count] of counts) joined.add(kind, status, count);
   const isVain = (counts: StatusCounts): boolean =>
     counts.size > 0 && [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
-  const advice = 'Check the URL, the body and the credentials. If that is expected, also send one that succeeds';
-  const all = total(joined.byKind.values());
-  if (isVain(all)) return [`no HTTP request has succeeded (${listed(all)}). ${advice}`];
-  return [...joined.byKind]
+  const advice = (what: string): string =>
+    `Check the URL, the body and the credentials. If it must fail, also send ${what} that succeeds, or send it from check`;
+  const writes = [...joined.byKind]
     .filter(([kind, counts]) => !readMethod.test(kind) && isVain(counts))
     .filter(([, counts]) => [...counts.values()].reduce((sum, count) => sum + count) >= failuresMin)
-    .map(([kind, counts]) => `no ${kind} has succeeded (${listed(counts)}). ${advice}`);
+    .map(([kind, counts]) => `no ${kind} has succeeded (${listed(counts)}). ${advice(`a ${kind}`)}`);
+  const all = total(joined.byKind.values());
+  return writes.length > 0 || !isVain(all)
+    ? writes
+    : [`no HTTP request has succeeded (${listed(all)}). ${advice('one')}`];
 }
 
 function total(all: Iterable<StatusCounts>): StatusCounts {
