@@ -47,9 +47,12 @@ function ping(host: string, port: number, start: Buffer, timeout: number): Promi
     const socket = connect({ host, port, timeout });
     socket.on('error', () => {}).on('timeout', () => socket.destroy());
     socket.on('close', () => resolve(2));
-    socket.once('data', (bytes: Buffer) => {
-      const isError = bytes.toString('latin1', 0, 1) === 'E';
-      resolve(isError && errorOf({ type: 'E', body: bytes.subarray(5) }).code === cannotConnectNow ? 1 : 0);
+    let reply = Buffer.alloc(0);
+    socket.on('data', (bytes: Buffer) => {
+      reply = Buffer.concat([reply, bytes]);
+      const isError = reply.toString('latin1', 0, 1) === 'E';
+      if (isError && (reply.length < 5 || reply.length <= reply.readUInt32BE(1))) return;
+      resolve(isError && errorOf({ type: 'E', body: reply.subarray(5) }).code === cannotConnectNow ? 1 : 0);
       socket.destroy();
     });
     socket.write(start);
