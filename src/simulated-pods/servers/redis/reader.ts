@@ -47,6 +47,8 @@ class RedisReader implements ProtocolReader {
   readonly #fromServer = new RespReader();
   readonly #awaited: (Awaited & { readonly name: string })[] = [];
   #isSubscribed = false;
+  /** Since the last MULTI. The reply to EXEC has the replies of those commands. */
+  #hasQueuedSecret = false;
   #mode: 'commands' | 'replication' | 'bytes' = 'commands';
 
   constructor(secrets: Secrets) {
@@ -74,7 +76,11 @@ class RedisReader implements ProtocolReader {
   #command({ value }: Message): readonly Traffic[] {
     const { command, key, rest } = partsOf(Array.isArray(value) ? value : [value]);
     const sent = key === undefined ? command : `${command} ${wordOf(key)}`;
-    const isSecret = withCredentials.test(command) || [key ?? null, ...rest].some(namesCredential);
+    const isSecret =
+      command === 'EXEC'
+        ? this.#hasQueuedSecret
+        : withCredentials.test(command) || [key ?? null, ...rest].some(namesCredential);
+    this.#hasQueuedSecret = command !== 'MULTI' && (this.#hasQueuedSecret || isSecret);
     const isRoutine = routine.test(sent);
     const hasReply = !subscription.test(command) && !/^P?SYNC$/.test(command);
     if (/^P?SYNC$/.test(command)) this.#mode = 'replication';

@@ -88,6 +88,14 @@ test.for([
   expect(lines.join()).not.toMatch(/sesame|correct/);
 });
 
+test('hides the reply to EXEC if its transaction reads a password', () => {
+  const commands = ['MULTI', 'HGET user:1 password', 'EXEC', 'MULTI', 'HGET user:1 name', 'EXEC'];
+  const replies = ['sesame', 'ada'].map((value) => `+OK\r\n+QUEUED\r\n${array(value)}`);
+  const text = linesOf([commands.map(array).join(''), replies.join('')]).join();
+  expect(text).not.toContain('sesame');
+  expect(text).toContain('["ada"]');
+});
+
 test('shows a wrong password, and only bytes once the protocol is another one', () => {
   expect(linesOf([array('AUTH x'), '-WRONGPASS invalid\r\n', 'GET / HTTP/1.1\r\n', '+OK\r\n'])).toEqual([
     'body error of Redis AUTH "WRONGPASS invalid"',
