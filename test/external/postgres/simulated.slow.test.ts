@@ -1,9 +1,10 @@
 /** The image `postgres` in a simulated cluster, as a client of the test sees it. */
-import { readdirSync } from 'node:fs';
+import { chmodSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../src/index.ts';
 import { stress } from '../../../src/lab/index.ts';
 import { deploy as deployModule, server, withImages } from '../../clusters/simulated/pods/services.ts';
+import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { dataFolders, servers } from '../../support/server-leftovers.ts';
 import { database, deploy, query, session } from './database.mjs';
@@ -67,6 +68,19 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
       const [long] = await run(`SELECT repeat('${'x'.repeat(1_000_000)}', 3)`);
       expect(long).toHaveLength(3_000_000);
     }));
+
+  test('copies to and from the files of its pod, and writes none of the machine', () => {
+    const folder = temporaryProject({});
+    // Under root, the server runs as another user.
+    chmodSync(folder, 0o777);
+    return inSimulation(async (cluster) => {
+      await deploy(cluster, { scripts: { ...table.scripts, 'rows.csv': '7\n' } });
+      expect(await codeOf(query(`COPY t TO '${folder}/rows'`))).toBe('58P01');
+      await query("COPY t FROM '/docker-entrypoint-initdb.d/rows.csv'");
+      await query("COPY (SELECT k + 1 FROM t) TO '/tmp/next'; COPY t FROM '/tmp/next'");
+      expect(await query('TABLE t')).toEqual(['7', '8']);
+    });
+  });
 
   test('is ready but refuses other pods if it listens on localhost', () =>
     inSimulation(async (cluster) => {

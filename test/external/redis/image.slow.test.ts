@@ -103,6 +103,22 @@ describe.runIf(installedRedis !== null).for(modes)('Redis %s', ([, run]) => {
       expect(await command(hosts[2], 'SET', 'foo', '1')).toBe('OK');
     }));
 
+  test('listens at both localhost and the address of its pod', () =>
+    run(async (cluster) => {
+      const env = [{ name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+      const [host] = await deploy(cluster, { env, args: ['--bind', '127.0.0.1', '$(POD_IP)'] });
+      expect(await command(host, 'PING')).toBe('PONG');
+    }));
+
+  test('does not start Sentinel with a file that it cannot write', () =>
+    run(async (cluster) => {
+      const files = { 'sentinel.conf': 'port 26379\n' };
+      await cluster.apply(store({ files, args: ['redis-sentinel', '/etc/redis/sentinel.conf'] }));
+      const outcome = /is not writable: Read-only file system|Sentinel ID|not able to save/;
+      const [found] = await until(cluster, async () => outcome.exec(await cluster.podLog('pod/redis-0')));
+      expect(found).toContain('is not writable');
+    }));
+
   test('refuses modules, and has no file of the machine', () =>
     run(async (cluster) => {
       await cluster.apply(store({ name: 'bloom', args: ['--loadmodule', '/modules/bloom.so'] }));

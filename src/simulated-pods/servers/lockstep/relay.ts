@@ -41,7 +41,13 @@ const tcpOptionNames: Readonly<Record<number, keyof TcpOptions>> = {
   18: 'userTimeoutMs',
 };
 
-export function relayOf(options: RelayOptions): Network {
+interface Relay extends RelayOptions {
+  /** The address that the program has bound, by the end at which the pod listens for it. */
+  readonly listening: Map<string, string>;
+}
+
+export function relayOf(given: RelayOptions): Network {
+  const options = { listening: new Map<string, string>(), ...given };
   return {
     socket: (host) => new RelayedSocket(options, host),
     resolve: (name) =>
@@ -56,12 +62,13 @@ export function relayOf(options: RelayOptions): Network {
 export class RelayedSocket implements Resource {
   /** Undefined until it is connected. */
   remote: SocketAddress | undefined;
-  readonly #options: RelayOptions;
+  readonly #options: Relay;
   readonly #host: SocketHost;
   readonly #unread = new ByteQueue();
   readonly #accepted: RelayedSocket[] = [];
   #local: SocketAddress = { host: anywhere, port: 0 };
   #listener: Server | undefined;
+  #forgetListener: (() => void) | undefined;
   #socket: Socket | undefined;
   #hasInputEnded = false;
   #isBroken = false;
@@ -71,7 +78,7 @@ export class RelayedSocket implements Resource {
   #tcp = tcpDefaults;
   #keepsAlive = false;
 
-  constructor(options: RelayOptions, host: SocketHost) {
+  constructor(options: Relay, host: SocketHost) {
     this.#options = options;
     this.#host = host;
   }
@@ -123,6 +130,7 @@ export class RelayedSocket implements Resource {
     const socket = this.#socket;
     this.#isClosed = true;
     this.#listener?.close();
+    this.#forgetListener?.();
     for (const accepted of this.#accepted.splice(0)) accepted.close();
     if (socket === undefined || socket.destroyed) return;
     if (this.remote === undefined) socket.destroy();
@@ -139,19 +147,25 @@ export class RelayedSocket implements Resource {
       this.#accepted.push(accepted);
       this.#host.changed(this);
     };
-    const { address, upgrade, onStranger } = this.#options;
+    const { address, loopback, listening, upgrade, onStranger } = this.#options;
+    const { host, port } = this.#local;
+    const inPod = { host: host === localhost ? loopback : host, port };
+    // On threads, localhost and the pod's address are one, so the first of the two listeners gets all clients.
+    if ((listening.get(keyOf(inPod)) ?? host) !== host) return Promise.resolve(0);
     const listener = createServer(socketOptions, (socket) => {
       const peer = onStranger === null ? 'own' : peerOf(socket);
       if (peer === 'own') return upgrade ? upgrade(socket, accept) : accept(socket);
       reset(socket.on('error', () => {}));
       return peer === 'stranger' && onStranger?.();
     });
-    const { host, port } = this.#local;
     if (onStranger !== null) makePrivate({ host: host === localhost || host === anywhere ? address : host, port });
     this.#listener = listener;
     return new Promise((resolve, reject) =>
-      listener.on('error', reject).listen({ host: host === localhost ? this.#options.loopback : host, port }, () => {
+      listener.on('error', reject).listen(inPod, () => {
         this.#local = { host, port: (listener.address() as { readonly port: number }).port };
+        const key = keyOf({ host: inPod.host, port: this.#local.port });
+        listening.set(key, host);
+        this.#forgetListener = () => listening.delete(key);
         resolve(0);
       }),
     );
@@ -224,6 +238,10 @@ export class RelayedSocket implements Resource {
 function reset(socket: Socket): void {
   if (socket.writableEnded || 'encrypted' in socket) socket.destroy();
   else socket.resetAndDestroy();
+}
+
+function keyOf({ host, port }: SocketAddress): string {
+  return `${host}:${port}`;
 }
 
 /** The library only knows IPv4, and the only other address of a pod is `::1`. */

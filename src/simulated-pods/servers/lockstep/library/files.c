@@ -10,7 +10,18 @@
 
 #define IS_FILE(fd) (type_of(fd) == FILE_FD)
 
-static bool is_exempt(const char *path) { return is_machine_path && (self == NULL || is_machine_path(path)); }
+typedef struct { double mode, size, inode, modified_seconds; } Status;
+
+/* Of the exempt paths, an absolute one is only for reading, and only if the pod has no such file. */
+static bool is_on_machine(const char *path, bool is_changed) {
+  Status fields;
+  if (!is_machine_path || self == NULL) return is_machine_path != NULL;
+  if (!is_machine_path(path)) return false;
+  if (path[0] != '/') return true;
+  return !is_changed && (ON_PATH(STAT, path, 0, 0, &fields) < 0 || !S_ISREG((mode_t)fields.mode));
+}
+
+static bool is_exempt(const char *path) { return is_on_machine(path, false); }
 
 /* ---- Open files ---- */
 
@@ -23,7 +34,8 @@ int open(const char *path, int flags, ...) {
     return descriptor_for(RANDOM_FD, 0, 0);
   if (self != NULL && (strcmp(path, "/dev/stdout") == 0 || strcmp(path, "/dev/stderr") == 0))
     return dup(strcmp(path, "/dev/stdout") == 0 ? STDOUT_FILENO : STDERR_FILENO);
-  if (is_exempt(path)) return syscall(SYS_openat, AT_FDCWD, path, flags, mode);
+  if (is_on_machine(path, flags & (O_ACCMODE | O_CREAT | O_TRUNC)))
+    return syscall(SYS_openat, AT_FDCWD, path, flags, mode);
   /* A pod has no such file, and a server can look for its resident memory many times a second. */
   if (strcmp(path, "/proc/self/stat") == 0 || strcmp(path, "/proc/1/stat") == 0) return fail(ENOENT);
   /* The other flags have other numbers on other processors. */
@@ -41,8 +53,8 @@ int mkostemp(char *pattern, int flags) {
 ALIAS(mkostemp64, mkostemp);
 
 FILE *fopen(const char *path, const char *mode) {
-  if (is_exempt(path)) return REAL(fopen)(path, mode);
   int access = strchr(mode, '+') ? O_RDWR : mode[0] == 'r' ? O_RDONLY : O_WRONLY;
+  if (is_on_machine(path, access != O_RDONLY)) return REAL(fopen)(path, mode);
   int flags = mode[0] == 'r' ? 0 : O_CREAT | (mode[0] == 'a' ? O_APPEND : O_TRUNC);
   return stream_of(open(path, access | flags, 0666), mode);
 }
@@ -114,7 +126,7 @@ int flock(int fd, int operation) { return IS_FILE(fd) ? 0 : syscall(SYS_flock, f
 /* ---- Attributes ---- */
 
 static int status_of(int handle, const char *path, struct stat *status) {
-  struct { double mode, size, inode, modified_seconds; } fields;
+  Status fields;
   if (call(STAT, handle, 0, 0, path, strlen(path), &fields) < 0) return -1;
   *status = (struct stat){.st_mode = fields.mode, .st_size = fields.size, .st_ino = fields.inode, .st_nlink = 1};
   status->st_uid = geteuid();
@@ -143,8 +155,14 @@ ALIAS(__lxstat64, __xstat);
 int __fxstat(UNUSED int version, int fd, struct stat *status) { return fstat(fd, status); }
 ALIAS(__fxstat64, __fxstat);
 
+/* Only an attempt tells whether a file is in a read-only volume. */
 int access(const char *path, int mode) {
-  return is_exempt(path) ? REAL(access)(path, mode) : stat(path, &(struct stat){0});
+  struct stat status;
+  if (is_exempt(path)) return REAL(access)(path, mode);
+  if (stat(path, &status) < 0) return -1;
+  if (!(mode & W_OK) || !S_ISREG(status.st_mode)) return 0;
+  int fd = open(path, O_WRONLY);
+  return fd < 0 ? -1 : close(fd);
 }
 
 /* ---- Names ---- */
@@ -152,7 +170,9 @@ int access(const char *path, int mode) {
 int truncate(const char *path, off_t size) { return ON_PATH(TRUNCATE, path, size, 0, NULL); }
 ALIAS(truncate64, truncate);
 int chmod(const char *path, mode_t mode) { return ON_PATH(CHMOD, path, mode, 0, NULL); }
-int unlink(const char *path) { return is_exempt(path) ? REAL(unlink)(path) : ON_PATH(UNLINK, path, 0, 0, NULL); }
+int unlink(const char *path) {
+  return is_on_machine(path, true) ? REAL(unlink)(path) : ON_PATH(UNLINK, path, 0, 0, NULL);
+}
 int mkdir(const char *path, mode_t mode) { return ON_PATH(MKDIR, path, mode, 0, NULL); }
 int rmdir(const char *path) { return ON_PATH(RMDIR, path, 0, 0, NULL); }
 
