@@ -51,7 +51,8 @@ export const builtIns: Readonly<Record<string, ContainerMain>> = {
   nginx: nginxOrWeb,
   httpd: usually('httpd-foreground'),
   redis: usually('redis-server'),
-  server: (container) => runTool(container, entryPointOf(must(ownServer(), 'the image has a server'), container.args)),
+  server: (container) =>
+    runTool(container, entryPointOf(must(ownServer(), 'the image has a server'), container.args, container.env)),
   pause: always('/pause'),
   ...tutorials,
   ...Object.fromEntries(singleCommands.map((name) => [name, always(`/${name}`)])),

@@ -127,7 +127,7 @@ export class ContainerProcesses {
     const own = content.type === 'shell' ? content.server : null;
     const isTool = serverOfTool(program.name, own) !== null;
     const [tool = '', ...args] =
-      isTool || own === null ? [program.name, ...request.args] : entryPointOf(own, request.args);
+      isTool || own === null ? [program.name, ...request.args] : entryPointOf(own, request.args, env);
     const server = serverOfTool(tool, own);
     if (server === null) throw new Error(`the entry point of the image runs only ${own?.tools.join(' and ')} here`);
     const place = { image: server === own ? image.name : null, address, workingDirectory, node, podUid: spec.podUid };

@@ -10,6 +10,8 @@ export interface ServerFacts {
   readonly tools: readonly [string, ...string[]];
   /** Matches a first argument of the container that belongs to the server, and names no other program. */
   readonly serverArgument: RegExp;
+  /** The variable whose words the entry point adds to the command. */
+  readonly flagsVariable?: string;
   /** That of the image. */
   readonly workingDirectory: string;
   /** How a user chooses among the machine's versions. */
@@ -51,6 +53,7 @@ export const servers: readonly ServerFacts[] = [
     title: 'Valkey',
     image: 'valkey/valkey',
     tools: ['valkey-server', 'valkey-sentinel', 'valkey-cli', ...redisTools],
+    flagsVariable: 'VALKEY_EXTRA_FLAGS',
     ...ofRedis,
   },
 ];
@@ -71,8 +74,14 @@ export function serverOfTool(tool: string, own: ServerFacts | null = null): Serv
 }
 
 /** Returns the command that the entry point of the image makes of its arguments. */
-export function entryPointOf({ tools, serverArgument }: ServerFacts, args: readonly string[]): readonly string[] {
-  return args[0] === undefined || serverArgument.test(args[0]) ? [tools[0], ...args] : args;
+export function entryPointOf(
+  { tools, serverArgument, flagsVariable }: ServerFacts,
+  args: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+): readonly string[] {
+  const program = args[0] === undefined || serverArgument.test(args[0]) ? [tools[0]] : [];
+  const flags = (flagsVariable && env[flagsVariable]?.match(/\S+/g)) || [];
+  return [...program, ...args, ...flags];
 }
 
 /** Returns whether a name such as `SQL SELECT FROM orders` is that of a request which changes no data. */

@@ -51,11 +51,13 @@ export function serverCommandsOf(own: ServerFacts | null): readonly string[] {
 /** Returns the command line of a container or an exec. `isServer` is true if it needs no shell. */
 export function planShellImage(
   { server }: ShellImage,
-  { command, args }: ContainerCommand,
+  { command, args, env }: ContainerCommand,
 ): { readonly type: 'command'; readonly argv: readonly string[]; readonly isServer: boolean } | Refusal {
   const given = [...command, ...args];
   const isEntryPoint = command.length === 0 || baseName(given[0] ?? '') === entryPointName;
-  const argv = server !== null && isEntryPoint ? entryPointOf(server, given.slice(Math.min(1, command.length))) : given;
+  const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+  const argv =
+    server !== null && isEntryPoint ? entryPointOf(server, given.slice(Math.min(1, command.length)), variables) : given;
   const [name = 'sh'] = argv;
   const isServer = serverCommandsOf(server).includes(baseName(name));
   if (isServer || isTool(name) || name.includes('/'))
