@@ -13,6 +13,19 @@ export interface Preload {
   readonly specifier: string;
 }
 
+/** What decides which files of a project its image lacks. */
+export interface Omissions {
+  /** The text of `.dockerignore`. */
+  readonly dockerignore: string;
+  /** The paths from the build context that COPY brings into the image. */
+  readonly copied: readonly string[];
+  /** The words of the RUN steps. */
+  readonly named: readonly string[];
+  /** Whether a RUN can make further files in the image itself, and in any stage. */
+  readonly lastStageBuilds: boolean;
+  readonly someStageBuilds: boolean;
+}
+
 /** Where a container sees the project of its mapped image. */
 export interface ProjectPlace {
   /** The folder on the machine, which the container sees at the same path. */
@@ -21,6 +34,8 @@ export interface ProjectPlace {
   readonly alias: string | null;
   /** The paths that the Dockerfile fills with other files of the folder than the alias does. The longest come first. */
   readonly copies?: readonly { readonly path: string; readonly source: string }[];
+  /** Absent without a Dockerfile. */
+  readonly omissions?: Omissions;
   readonly workingDirectory: string;
   /** The working directory of the test. A relative path that only exists there leads there, as it did up to 0.6. */
   readonly formerDirectory: string | null;

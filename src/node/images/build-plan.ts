@@ -59,12 +59,16 @@ export interface StagePlan {
   readonly type: 'plan';
   readonly config: ImageConfig;
   readonly steps: readonly BuildStep[];
+  /** The values of ARG at its end. */
+  readonly arguments: ReadonlyMap<string, string>;
 }
 
 /** What a stage gets from the Dockerfile and the command line. */
 export interface StageContext {
   readonly given: BuildArguments;
   readonly globals: ReadonlyMap<string, string>;
+  /** The arguments of the stage that it is built on. */
+  readonly inherited?: ReadonlyMap<string, string> | undefined;
   /** The stages before it. */
   readonly before: readonly BuildStage[];
 }
@@ -116,13 +120,15 @@ class Stage {
 
   constructor(context: StageContext, base: ImageConfig) {
     this.#context = context;
-    this.#arguments = new Map(Object.entries(context.given).filter(([name]) => proxyArgument.test(name)));
+    const proxies = Object.entries(context.given).filter(([name]) => proxyArgument.test(name));
+    this.#arguments = new Map([...proxies, ...(context.inherited ?? [])]);
     this.#config = base;
     this.#env = new Map(base.env.map(({ name, value }) => [name, value]));
   }
 
   plan(): StagePlan {
-    return { type: 'plan', config: { ...this.#config, env: pairsOf(this.#env) }, steps: this.#steps };
+    const config = { ...this.#config, env: pairsOf(this.#env) };
+    return { type: 'plan', config, steps: this.#steps, arguments: this.#arguments };
   }
 
   /** Returns the reason if the instruction is not supported. */
@@ -145,7 +151,7 @@ class Stage {
     const [first = ''] = words;
     switch (name) {
       case 'ARG':
-        setArguments(this.#arguments, instruction, this.#context.given, this.#context.globals);
+        setArguments(this.#arguments, instruction, this.#context.given, this.#context.globals, this.#lookup);
         return null;
       case 'ENV':
         return setPairs(words, text, (key, value) => this.#env.set(key, value));

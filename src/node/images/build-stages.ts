@@ -65,8 +65,9 @@ export function setArguments(
   { text, escape }: Instruction,
   given: BuildArguments,
   inherited: ReadonlyMap<string, string>,
+  lookup = (name: string): string | undefined => values.get(name),
 ): void {
-  for (const word of wordsOf(text, (name) => values.get(name), escape)) {
+  for (const word of wordsOf(text, lookup, escape)) {
     const [, name = '', , value] = /^([^=]*)(=(.*))?$/s.exec(word) ?? [];
     const found = Object.hasOwn(given, name) ? given[name] : (value ?? inherited.get(name));
     if (found !== undefined) values.set(name, found);

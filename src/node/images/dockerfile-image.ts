@@ -1,8 +1,8 @@
 /** Reads what a Dockerfile says about the containers of its image, without building it. */
 import { must } from '../../base/assert.ts';
 import type { Dialect } from '../../programs/shell/shell-state.ts';
-import { type BuildStep, planStage } from './build-plan.ts';
-import { stagesOf } from './build-stages.ts';
+import { type BuildStep, planStage, type StageContext } from './build-plan.ts';
+import { type BuildStage, stagesOf } from './build-stages.ts';
 import { type Instruction, parseDockerfile } from './dockerfile.ts';
 import type { ImageConfig, InvalidInput } from './manifest.ts';
 
@@ -12,6 +12,10 @@ export interface DockerfileStage {
   readonly dialect: Dialect | null;
   /** Its copies and working directories, after those of the stages that it is built on. */
   readonly steps: readonly BuildStep[];
+  /** The commands of its RUN steps, likewise. */
+  readonly runs: readonly string[];
+  /** The values of ARG, which the stages that are built on it inherit. */
+  readonly arguments: ReadonlyMap<string, string>;
 }
 
 export interface DockerfileImage extends DockerfileStage {
@@ -23,7 +27,7 @@ export interface DockerfileImage extends DockerfileStage {
 /** What applies to a project without a Dockerfile. */
 export const defaultDockerfile = 'FROM node\nWORKDIR /app\nCOPY . .\nCMD ["npm", "start"]';
 
-const relevant = /^(?:FROM|ARG|ENV|WORKDIR|CMD|ENTRYPOINT|SHELL|STOPSIGNAL|COPY|ADD)$/;
+const relevant = /^(?:FROM|ARG|ENV|WORKDIR|CMD|ENTRYPOINT|SHELL|STOPSIGNAL|COPY|ADD|RUN)$/;
 const dialects: readonly (readonly [image: RegExp, dialect: Dialect | null])[] = [
   [/alpine|busybox|wolfi|(?:chainguard|cgr\.dev)|distroless.*debug/, 'busybox'],
   [/distroless|^scratch$/, null],
@@ -43,15 +47,26 @@ export function readDockerfile(text: string, path: string): DockerfileImage | In
       base.type === 'stage' ? read[base.stage] : baseStage(base.type === 'image' ? base.image : 'scratch', path);
     const context = { given: {}, globals: split.globals, before: split.stages.slice(0, index) };
     if (below === undefined || 'type' in below) read.push(below ?? { type: 'invalid', message: 'a stage is missing' });
-    else {
-      const plan = planStage(stage, context, below.config);
-      read.push(
-        plan.type === 'invalid' ? plan : { ...below, config: plan.config, steps: [...below.steps, ...plan.steps] },
-      );
-    }
+    else read.push(readStage(stage, context, below));
   }
   const last = must(read.at(-1), 'a Dockerfile has a stage');
   return 'type' in last ? last : { type: 'image', stages: read.map((each) => ('type' in each ? null : each)), ...last };
+}
+
+function readStage(stage: BuildStage, context: StageContext, below: DockerfileStage): DockerfileStage | InvalidInput {
+  const instructions = stage.instructions.filter(({ name }) => name !== 'RUN');
+  const plan = planStage({ ...stage, instructions }, { ...context, inherited: below.arguments }, below.config);
+  if (plan.type === 'invalid') return plan;
+  const runs = stage.instructions
+    .filter(({ name }) => name === 'RUN')
+    .map(({ text, heredocs }) => [text, ...heredocs.map((each) => each.text)].join('\n'));
+  return {
+    config: plan.config,
+    dialect: below.dialect,
+    steps: [...below.steps, ...plan.steps],
+    runs: [...below.runs, ...runs],
+    arguments: plan.arguments,
+  };
 }
 
 function isRelevant({ name, text }: Instruction): boolean {
@@ -75,5 +90,5 @@ function baseStage(image: string, path: string): DockerfileStage {
     workingDirectory: isChainguard ? '/app' : '',
     diffIds: [],
   };
-  return { config, dialect, steps: [] };
+  return { config, dialect, steps: [], runs: [], arguments: new Map() };
 }

@@ -177,8 +177,9 @@ function isBuiltIn(name: string): boolean {
   return isTool(name) || (launcherNames as readonly string[]).includes(baseName(name));
 }
 
-function buildAdvice({ unbuilt }: ProjectView): string {
-  if (unbuilt.length === 0) return 'check the path, or build the project';
+function buildAdvice({ unbuilt, main }: ProjectView): string {
+  const copies = main === null ? ', the COPY steps and .dockerignore' : '';
+  if (unbuilt.length === 0) return `check the path${copies}, or build the project`;
   return `the project lacks ${unbuilt.join(', ')}, and the RUN steps of its Dockerfile are not executed, so install and build it first`;
 }
 

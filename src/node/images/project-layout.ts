@@ -26,6 +26,10 @@ export interface ProjectLayout {
   readonly workingDirectory: string;
   /** The paths that lead elsewhere. The longest match counts. */
   readonly copies: readonly Copy[];
+  /** The sources of all copies, or the whole context if one of these is not known. */
+  readonly copied: readonly string[];
+  /** Whether the copies can bring further files, because they take a whole package from a stage, or use an image. */
+  readonly bringsMore: boolean;
   /** The sources that do not exist. */
   readonly unbuilt: readonly string[];
 }
@@ -41,7 +45,8 @@ export function layoutOf(
   workingDirectory: string,
   aliasFor: (path: string) => string | null,
 ): ProjectLayout {
-  const all = new StageCopies(image, context).of(image);
+  const stageCopies = new StageCopies(image, context);
+  const all = stageCopies.of(image);
   const around = all.filter(({ path }) => isWithin(workingDirectory, path));
   const folders = [...all.filter(({ isImplied }) => isImplied), ...around];
   const root = (around.findLast(({ source }) => source === '/') ?? folders.at(-1))?.path ?? workingDirectory;
@@ -68,10 +73,16 @@ export function layoutOf(
     if (!isSame) copies.push({ path, source });
   }
   const unbuilt = all.map(({ source }) => source).filter((source) => context.typeOf(source) === null);
-  return { alias, workingDirectory: moved(workingDirectory), copies, unbuilt: [...new Set(unbuilt)] };
+  const isKnown = stageCopies.isComplete && unbuilt.length === 0;
+  const copied = isKnown ? all.filter(({ isImplied }) => !isImplied).map(({ source }) => source) : ['/'];
+  const files = { copies, copied, bringsMore: stageCopies.bringsMore, unbuilt: [...new Set(unbuilt)] };
+  return { alias, workingDirectory: moved(workingDirectory), ...files };
 }
 
 class StageCopies {
+  /** False once a copy has a source that cannot be traced to the project. */
+  isComplete = true;
+  bringsMore = false;
   readonly #stages: DockerfileImage['stages'];
   readonly #context: BuildContext;
   readonly #known = new Map<DockerfileStage['steps'], readonly Copy[]>();
@@ -105,14 +116,18 @@ class StageCopies {
 
   #copiesOf({ from, destination, keepsParents }: CopyStep, pattern: string, isFolder: boolean): readonly Copy[] {
     const stage = from?.type === 'stage' ? this.#stages[from.stage] : null;
+    if (stage === null && from?.type === 'stage') this.isComplete = false;
+    this.bringsMore ||= from !== null && !stage;
     if (from !== null && !stage) return [];
     const known = stage ? this.of(stage) : [{ path: '/', source: '/' }];
     return this.#matches(pattern, known).flatMap((path) => {
       const source = this.#sourceOf(path, known);
+      if (source === null) this.isComplete = false;
       const type = source === null ? 'folder' : this.#context.typeOf(source);
       const isFile = type === 'file' || (type === null && /[^/]\.\w+$/.test(path));
       const target = joinPath(destination, keepsParents ? path : isFile && isFolder ? baseName(path) : '');
       const inner = known.filter((each) => isWithin(each.path, path));
+      this.bringsMore ||= inner.some(({ isImplied }) => isImplied);
       const isCovered = source === null || inner.some((each) => each.path === path);
       return [
         ...(isCovered ? [] : [{ path: target, source }]),

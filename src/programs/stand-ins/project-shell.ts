@@ -69,7 +69,7 @@ function passToChild(message: ToContainer, children: Map<number, ChildEvents>): 
 
 /** The shell changes the project only in the layer of its container. */
 function projectOverlay({ root, mounts }: ContainerStartup, { project: { place } }: ShellStartup): Overlay {
-  const layer = new ProjectLayer(place.folder, root);
+  const layer = new ProjectLayer(place, root);
   const volumes = mounts
     .map(({ containerPath }) => projectPathOf(place, '/', resolve(containerPath)))
     .filter((path) => isWithin(path, place.folder));

@@ -29,6 +29,13 @@ const common = { 'package.json': scripts({}), 'server.js': show, 'migrate.js': s
 const entry = docker('ENTRYPOINT ["node", "server.js"]', 'CMD ["default"]', 'ENV MODE=image');
 const line = (script: string): object => ({ command: ['sh', '-c', script] });
 
+/** Prints the files that exist, by a relative path and from `__dirname`, and the modules that load. */
+const looks = (files: readonly string[], modules: readonly string[] = []): string => `const fs = require('node:fs');
+  const loads = (name) => { try { return require(name), true; } catch { return false; } };
+  const files = ${JSON.stringify(files)}.filter((name) => fs.existsSync(name) || fs.existsSync(__dirname + '/' + name));
+  console.log(...files, ...${JSON.stringify(modules)}.filter(loads));`;
+const empty = (...names: readonly string[]): Files => Object.fromEntries(names.map((name) => [name, '']));
+
 const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'ENV, ARG and WORKDIR of the last stage and its base apply': {
     files: {
@@ -37,6 +44,65 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
         FROM base\nRUN --mount=type=cache,target=/x false\nCOPY --chmod=+x . .\nCMD ["server.js", "a"]`,
     },
     log: 'server.js /srv/shop a shop-mode\n',
+  },
+  'a stage inherits ARG, whose default can use ENV, also with CRLF and a BOM': {
+    files: {
+      Dockerfile: `\uFEFF${docker('ENV A=a', 'ARG B=$A-b', 'FROM base', 'ENV \\', 'MODE=$B', 'CMD node server.js')}`
+        .replace('node:24', 'node:24 AS base')
+        .replaceAll('\n', '\r\n'),
+    },
+    log: 'server.js /app a-b\n',
+  },
+  'the image lacks what .dockerignore excludes, and a container can create that': {
+    files: {
+      ...bin,
+      ...empty('.env', 'local.js', 'keys/a.pem', 'keys/public.pem', 'logs/old'),
+      Dockerfile: docker('RUN npm ci', 'CMD node look.js; [ -f .env ] || echo new > .env; cat .env'),
+      '.dockerignore': '\uFEFF.env\r\nnode_modules\r\nlocal.js\r\nlogs\r\nkeys\r\n!keys/public.pem\r\n',
+      'look.js': looks(['.env', 'keys/a.pem', 'keys/public.pem', 'logs/old', 'node_modules/tool'], ['./local']),
+    },
+    log: 'keys/public.pem node_modules/tool\nnew\n',
+  },
+  'the image lacks what no COPY brings in': {
+    files: {
+      ...empty('.env', 'views/page', 'lib/index.js', 'dist/util.js', 'util.js'),
+      Dockerfile: `${docker('RUN npm run build')}\nFROM node\nWORKDIR /app\nCOPY package.json look.js util.js ./
+        RUN npm ci --omit=dev && npm cache clean --force\nCOPY --from=0 /app/dist dist\nCMD node look.js; node server.js`,
+      '.dockerignore': 'dist',
+      'look.js': looks(['.env', 'views/page', 'dist/util.js'], ['./lib', './util', './dist/util']),
+    },
+    log: /^dist\/util.js .\/util .\/dist\/util\n.*cannot find module 'server.js'.*COPY/,
+    exitCode: 1,
+  },
+  'what a RUN can have made stays, unlike a file of variables that it does not name': {
+    files: {
+      ...empty('.env', '.env.production', 'dist/main.js', 'dist/.env'),
+      Dockerfile: docker(
+        'RUN npm run build && touch .env.production',
+        'CMD node look.js; node --env-file=.env look.js',
+      ),
+      '.dockerignore': '**/.env*\ndist',
+      'look.js': looks(['.env', '.env.production', 'dist/main.js', 'dist/.env']),
+    },
+    log: /^.env.production dist\/main.js dist\/.env\n.*the file .env of --env-file does not exist/,
+    exitCode: 1,
+  },
+  'a package that is taken from a stage has its build': {
+    files: {
+      ...empty('.env', 'dist/main.js'),
+      Dockerfile: `FROM node\nWORKDIR /app\nCOPY package.json look.js ./\nRUN npm run build
+        FROM node\nCOPY --from=0 /app /app\nWORKDIR /app\nCMD node look.js`,
+      'look.js': looks(['.env', 'dist/main.js']),
+    },
+    log: 'dist/main.js\n',
+  },
+  'the hook of an installation can build': {
+    files: {
+      'package.json': scripts({ postinstall: 'tsc' }),
+      Dockerfile: docker('RUN npm ci', 'CMD node server.js'),
+      '.dockerignore': '*.js',
+    },
+    log: 'server.js /app -\n',
   },
   'args replace CMD, and env replaces ENV': {
     files: { Dockerfile: entry },

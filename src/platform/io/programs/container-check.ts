@@ -11,6 +11,7 @@ import { dockerfileIn, type OpenProject } from './dockerfile-project.ts';
 import { environmentOf, imagePath } from './environment.ts';
 import { type ContainerPlan, checkedOptions, openProject, planContainer, warnOnce } from './image-project.ts';
 import { findImage } from './images.ts';
+import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
 import type { ContainerCommand } from './project-place.ts';
 import { projectPathOf, type ReadFile, readIfFile, viewOf } from './project-view.ts';
@@ -147,7 +148,8 @@ function projectOutlook(opened: OpenProject, spec: ContainerCommand, container: 
   const look: Rehearsal['look'] = (given) => {
     const path = projectPathOf(place, '/', given);
     if (!isWithin(path, place.folder)) return inVolume(container, given);
-    return existsSync(path) && statSync(path).isDirectory() ? readdirSync(path) : read(path);
+    if (!existsSync(path) || !statSync(path).isDirectory() || isOmitted(path, place)) return read(path);
+    return readdirSync(path).filter((name) => !isOmitted(join(path, name), place));
   };
   const programs = {
     dialect,
@@ -174,8 +176,8 @@ function readerOf({ project: { place } }: OpenProject, { mounts, files }: Volume
     mounts: mounts.map(pathOf).filter((mount) => !isWithin(place.folder, mount)),
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [pathOf(path), text])),
   };
-  return (path) =>
-    own.files[path] ?? readIfFile(path) ?? (basename(path) === 'package.json' ? null : inVolume(own, path));
+  const inImage: ReadFile = (path) => (isOmitted(path, place) ? null : readIfFile(path));
+  return (path) => own.files[path] ?? inImage(path) ?? (basename(path) === 'package.json' ? null : inVolume(own, path));
 }
 
 /** Warns the user if an image is mapped to a module, although its Dockerfile would start it in another way. */

@@ -1,13 +1,15 @@
 /** The project of an image that is mapped to a folder or a Dockerfile. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
+import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import { type DockerfileImage, defaultDockerfile, readDockerfile } from '../../../node/images/dockerfile-image.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
-import { type BuildContext, layoutOf } from '../../../node/images/project-layout.ts';
+import { canBuild, namesIn } from '../../../node/images/omitted-files.ts';
+import { type BuildContext, layoutOf, type ProjectLayout } from '../../../node/images/project-layout.ts';
 import { foldersAround, isWithin, packageFolderOf } from '../../nodejs/project-paths.ts';
 import { imagePath } from './environment.ts';
 import { isFreeFor } from './project-place.ts';
+import { readIfFile } from './project-view.ts';
 
 export interface OpenProject {
   readonly project: ContainerProject;
@@ -17,6 +19,7 @@ export interface OpenProject {
 
 /** Where the project is shown if it cannot be where the image has it. */
 const spareAliases = ['/app', '/srv/app'];
+const archive = /\.(?:tar|tgz)\b/;
 
 /** Returns whether the value of the option `images` is a folder or a Dockerfile, and not a module. */
 export function isBuildable(path: string): boolean {
@@ -50,9 +53,26 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
     .filter((copy) => isFree(copy.path))
     .toReversed();
   const alias = layout.alias === null ? null : resolve(layout.alias);
-  const place = { folder, alias, copies, workingDirectory: resolve(layout.workingDirectory), formerDirectory: null };
+  const omitted = file === undefined ? {} : { omissions: omissionsOf(image, file, folder, layout) };
+  const workingDirectory = resolve(layout.workingDirectory);
+  const place = { folder, alias, copies, workingDirectory, formerDirectory: null, ...omitted };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   return { config, project: { place, main: null, mounts, unbuilt, dialect } };
+}
+
+/** As in Docker, rules beside the Dockerfile take precedence. */
+function omissionsOf(image: DockerfileImage, file: string, folder: string, layout: ProjectLayout): Omissions {
+  const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
+  const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
+  const unpacks = (steps: DockerfileImage['steps']): boolean =>
+    steps.some((step) => step.type === 'copy' && step.unpacks && step.sources.some((each) => archive.test(each)));
+  return {
+    dockerignore: readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '',
+    copied: layout.copied,
+    named: namesIn(runs),
+    lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || unpacks(image.steps),
+    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => !stage || unpacks(stage.steps)),
+  };
 }
 
 /** In a monorepo, the Dockerfile of a service names its own folder, by its path from the build context. */

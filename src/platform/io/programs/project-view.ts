@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { ContainerProject, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { PackageManifest, ProjectView } from '../../../node/images/project-launch.ts';
 import { asShellPath, foldersAround, isWithin, packageFolderOf, withoutAlias } from '../../nodejs/project-paths.ts';
+import { isOmitted } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
 export type ReadFile = (path: string) => string | null;
@@ -62,7 +63,7 @@ export function projectPathOf(place: ProjectPlace, directory: string, path: stri
   return withoutAlias(resolve(place.folder, directory, path), place);
 }
 
-/** Returns a function that finds such a path on the machine, where each volume has its own folder. */
+/** Returns a function that finds such a path on the machine, where each volume has its own folder, or else ''. */
 export function machinePathsOf(
   place: ProjectPlace,
   mounts: readonly { readonly containerPath: string; readonly source: string }[],
@@ -73,7 +74,8 @@ export function machinePathsOf(
   return (path) => {
     const isOfProject = (at: string): boolean => isWithin(path, place.folder) && isWithin(place.folder, at);
     const volume = volumes.find(({ at }) => isWithin(path, at) && !(isOfProject(at) && existsSync(path)));
-    return volume === undefined ? path : volume.source + path.slice(volume.at.length);
+    if (volume !== undefined) return volume.source + path.slice(volume.at.length);
+    return isOmitted(path, place) ? '' : path;
   };
 }
 

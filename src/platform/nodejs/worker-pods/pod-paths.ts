@@ -4,6 +4,7 @@ import { dirname, isAbsolute, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { Access } from '../../../programs/container/container-paths.ts';
+import { isOmitted } from '../../io/programs/omitted-paths.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { foldersAround, formerPathOf, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
 import { ProjectLayer } from './project-layer.ts';
@@ -46,7 +47,7 @@ export class PodPaths {
 
   constructor({ mounts, root, node }: ContainerStartup, moduleUrl: string) {
     this.#project = node?.project ?? null;
-    this.#layer = this.#project?.alias ? new ProjectLayer(this.#project.folder, root) : null;
+    this.#layer = this.#project?.alias ? new ProjectLayer(this.#project, root) : null;
     this.workingDirectory = this.#project?.workingDirectory ?? null;
     this.#mounts = mounts.map((mount) => ({
       ...mount,
@@ -83,7 +84,8 @@ export class PodPaths {
     const isOfTest = given.startsWith('..') && this.#former(given, call) !== null;
     const mounted = isOfTest ? null : this.#inVolume(path);
     const isThroughAlias = mounted === null && path !== whole;
-    const inLayer = isThroughAlias ? this.#layer?.locate(path, access) : undefined;
+    const isOfLayer = isThroughAlias || (mounted === null && this.#isOmitted(path));
+    const inLayer = isOfLayer ? this.#layer?.locate(path, access) : undefined;
     const host = mounted?.host ?? inLayer ?? this.#created(path) ?? this.#former(given, call) ?? path;
     if (host === (isRelative ? resolve(this.#realDirectory, given) : whole)) return null;
     // The prefix of `mkdtemp` can end with a slash.
@@ -96,9 +98,11 @@ export class PodPaths {
     const path = this.#withoutAlias(resolve(given));
     const isOwn = (file: string): boolean => {
       const host = this.#inLayer(file);
-      return host !== file && existsSync(host) && statSync(host).isFile();
+      return host !== file && isFile(host);
     };
-    const own = ['', '.js', '.json'].map((extension) => path + extension).find(isOwn);
+    const files = ['', '.js', '.json', `${sep}index.js`].map((end) => path + end);
+    const omitted = files.some((file) => this.#isOmitted(file)) ? files.find(isFile) : undefined;
+    const own = files.slice(0, -1).find(isOwn) ?? omitted;
     return this.#inVolume(path)?.host ?? (own === undefined ? path : this.#inLayer(own));
   }
 
@@ -127,6 +131,10 @@ export class PodPaths {
 
   #withoutAlias(path: string): string {
     return this.#project === null ? path : withoutAlias(path, this.#project);
+  }
+
+  #isOmitted(path: string): boolean {
+    return this.#project !== null && isOmitted(path, this.#project);
   }
 
   #inLayer(path: string): string {
@@ -161,6 +169,10 @@ export class PodPaths {
     if (this.#kept.some(isKept) || (packages !== text && existsSync(packages))) return null;
     return { host: path.from(containerPath).below(source), isReadOnly };
   }
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }
 
 function textOf(argument: unknown): string {

@@ -4,7 +4,9 @@
  */
 import fs from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { Access } from '../../../programs/container/container-paths.ts';
+import { isOmitted } from '../../io/programs/omitted-paths.ts';
 
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';
@@ -15,6 +17,7 @@ const { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync
 export class ProjectLayer {
   readonly folder: string;
   readonly #project: string;
+  readonly #place: ProjectPlace;
   /** By the path from the project. */
   readonly #states = new Map<string, State>();
   /** The threads of a container append each change of a state to this file, and read those of the others. */
@@ -22,8 +25,9 @@ export class ProjectLayer {
   #journalBytes = 0;
 
   /** `root` is the root folder of the container. */
-  constructor(project: string, root: string) {
-    this.#project = project;
+  constructor(place: ProjectPlace, root: string) {
+    this.#project = place.folder;
+    this.#place = place;
     this.folder = join(root, '.project');
     this.#journal = join(root, '.project-states');
   }
@@ -32,6 +36,7 @@ export class ProjectLayer {
   locate(path: string, access: Access): string {
     this.#readJournal();
     if (access === 'walks') return this.locate(path, 'reads') === path ? path : this.locate(path, 'moves');
+    if (access === 'reads' && isOmitted(path, this.#place)) return join(this.folder, relative(this.#project, path));
     if (this.#states.size === 0 && access === 'reads') return path;
     const rest = relative(this.#project, path);
     const own = join(this.folder, rest);
@@ -83,7 +88,7 @@ export class ProjectLayer {
   /** A symbolic link counts as its target, so no write can follow it out of the layer. */
   #addPlaceholder(entry: string): void {
     const original = join(this.#project, entry);
-    const stats = existsSync(original) ? statSync(original) : undefined;
+    const stats = existsSync(original) && !isOmitted(original, this.#place) ? statSync(original) : undefined;
     if (stats?.isDirectory()) mkdirSync(join(this.folder, entry), { recursive: true });
     // The loader of Node.js reads these without `node:fs`.
     else if (stats?.isFile() && basename(entry) === 'package.json') copyFileSync(original, join(this.folder, entry));

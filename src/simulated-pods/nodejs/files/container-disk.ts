@@ -1,9 +1,11 @@
 /** The files of a simulated process, as its module loader needs them. */
 import { join } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
-import { moduleAt } from '../../../platform/io/programs/project-view.ts';
+import { isOmitted } from '../../../platform/io/programs/omitted-paths.ts';
+import { moduleAt, readIfFile } from '../../../platform/io/programs/project-view.ts';
 import type { ContainerDisk } from '../../../platform/io/user-modules/container/container-sources.ts';
 import { isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { fsError } from './fs-values.ts';
 
@@ -12,6 +14,11 @@ export function diskOf(files: ContainerFiles, place: ProjectPlace): ContainerDis
   /** A volume around the project does not hide it. */
   const isHidden = (path: string): boolean =>
     files.mountsAround(path).some((mount) => isWithin(mount, place.folder) && mount !== place.folder);
+  const isLeftOut = (path: string): boolean =>
+    place.omissions !== undefined &&
+    !path.includes(join('/node_modules/')) &&
+    moduleAt(path, read) === null &&
+    unscoped(() => isOmitted(moduleAt(path, readIfFile) ?? '', place));
   return {
     workingDirectory: () => files.workingDirectory,
     ownModuleAt(given) {
@@ -24,7 +31,7 @@ export function diskOf(files: ContainerFiles, place: ProjectPlace): ContainerDis
     },
     machinePathOf(given) {
       const path = withoutAlias(given, place);
-      return isHidden(path) ? null : path;
+      return isHidden(path) || isLeftOut(path) ? null : path;
     },
     read(path) {
       const text = read(path);

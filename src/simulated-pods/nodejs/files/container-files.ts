@@ -96,7 +96,7 @@ export class ContainerFiles {
       addLink(parent, name, 0, folder);
     }
     for (const [path, mounted] of mounts) this.#attach(withoutAlias(resolve(path), place), mounted);
-    this.#project = new ProjectFiles(this.root, folder);
+    this.#project = new ProjectFiles(this.root, place);
     this.#place = place;
     for (const path of foldersAround(folder))
       this.#wayToProject.set(keyOf(path), makeFolders(this.root, partsOf(path)));

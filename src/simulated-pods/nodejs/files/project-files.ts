@@ -5,6 +5,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import { isOmitted } from '../../../platform/io/programs/omitted-paths.ts';
 import { isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import { addFile, addFolder, type FolderInode, type Inode, writeAt } from '../../os/disk/inode.ts';
@@ -12,14 +14,16 @@ import { addFile, addFolder, type FolderInode, type Inode, writeAt } from '../..
 export class ProjectFiles {
   readonly #root: FolderInode;
   readonly #project: string;
+  readonly #place: ProjectPlace;
   readonly #unread = new WeakMap<Inode, string>();
   readonly #copies = new WeakSet<Inode>();
   readonly #shown = new Set<string>();
 
-  constructor(root: FolderInode, project: string) {
+  constructor(root: FolderInode, place: ProjectPlace) {
     this.#root = root;
-    this.#project = project;
-    this.#show(project);
+    this.#project = place.folder;
+    this.#place = place;
+    this.#show(place.folder);
   }
 
   /** Shows a file that the loader has found outside of the project, or its package, such as one of a workspace. */
@@ -74,7 +78,7 @@ export class ProjectFiles {
       if ((known !== undefined && !isPlaceholder) || (entry.isSymbolicLink() && !existsSync(listed))) continue;
       const path = entry.isSymbolicLink() ? realpathSync(listed) : listed;
       const isOutside = !isWithin(path, this.#project) && !isWithin(path, parent) && !listed.includes('node_modules');
-      if (isOutside || isPrivate(path) || isPrivate(listed)) continue;
+      if (isOutside || isPrivate(path) || isPrivate(listed) || isOmitted(listed, this.#place)) continue;
       const type = entry.isSymbolicLink() ? statSync(path) : entry;
       const node = type.isDirectory()
         ? (known ?? addFolder(folder, name, 0))
