@@ -50,6 +50,8 @@ export interface ContainerProject {
   readonly mounts: readonly string[];
   /** The files that the Dockerfile copies, but the project lacks. */
   readonly unbuilt: readonly string[];
+  /** The programs of the built-in shell that the image is known to lack. */
+  readonly lacks: readonly string[];
   /** What `sh` is. Null if the base image has no shell. */
   readonly dialect: 'bash' | 'busybox' | 'dash' | null;
 }

@@ -5,11 +5,14 @@ import { type BuildStep, planStage, type StageContext } from './build-plan.ts';
 import { type BuildStage, stagesOf } from './build-stages.ts';
 import { type Instruction, parseDockerfile } from './dockerfile.ts';
 import type { ImageConfig, InvalidInput } from './manifest.ts';
+import { namesIn } from './omitted-files.ts';
 
 export interface DockerfileStage {
   readonly config: ImageConfig;
   /** What `sh` is. Null if the base image has no shell. */
   readonly dialect: Dialect | null;
+  /** The programs of the built-in shell that the base image is known to lack, unless the Dockerfile names them. */
+  readonly lacks: readonly string[];
   /** Its copies and working directories, after those of the stages that it is built on. */
   readonly steps: readonly BuildStep[];
   /** The commands of its RUN steps, likewise. */
@@ -34,6 +37,12 @@ const dialects: readonly (readonly [image: RegExp, dialect: Dialect | null])[] =
   [/\bubi\d*\b|centos|fedora|amazonlinux|rocky|almalinux|oraclelinux/, 'bash'],
 ];
 
+const lacking: readonly (readonly [image: RegExp, programs: string])[] = [
+  [/distroless(?!.*debug)|^scratch$/, 'sleep true test echo cat ls touch kill curl wget nc npm npx yarn pnpm'],
+  [/^(?:docker\.io\/)?(?:library\/)?node:[^@]*alpine/, 'bash curl'],
+  [/^(?:docker\.io\/)?(?:library\/)?node:[^@]*slim/, 'curl wget'],
+];
+
 /** `path` is the value of PATH in the base images. */
 export function readDockerfile(text: string, path: string): DockerfileImage | InvalidInput {
   const instructions = parseDockerfile(text);
@@ -50,19 +59,24 @@ export function readDockerfile(text: string, path: string): DockerfileImage | In
     else read.push(readStage(stage, context, below));
   }
   const last = must(read.at(-1), 'a Dockerfile has a stage');
-  return 'type' in last ? last : { type: 'image', stages: read.map((each) => ('type' in each ? null : each)), ...last };
+  if ('type' in last) return last;
+  const named = namesIn(instructions.filter(({ name }) => /^(?:RUN|COPY|ADD)$/.test(name)).map(wholeTextOf));
+  const lacks = named.includes('busybox') ? [] : last.lacks.filter((program) => !named.includes(program));
+  return { type: 'image', stages: read.map((each) => ('type' in each ? null : each)), ...last, lacks };
+}
+
+function wholeTextOf({ text, heredocs }: Instruction): string {
+  return [text, ...heredocs.map((each) => each.text)].join('\n');
 }
 
 function readStage(stage: BuildStage, context: StageContext, below: DockerfileStage): DockerfileStage | InvalidInput {
   const instructions = stage.instructions.filter(({ name }) => name !== 'RUN');
   const plan = planStage({ ...stage, instructions }, { ...context, inherited: below.arguments }, below.config);
   if (plan.type === 'invalid') return plan;
-  const runs = stage.instructions
-    .filter(({ name }) => name === 'RUN')
-    .map(({ text, heredocs }) => [text, ...heredocs.map((each) => each.text)].join('\n'));
+  const runs = stage.instructions.filter(({ name }) => name === 'RUN').map(wholeTextOf);
   return {
+    ...below,
     config: plan.config,
-    dialect: below.dialect,
     steps: [...below.steps, ...plan.steps],
     runs: [...below.runs, ...runs],
     arguments: plan.arguments,
@@ -90,5 +104,6 @@ function baseStage(image: string, path: string): DockerfileStage {
     workingDirectory: isChainguard ? '/app' : '',
     diffIds: [],
   };
-  return { config, dialect, steps: [], runs: [], arguments: new Map() };
+  const lacks = lacking.find(([names]) => names.test(image))?.[1].split(' ') ?? [];
+  return { config, dialect, lacks, steps: [], runs: [], arguments: new Map() };
 }

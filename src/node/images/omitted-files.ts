@@ -23,9 +23,9 @@ export function canBuild(runs: readonly string[], manifests: readonly string[]):
   return !commands.every(isInert);
 }
 
-/** Returns the names of the files that RUN steps mention. */
-export function namesIn(runs: readonly string[]): readonly string[] {
-  return [...new Set(runs.flatMap((run) => run.match(/[\w.-]+/g) ?? []))];
+/** Returns the names of the files and programs that instructions mention. */
+export function namesIn(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts.flatMap((text) => text.match(/[\w.-]+/g) ?? []))];
 }
 
 /** Returns a test for one entry of the project. What is in an omitted folder is omitted, too. */

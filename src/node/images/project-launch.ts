@@ -21,6 +21,8 @@ export interface ProjectView {
   readonly main: string | null;
   /** The files that the Dockerfile copies, but the project lacks. */
   readonly unbuilt: readonly string[];
+  /** The programs of the built-in shell that the image is known to lack. */
+  readonly lacks: readonly string[];
   readonly hasShell: boolean;
   /** Such as `v24.12.0`. */
   readonly nodeVersion: string;
@@ -143,6 +145,8 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
   const searched = folders.split(':').map((folder) => joinPath(folder, name));
   const isPath = name.includes('/') || modulePath.test(name);
   const own = (isPath ? [name] : searched).find((path) => !binPath.test(path) && view.originOf(path) !== null);
+  if (own === undefined && view.lacks.includes(baseName(name)))
+    return refused(`the base image has no "${baseName(name)}": add it in the Dockerfile, or do without it`);
   if (own === undefined && isBuiltIn(name)) return null;
   const found = own !== undefined || isPath ? fileOf(own ?? name, view) : foundAt(binOf(name, view));
   if (found === null) return null;

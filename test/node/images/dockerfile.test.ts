@@ -62,6 +62,7 @@ ENTRYPOINT exec "$0"
 `;
   expect(built(text, { MODE: 'high' })).toEqual({
     type: 'plan',
+    arguments: expect.any(Map),
     config: {
       entrypoint: ['/bin/bash', '-ec', 'exec "$0"'],
       command: ['a', 'b'],

@@ -16,6 +16,7 @@ const moduleAt = (path: string) =>
 const view: ProjectView = {
   main: '/p/main.js',
   unbuilt: [],
+  lacks: [],
   hasShell: true,
   readsArguments: () => false,
   moduleInProject: (path) => (path === 'server.js' ? '/p/server.js' : null),

@@ -174,6 +174,19 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
     container: { command: ['ops/start.sh'] },
     log: `tolerated\n/bin/node\n${process.version}\nserver.js /app/ops file\n`,
   },
+  'a distroless image has no tools': {
+    files: { Dockerfile: 'FROM gcr.io/distroless/nodejs22' },
+    container: { command: ['/bin/sleep', '0'] },
+    log: /the base image has no "sleep"/,
+    exitCode: 128,
+  },
+  'Alpine has bash and curl only if the Dockerfile adds them': {
+    files: {
+      Dockerfile: 'FROM node:24-alpine\nRUN apk add bash\nCMD ["bash", "-c", "echo started; curl localhost"]',
+    },
+    log: /^started\n.*the base image has no "curl"/,
+    exitCode: 1,
+  },
   'a failed step ends the line with its exit code': {
     files: { 'fail.js': 'process.exit(3);' },
     container: line('node fail.js && node server.js'),

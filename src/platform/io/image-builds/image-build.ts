@@ -97,6 +97,8 @@ class Dockerfile {
   readonly #stages: BuildStages;
   readonly #target: number;
   readonly #built = new Map<string, Promise<BuiltImage>>();
+  /** By the number of a stage, as of its latest plan. */
+  readonly #arguments = new Map<number, StagePlan['arguments']>();
 
   /** Mistakes are found before anything is downloaded. */
   constructor(asked: BuildRequest, text: string) {
@@ -150,8 +152,11 @@ class Dockerfile {
   #plan(number: number, base: ImageConfig): StagePlan {
     const { stages, globals } = this.#stages;
     const stage = must(stages[number], `stage ${number}`);
-    const context = { given: this.#asked.arguments, globals, before: stages.slice(0, number) };
-    return this.#accept(planStage(stage, context, base));
+    const inherited = stage.base.type === 'stage' ? this.#arguments.get(stage.base.stage) : undefined;
+    const context = { given: this.#asked.arguments, globals, inherited, before: stages.slice(0, number) };
+    const plan = this.#accept(planStage(stage, context, base));
+    this.#arguments.set(number, plan.arguments);
+    return plan;
   }
 
   #accept<Result>(result: Result | InvalidInput): Result {

@@ -46,7 +46,7 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
     mounts.some((mount) => isWithin(resolve(wanted), resolve(mount)))
       ? null
       : ([wanted, ...spareAliases].find((each) => isFree(resolve(each))) ?? null);
-  const { config, dialect } = image;
+  const { config, dialect, lacks } = image;
   const layout = layoutOf(image, contextIn(folder), asked || config.workingDirectory || '/', aliasFor);
   const copies = layout.copies
     .map((copy) => ({ path: resolve(copy.path), source: resolve(folder, `.${copy.source}`) }))
@@ -57,7 +57,7 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
   const workingDirectory = resolve(layout.workingDirectory);
   const place = { folder, alias, copies, workingDirectory, formerDirectory: null, ...omitted };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
-  return { config, project: { place, main: null, mounts, unbuilt, dialect } };
+  return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */

@@ -43,7 +43,7 @@ export function openProject(url: string, spec: ContainerCommand, mounts: readonl
   const path = fileURLToPath(url);
   if (isBuildable(path)) return openDockerfileProject(path, spec.workingDirectory, mounts);
   const place = placeProject(url, spec, mounts);
-  return { config: null, project: { place, main: url, mounts, unbuilt: [], dialect: 'dash' } };
+  return { config: null, project: { place, main: url, mounts, unbuilt: [], lacks: [], dialect: 'dash' } };
 }
 
 /** Combines a container with its image. Without an image, `spec` is an exec. */

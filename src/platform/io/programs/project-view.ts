@@ -22,7 +22,7 @@ const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
 export function viewOf(project: ContainerProject, directory: string, read: ReadFile): ProjectView {
-  const { place, mounts, unbuilt, dialect } = project;
+  const { place, mounts, unbuilt, lacks, dialect } = project;
   const main = project.main === null ? null : realpathSync(fileURLToPath(project.main));
   const pathOf = (path: string): string => projectPathOf(place, directory, path);
   const packageAround: ProjectView['package'] = () => {
@@ -40,6 +40,7 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
   return {
     main,
     unbuilt,
+    lacks,
     hasShell: dialect !== null,
     nodeVersion: process.version,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
