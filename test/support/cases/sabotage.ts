@@ -126,8 +126,12 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
     { ...slow, isOfPlan: true },
   ),
   'a programming error with the exit code 0': violated(
-    { mailerCode: `setTimeout(() => { try { undefined.send(); } catch (error) { console.error(error); } }, 2500)` },
+    {
+      mailerCode: `setTimeout(() => { try { undefined.send(); } catch (error) { console.error(error); } }, 2500)`,
+      steps: [{ ...pause, at: '2800ms', for: '100ms' }],
+    },
     /exited with code 0: TypeError/,
+    slow,
   ),
   'a Job that misses its deadline': unknown({ manifests: [lateJob] }, /job\/late has failed/),
   'a check that returns false': violated({ code: 'check: () => false, settleMs: 0' }, /returned false/),
