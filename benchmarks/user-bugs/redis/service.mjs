@@ -5,8 +5,8 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasBug } from '../services/serving.mjs';
 
-const require = createRequire(`${process.env.PUBLISHED}/`);
-const Redis = require('ioredis');
+const published = createRequire(`${process.env.PUBLISHED}/`);
+const Redis = published('ioredis');
 const ignore = () => {};
 const connect = (options) => new Redis({ host: 'db', connectTimeout: 1000, ...options }).on('error', ignore);
 /** The client sends no command twice, and gives up a silent connection. */
@@ -63,7 +63,7 @@ function failover() {
 }
 
 function job() {
-  const { Queue, Worker } = require('bullmq');
+  const { Queue, Worker } = published('bullmq');
   const redis = connect(atMostOnce);
   const queue = new Queue('refunds', { connection: connect({ socketTimeout: 1500 }) }).on('error', ignore);
   // The field is the idempotency key of a payout.
