@@ -76,8 +76,8 @@ export class Load {
 
   /**
    * Runs the workloads of the user again, until each has made progress since the last fault. Must be called after the
-   * check of the final state, because a further operation can repair what a fault has damaged. Resolves with null if they
-   * need not run again.
+   * check of the final state, because a further operation can repair what a fault has damaged.
+   * Resolves with null if they need not run again.
    */
   async recover(): Promise<readonly Finding[] | null> {
     const { workloads, faultTimes, hasEnded } = this.#parts;
