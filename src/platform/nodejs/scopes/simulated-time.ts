@@ -4,7 +4,7 @@ import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
 import { original } from '../../../waiting/real-timers.ts';
 import type { Restore } from '../patch.ts';
-import { currentSimulation, type Simulated } from './scope.ts';
+import { currentSimulation, type Simulated, scopes } from './scope.ts';
 import { patch, route, type Simulate, simulating } from './scoped-patch.ts';
 import { SimulatedTimer } from './simulated-timer.ts';
 import { callbackTimers, promiseTimers, type StartTimer, timerScheduler } from './timer-functions.ts';
@@ -49,7 +49,7 @@ export function simulateTime(): readonly Restore[] {
         holder,
         name,
         () => member,
-        (value) => value === member,
+        (value) => value === member && scopes.getStore() !== undefined,
       ),
     );
   return [
