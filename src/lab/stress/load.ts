@@ -32,14 +32,16 @@ export class Load {
   durationMs: number;
   readonly #cluster: Cluster;
   readonly #settleMs: number;
+  readonly #hasCheck: boolean;
   readonly #parts: LoadParts;
   /** The time until the last client of each workload had its reply. */
   readonly #workedMs = new Map<Workload, number>();
 
-  constructor(cluster: Cluster, { seconds = secondsDefault, settleMs = 0 }: StressOptions, parts: LoadParts) {
+  constructor(cluster: Cluster, { seconds = secondsDefault, settleMs = 0, check }: StressOptions, parts: LoadParts) {
     this.#cluster = cluster;
     this.#parts = parts;
     this.#settleMs = settleMs;
+    this.#hasCheck = check !== undefined;
     this.durationMs = seconds * 1_000;
   }
 
@@ -93,7 +95,7 @@ export class Load {
     const fromMs = this.#cluster.nowMs();
     const resumes = !isOver();
     if (resumes) await this.#resume(repeated, isOver, withinMs);
-    const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce() };
+    const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce(), hasCheck: this.#hasCheck };
     const findings = awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
     return resumes || findings.length > 0 ? findings : null;
   }

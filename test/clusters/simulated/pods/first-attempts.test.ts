@@ -40,6 +40,13 @@ test('a crash at a limit of the simulation is undecided, and no violation', asyn
   expect(text).toMatch(/pod\/web, container web: .*cannot use/);
 });
 
+test('a workload with a single request may leave the time after a fault to its check', async () => {
+  const once = (reply?: Promise<unknown>) => [{ rate: 20, run: () => (reply ??= fetch('http://web')) }];
+  const faults = { steps: [{ at: '500ms', pause: 'pod/web', for: '100ms' }] };
+  expect((await run(server(), { faults, workloads: once(), check: () => fetch('http://web') })).outcome).toBe('ok');
+  expect((await run(server(), { faults, workloads: once() })).text).toMatch(/^UNKNOWN.*stopped sending/s);
+});
+
 test('a workload that never succeeds gets the logs of the pods', async () => {
   const { text } = await run(server(`return console.log('no database yet')`));
   expect(text).toMatch(/^UNKNOWN.*no database yet/s);

@@ -58,6 +58,14 @@ export class Progress {
     return this.#idleOperations >= idleMax;
   }
 
+  /** Describes the last operation that did something, if only idle ones have followed it. */
+  get lastWork(): { readonly endMs: number; readonly hasFailed: boolean } | null {
+    const isLastFailure = ({ failures, lastOperation }: Attempts): boolean =>
+      failures?.isRejection === false && lastOperation === this.#operations - 1;
+    const hasFailed = [...this.#attempts.values()].some(isLastFailure);
+    return this.#idleOperations === 0 ? null : { endMs: this.#attempts.get(operation)?.lastMs ?? -Infinity, hasFailed };
+  }
+
   /** Takes an operation that has sent nothing and taken no time, although others of the workload send requests. */
   noteIdle(): void {
     this.#idleOperations += 1;

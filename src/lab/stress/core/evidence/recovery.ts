@@ -7,6 +7,9 @@ export const stillWaiting =
   'some clients are still waiting for a response. A machine that loses power closes no connection, ' +
   'so give each request a timeout, such as signal: AbortSignal.timeout(1_000)';
 
+const stoppedSending =
+  'it has stopped sending requests, so none has shown that the service works after the faults. Let it go on';
+
 const claim = 'it makes progress after the faults';
 
 /** The time in which the clients have worked again. */
@@ -16,13 +19,16 @@ export interface RecoveryTime {
   readonly withinMs: number;
   /** The test itself has injected a fault, and has not healed it. */
   readonly isFaultInForce: boolean;
+  readonly hasCheck: boolean;
 }
 
 export function recoveryFindings(name: string, progress: Progress, time: RecoveryTime): readonly Finding[] {
-  if (progress.isIdle && !progress.hasRecovered(time.healedMs))
-    return gapsOf('service', name, [
-      'it has stopped sending requests, so none has shown that the service works after the faults. Let it go on',
-    ]);
+  const last = progress.lastWork;
+  if (last !== null && !progress.hasRecovered(time.healedMs)) {
+    // A script can end before the faults do, and leave the rest to the check.
+    const isFinished = !last.hasFailed && (time.hasCheck || last.endMs >= time.healedMs);
+    return gapsOf('service', name, isFinished ? [] : [stoppedSending]);
+  }
   const stall = progress.stallAfter(time.fromMs + time.withinMs / 2, time.healedMs);
   if (stall === null) return progress.isServedSince(time.healedMs) ? [] : [unknownFinding(name, claim, stillWaiting)];
   const { subject, text, atMs, hasSucceeded } = stall;
