@@ -21,7 +21,7 @@ export const tornTail = (hasBug) => ({
 export default tornTail(true);
 
 export const seed = 7;
-export const seconds = 20;
+export const seconds = 30;
 export const faults = {
   steps: [
     { when: 'any pod sends sync /data/log', skip: 5, times: 12, overlap: false, kill: 'every node', for: '100ms' },
