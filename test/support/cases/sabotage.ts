@@ -33,7 +33,7 @@ export interface Sabotage {
   readonly outcome?: 'violated' | 'unknown';
   /** It concerns a plan, which a search replaces. */
   readonly isOfPlan?: true;
-  /** On threads, it is refused, takes a minute, or is not noticed. */
+  /** On threads, it is refused, takes a minute, is not noticed, or has no effect with the default profile. */
   readonly needsSimulation?: true;
   readonly needsStatus?: true;
   /** Implied by the outcome `violated`. */
@@ -251,11 +251,10 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     says: /succeeded|talked to a pod/,
     needsSimulation: true,
   },
-  'errors during a rollout': violated(
-    { ...rollout, handler: 'if (isStopping) return 503' },
-    /during a rollout/,
-    ofStatus,
-  ),
+  'errors during a rollout': violated({ ...rollout, handler: 'if (isStopping) return 503' }, /during a rollout/, {
+    ...slow,
+    ...ofStatus,
+  }),
 };
 
 /** The lab cannot know what a careless client of its own protocol has made of the replies. */

@@ -244,7 +244,7 @@ export class WorkerProgram implements ForegroundProgram {
       if (this.#refusal !== null) return listener.startFailed(this.#refusal);
       this.#reportStart();
       const isKilled = this.#isKilled || this.#isOutOfMemory;
-      return listener.exited(isKilled ? exitCodes.killed : code, this.#isOutOfMemory);
+      return listener.exited(isKilled ? exitCodes.killed : code & 0xff, this.#isOutOfMemory);
     });
   }
 
