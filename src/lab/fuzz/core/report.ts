@@ -11,6 +11,7 @@ import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
 import { planText, stepText } from './plan-text.ts';
 import type { RareSituation } from './rare-situations.ts';
+import type { SingleFault } from './single-faults.ts';
 
 const errorLinesMax = 10;
 const stepLinesMax = 8;
@@ -45,6 +46,10 @@ export interface FuzzFailure {
 export interface FuzzGaps {
   /** The faults and cluster sizes that no run used, and your clients and actors that no fault has hit. */
   readonly neverTried: readonly string[];
+  /** Each single fault that your test can meet, tried or not. Absent for the built-in workloads and for a controller. */
+  readonly singleFaults?: readonly SingleFault[];
+  /** About how many more runs would try the rest of them. */
+  readonly runsLeft?: number;
   /** How many runs had the whole cluster, only the store with a replica per master, or a single store replica. */
   readonly runsByCluster?: {
     readonly wholeCluster: number;

@@ -1,0 +1,13 @@
+/** What a search has covered: the single faults that its runs without faults have made possible. */
+
+/** One fault at one place, with one duration. */
+export interface SingleFault {
+  /** A kind of request, such as `any pod sends POST /charges`, or a pod, an actor or a client. */
+  readonly place: string;
+  /** Such as `hold` or `kill the sender`. */
+  readonly fault: string;
+  /** Such as `brief` or `beyond 30s`. Empty for a fault without a duration. */
+  readonly duration: string;
+  /** The number of runs in which it has happened. */
+  readonly runs: number;
+}
