@@ -56,24 +56,26 @@ interface UserBug {
   readonly seed: number;
   /** The length of that run, if the test has none. */
   readonly seconds?: number | undefined;
+  /** False if the seed alone shows the bug. */
+  readonly needsFaults?: boolean | undefined;
   /** Tells the violation that the planted bug causes from others. */
   readonly symptom: RegExp;
   /** A trace shows the cause if it matches all of these. */
   readonly cause: readonly RegExp[];
 }
 
-/** Those with a database need its clients from the folder PUBLISHED, which `.ci/published` fills. */
+/** Those with a database need packages from the folder PUBLISHED, which `.ci/published` fills. */
 export function userBugNames(): string[] {
   return readdirSync(programsFolder)
     .flatMap((file) => /^([\w-]+)\.mjs$/.exec(file)?.[1] ?? [])
-    .filter((name) => !/^(?:postgres|redis)-/.test(name) || process.env['PUBLISHED'] !== undefined)
+    .filter((name) => !/^(?:etcd|postgres|redis)-/.test(name) || process.env['PUBLISHED'] !== undefined)
     .sort();
 }
 
 /** Loads a program, and replaces each `@label` in its `cause` with the source location that traces print. */
 export async function loadUserBug(name: string): Promise<UserBug> {
   const buggy = `${programsFolder}/${name}.mjs`;
-  const { faults, seed, seconds, symptom, cause }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
+  const { cause, ...exported }: UserBug = await import(pathToFileURL(resolve(buggy)).href);
   const lines = readFileSync(buggy, 'utf8').split(/\r?\n/);
   const locationOf = (label: string): string => {
     const index = lines.findIndex((line) => line.endsWith(`// ${label}`));
@@ -81,7 +83,7 @@ export async function loadUserBug(name: string): Promise<UserBug> {
     return `${name}\\.mjs:${index + 1}\\]`;
   };
   const located = cause.map(({ source, flags }) => new RegExp(source.replace(/@\w+/g, locationOf), flags));
-  return { buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, faults, seed, seconds, symptom, cause: located };
+  return { ...exported, buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, cause: located };
 }
 
 /** Fuzzes the programs among `names`, or all programs if it has none. Throws if one of them misses its aim. */

@@ -1,4 +1,4 @@
-/** Each program in benchmarks/user-bugs has a real bug: it needs faults, and its fixed variant survives them. */
+/** Each program in benchmarks/user-bugs has a real bug: its faults show it, and its fixed variant survives them. */
 import { expect, test } from 'vitest';
 import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
 import { stress } from '../../../../src/lab/index.ts';
@@ -7,7 +7,7 @@ import { stress } from '../../../../src/lab/index.ts';
 const seedsMax = 20;
 
 test.for(userBugNames())('%s', async (name) => {
-  const { buggy, fixed, faults, symptom, seconds, seed: first } = await loadUserBug(name);
+  const { buggy, fixed, faults, symptom, seconds, seed: first, needsFaults = true } = await loadUserBug(name);
   const run = (module: string, seed: number) =>
     stress({ module, faults, ...(seconds && { seconds }), simulated: { seed } });
   const showsBug = ({ outcome, text }): boolean => outcome === 'violated' && symptom.test(text);
@@ -17,5 +17,5 @@ test.for(userBugNames())('%s', async (name) => {
     expect(seed, 'no seed shows the bug').toBeLessThan(first + seedsMax);
   }
   expect((await run(fixed, seed)).outcome).toBe('ok');
-  expect((await stress({ module: buggy, simulated: { seed } })).outcome).toBe('ok');
+  expect((await stress({ module: buggy, simulated: { seed } })).outcome).toBe(needsFaults ? 'ok' : 'violated');
 });

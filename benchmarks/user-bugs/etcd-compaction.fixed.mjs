@@ -1,0 +1,3 @@
+import { compactionTest } from './etcd-compaction.mjs';
+
+export default compactionTest(false);

@@ -1,0 +1,3 @@
+import { cursorTest } from './postgres-cursor.mjs';
+
+export default cursorTest(false);

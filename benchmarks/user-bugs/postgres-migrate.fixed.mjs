@@ -1,0 +1,3 @@
+import { migrateTest } from './postgres-migrate.mjs';
+
+export default migrateTest(false);

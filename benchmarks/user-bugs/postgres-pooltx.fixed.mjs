@@ -1,0 +1,3 @@
+import { pooltxTest } from './postgres-pooltx.mjs';
+
+export default pooltxTest(false);

@@ -1,0 +1,3 @@
+import { relistenTest } from './postgres-relisten.mjs';
+
+export default relistenTest(false);
