@@ -290,6 +290,6 @@ stage_bugs() {
   need_programs
   need_published
   use_node 24
-  step env USER_BUGS_BASELINE=no npm run bench -- user-bugs \
+  step env USER_BUGS_BASELINE=no USER_BUGS_RECORD=check npm run bench -- user-bugs \
     $(basename --suffix .fixed.mjs benchmarks/user-bugs/*.fixed.mjs | this_part)
 }

@@ -3,18 +3,22 @@
  * shows its cause. `npm run bench -- user-bugs [PROGRAM...]`. README.md describes the programs and the variables.
  */
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultPlan } from '../src/index.ts';
 import { type FuzzOptions, fuzz, replay } from '../src/lab/index.ts';
+import { childrenCpuMs } from './postgres.ts';
 import { runsWithRandomFaults } from './random-faults.ts';
 import type { Figure } from './statistics.ts';
+import { differenceText, readRecord, record, type SearchResult } from './user-bugs-record.ts';
 
 const programsFolder = 'benchmarks/user-bugs';
 const search = { failuresMax: 1, threads: 1 };
 const fixedRuns = Number(process.env['USER_BUGS_FIXED_RUNS'] ?? 300);
+const hasTraces = process.env['USER_BUGS_TRACES'] !== 'no';
+const recordMode = process.env['USER_BUGS_RECORD'];
 
 /** Of the searches with the seeds from 1 to `seeds`, `needed` must find the bug within `runs`. */
 interface Aim {
@@ -32,11 +36,7 @@ const aims: Readonly<Record<string, Aim>> = {
   ballots: { runs: 300, seeds: 3, needed: 2 },
 };
 
-interface Finding {
-  /** Infinity if the search has missed the bug. */
-  readonly runs: number;
-  /** The CPU time of the search until the failed run has ended, without the shrinking. */
-  readonly cpuSeconds: number;
+interface Finding extends SearchResult {
   readonly showsCause: boolean;
 }
 
@@ -86,8 +86,10 @@ export async function loadUserBug(name: string): Promise<UserBug> {
   return { ...exported, buggy, fixed: `${programsFolder}/${name}.fixed.mjs`, cause: located };
 }
 
-/** Fuzzes the programs among `names`, or all programs if it has none. Throws if one of them misses its aim. */
+/** Fuzzes the programs among `names`, or all if it has none. Throws if one of them misses its aim or the record. */
 export async function benchUserBugs(names: readonly string[]): Promise<Figure[]> {
+  if (![undefined, 'write', 'check'].includes(recordMode))
+    throw new Error(`USER_BUGS_RECORD is "${recordMode}"; use write or check`);
   const chosen = userBugNames().filter((name) => names.includes(name));
   const programs = chosen.length > 0 ? chosen : userBugNames();
   const kept = process.env['USER_BUGS_FOLDER'];
@@ -110,11 +112,18 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
   const findings = results.flatMap((result) => result.findings);
   const checked = results.filter(({ fixed }) => fixed !== null);
   const failed = results.filter(({ meetsAim, fixed }) => !meetsAim || (fixed ?? 'ok') !== 'ok');
-  if (failed.length > 0) throw new Error(`these programs miss their aim: ${failed.map(({ name }) => name).join(', ')}`);
+  const problems = [
+    failed.length > 0 ? `These programs miss their aim: ${failed.map(({ name }) => name).join(', ')}` : null,
+    recordMode === 'check' ? differenceText(findings, readRecord()) : null,
+  ].filter((problem) => problem !== null);
+  if (problems.length > 0) throw new Error(problems.join('\n'));
   return [
     share('meet their aim', results, 'programs', ({ meetsAim }) => meetsAim),
-    share('found', findings, 'searches', ({ runs }) => runs < Infinity),
-    share('found, with the cause in the trace', findings, 'searches', ({ showsCause }) => showsCause),
+    share('found', findings, 'searches', ({ isFound }) => isFound),
+    ...(hasTraces
+      ? [share('found, with the cause in the trace', findings, 'searches', (each) => each.showsCause)]
+      : []),
+    { name: 'all searches', value: findings.reduce((sum, each) => sum + each.cpuSeconds, 0), unit: 's of CPU time' },
     ...(checked.length > 0 ? [share('false alarms', checked, 'programs', ({ fixed }) => fixed === 'violated')] : []),
   ];
 }
@@ -133,43 +142,63 @@ async function measure(name: string, root: string): Promise<ProgramResult> {
   for (const seed of seeds) {
     const folder = join(root, `${name}-${seed}`);
     mkdirSync(folder, { recursive: true });
-    findings.push(await find(program, { seed, runs: aim.runs }, folder));
+    const finding = { program: name, seed, ...(await find(program, { seed, runs: aim.runs }, folder)) };
+    findings.push(finding);
+    if (recordMode === 'write') await record(finding);
     if (USER_BUGS_BASELINE !== 'no')
       baseline.push((await runsWithRandomFaults(program.buggy, seed, aim.runs)) ?? Infinity);
   }
   const ofFixed = { seed: seeds[0] ?? 1, runs: fixedRuns, folder: root, ...search };
   const fixed = USER_BUGS_FIXED === 'yes' ? (await fuzz(program.fixed, ofFixed)).outcome : null;
-  const runs = findings.map((finding) => finding.runs);
+  const runs = findings.map(runsUntilFound);
   const found = runs.filter(Number.isFinite).length;
   const explained = `${findings.filter(({ showsCause }) => showsCause).length} of ${found}`;
   const summary = [medianOf(runs), Math.max(...runs), medianOf(baseline)].map(runsText);
   printRow(
     name,
     ...summary,
-    explained,
+    hasTraces ? explained : '-',
     fixed ?? '-',
-    findings.map((each) => `${runsText(each.runs)} (${each.cpuSeconds.toFixed(1)})`).join(' '),
+    findings.map((each) => `${runsText(runsUntilFound(each))} (${each.cpuSeconds.toFixed(1)})`).join(' '),
   );
   return { name, findings, meetsAim: found * aim.seeds >= aim.needed * seeds.length, fixed };
 }
 
-/** A search that ends with another failure than the planted one has missed the bug. */
-async function find({ buggy, symptom, cause }: UserBug, options: FuzzOptions, folder: string): Promise<Finding> {
-  const start = process.cpuUsage();
+/** Only the first failure counts, as it was before the shrinking, so the runs are the same without traces. */
+async function find(
+  { buggy, symptom, cause }: UserBug,
+  options: FuzzOptions,
+  folder: string,
+): Promise<Omit<Finding, 'program' | 'seed'>> {
+  const startSeconds = usedCpuSeconds();
+  const stop = new AbortController();
   let cpuSeconds = 0;
+  let found = '';
   const onProgress = (): void => {
-    const { user, system } = process.cpuUsage(start);
-    cpuSeconds = (user + system) / 1e6;
+    cpuSeconds = usedCpuSeconds() - startSeconds;
+    if (found !== '' && !hasTraces) stop.abort();
   };
-  const [failure] = (await fuzz(buggy, { folder, onProgress, ...search, ...options })).failures;
-  if (failure === undefined || !symptom.test(`${failure.claim} ${failure.error}`)) {
-    if (failure !== undefined) printRow(`${buggy} has another failure with seed ${options.seed}: ${failure.error}`);
-    return { runs: Infinity, cpuSeconds, showsCause: false };
-  }
+  const onFound = (text: string): void => void (found ||= text);
+  const report = await fuzz(buggy, { folder, onProgress, onFound, signal: stop.signal, ...search, ...options });
+  const [failure] = report.failures;
+  const isFound = symptom.test(found);
+  const result = { runs: report.runs, isFound, cpuSeconds, showsCause: false };
+  if (failure !== undefined && !isFound) printRow(`${buggy} has another failure with seed ${options.seed}: ${found}`);
+  if (failure === undefined || !isFound || !hasTraces) return result;
   using run = await replay(failure.file);
   const { text } = run.before(run.violation);
   writeFileSync(join(folder, 'trace.txt'), `${text}\n`);
-  return { runs: failure.firstRun, cpuSeconds, showsCause: cause.every((pattern) => pattern.test(text)) };
+  return { ...result, showsCause: cause.every((pattern) => pattern.test(text)) };
+}
+
+/** On Linux, this includes the database servers that have ended. */
+function usedCpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6 + (existsSync('/proc/self/stat') ? childrenCpuMs() / 1_000 : 0);
+}
+
+function runsUntilFound({ runs, isFound }: Finding): number {
+  return isFound ? runs : Infinity;
 }
 
 /** Of two middle values, returns the higher one. */

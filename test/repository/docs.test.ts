@@ -5,6 +5,7 @@ import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilePages } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
+import { performancePage } from '../../scripts/user-bugs-table.ts';
 import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
@@ -16,6 +17,10 @@ generatedRule('docs/reference/limits.md is what the sources say; otherwise run n
 generatedRule('the pages have the table of options; otherwise run npm run docs', () => [...pagesWithOptionTables()]);
 
 generatedRule('docs/reference/profiles.md has the shortcuts and the figures; otherwise run npm run docs', profilePages);
+
+generatedRule('docs/reference/performance.md has the recorded searches; otherwise run npm run docs', () => [
+  performancePage(),
+]);
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>
