@@ -16,6 +16,8 @@ export interface FuzzRequest {
   /** Known bugs that the clusters have. */
   readonly bugs: readonly BugName[];
   readonly wholeCluster?: boolean;
+  /** The file for the HTML report. */
+  readonly report?: string;
 }
 
 interface Given {
@@ -26,6 +28,7 @@ interface Given {
   readonly seed: number;
   readonly bugs?: readonly BugName[];
   readonly wholeCluster?: boolean;
+  readonly report?: string;
 }
 
 /** Adds the command to `lab`. `take` is called with the parsed command. */
@@ -53,11 +56,12 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
       bugs,
     )
     .option('--whole-cluster', 'use the whole cluster in each run, even if the test uses only the store')
+    .option('--html, --report <file>', 'write an HTML report with a grid of the faults that were tried')
     .allowExcessArguments(false)
     .action(
       (
         module: string | undefined,
-        { minutes, runs, threads, failures, seed, bugs: planted = [], wholeCluster }: Given,
+        { minutes, runs, threads, failures, seed, bugs: planted = [], wholeCluster, report }: Given,
       ) =>
         take({
           type: 'hunt',
@@ -68,6 +72,7 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
           seed,
           bugs: planted,
           ...(wholeCluster === undefined ? {} : { wholeCluster }),
+          ...(report === undefined ? {} : { report }),
         }),
     );
 }

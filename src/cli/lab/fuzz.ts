@@ -25,6 +25,7 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
     seed,
     bugs,
     wholeCluster,
+    reportFile: request.report,
     ...(failuresMax === null ? {} : { failuresMax }),
     onProgress: (figures) => terminal.progress(progressText(figures), isDue(figures.seconds)),
     onFound(text) {
@@ -35,5 +36,6 @@ export async function runFuzz(request: FuzzRequest, terminal: Terminal): Promise
       terminal.progress(line, isDue((performance.now() - beganMs) / 1_000) || isSmaller),
   }).finally(() => signals.close());
   await printReport(report, terminal);
+  if (request.report !== undefined) terminal.warn(`wrote ${request.report}`);
   return report.ok ? 0 : 1;
 }

@@ -3,6 +3,7 @@
  * violation. Each failure is reduced to the fewest faults that still cause it, and written to a file for `replay`.
  */
 
+import { writeFile } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import type { Check } from '../../base/argument-checks.ts';
 import {
@@ -18,19 +19,21 @@ import {
 import type { BugName } from '../../base/bugs.ts';
 import { Random } from '../../base/random.ts';
 import { signal } from '../../cluster/cluster-calls.ts';
-import { prepareOutputFolder } from '../../platform/io/files/output-file.ts';
+import { prepareOutputFile, prepareOutputFolder } from '../../platform/io/files/output-file.ts';
 import { performance } from '../../waiting/real-timers.ts';
 import type { Fields } from '../common/argument-checks.ts';
-import { bugs, checkArguments, positive, seed, threads } from '../common/argument-checks.ts';
+import { bugs, checkArguments, file, positive, seed, threads } from '../common/argument-checks.ts';
 import { attempt } from '../common/attempt.ts';
 import { type Trial, withNeededLayers } from '../engine/core/trial.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { search } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
+import { reportHtml } from '../reports/report-html.ts';
 import { hasHalted } from '../stress/core/leaks.ts';
 import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import { pathOfModule } from '../user-code/test-module.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
+import { fuzzPage } from './core/fuzz-page.ts';
 import { Fuzzer } from './core/fuzzer.ts';
 import type { FuzzProgress, FuzzReport } from './core/report.ts';
 import { fuzzReport } from './core/report.ts';
@@ -55,6 +58,8 @@ export interface FuzzOptions {
   readonly seed?: number;
   /** The folder for failure files. Default: the working directory. */
   readonly folder?: string;
+  /** Where to write an HTML page with the report, and a grid of the single faults that were tried. */
+  readonly reportFile?: string | undefined;
   /** Known bugs to plant in the clusters, to see whether the search finds them. */
   readonly bugs?: readonly BugName[];
   /**
@@ -82,6 +87,7 @@ const fuzzOptions: Check = options({
   threads,
   seed,
   folder: text('the path of a folder'),
+  reportFile: file,
   bugs,
   wholeCluster: trueOrFalse,
   onProgress: callback,
@@ -100,8 +106,9 @@ export async function fuzz(module: string | URL | null, options: FuzzOptions = {
     module: [module, either('a path, a URL or null', pathOrUrl, exactly(null))],
     options: [options, fuzzOptions],
   });
-  const { seed = 1, folder = '', bugs = [] } = options;
+  const { seed = 1, folder = '', bugs = [], reportFile } = options;
   prepareOutputFolder(folder);
+  if (reportFile !== undefined) prepareOutputFile(reportFile);
   const path = module === null ? null : pathOfModule(module);
   const generator = await generatorFor(path, bugs, new Random(seed, 'hunt'), options.wholeCluster);
   using pool = new TrialPool(options.threads, options.signal);
@@ -165,11 +172,15 @@ export async function fuzzWith(
   const cutShort = counts.runs < (runs ?? 0) ? [`the search ended after ${counts.runs} of ${runs} runs`] : [];
   const doubts = [...gaps.doubts, ...cutShort];
   const warnings = [...gaps.warnings, ...divergence];
-  return fuzzReport([...findings.violated.values()], [...findings.undecided.values()], progress(), {
+  const total = progress();
+  const report = fuzzReport([...findings.violated.values()], [...findings.undecided.values()], total, {
     ...gaps,
     doubts,
     warnings,
   });
+  if (options.reportFile !== undefined)
+    await writeFile(options.reportFile, reportHtml(fuzzPage(report, total.seconds)));
+  return report;
 }
 
 /** A search that is stopped still reports what it has found. */

@@ -16,6 +16,7 @@ import { recordedView } from '../replay/recorded-view.ts';
 import { saveTracePage } from '../replay/trace-page.ts';
 import { logPace } from '../reports/core/log-pace.ts';
 import { clusterNote, type FuzzProgress, progressText, timeoutNote } from './core/report.ts';
+import { coveredNote } from './core/single-fault-text.ts';
 import { fuzzWith } from './fuzz.ts';
 import { searchAgain } from './search-again.ts';
 import { generatorOf, type LabTest } from './setups.ts';
@@ -74,7 +75,9 @@ async function runSearch({
   const number = 1 + Math.max(0, ...saved.map((file) => Number.parseInt(file, 10) || 0));
   const destination = { files: join(folder, String(number)), inline: name, ...(vitest && { vitest }) };
   const isDue = logPace();
+  let effort = { runs: 0, seconds: 0 };
   const onProgress = (progress: FuzzProgress): void => {
+    effort = progress;
     if (isDue(progress.seconds)) onNote?.(`${name}: ${progressText(progress)}`);
   };
   const onFound = (text: string): void => onNote?.(`${name}: ${text}`);
@@ -90,7 +93,8 @@ async function runSearch({
   if (!report.ok) return report.text;
   const divergence = report.warnings.filter((warning) => warning.startsWith(notDeterministic));
   const untried = report.longestFault?.timeoutsMs.length ? timeoutNote(report) : [];
-  for (const note of [...clusterNote(report), ...untried, ...divergence]) onNote?.(note);
+  const covered = coveredNote(report, effort).map((note) => `${name}: ${note}`);
+  for (const note of [...covered, ...clusterNote(report), ...untried, ...divergence]) onNote?.(note);
   return null;
 }
 

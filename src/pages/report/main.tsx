@@ -1,4 +1,4 @@
-/** The page of an experiment, a stress test or a timeline. */
+/** The page of an experiment, a stress test, a search or a timeline. */
 import type { VNode } from 'preact';
 import type { Table } from '../../lab/reports/core/format.ts';
 import type { Block, CheckRow, Condition, ReportPage } from '../../lab/reports/core/report-page.ts';
@@ -6,6 +6,7 @@ import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
 import { ConflictChart } from './conflict.tsx';
+import { FaultGridView } from './fault-grid.tsx';
 import { Intervals } from './intervals.tsx';
 import { Latencies } from './latencies.tsx';
 import { Runs } from './runs.tsx';
@@ -83,6 +84,10 @@ function blockView(block: Block): VNode {
       return <p class="prose">{block.text}</p>;
     case 'note':
       return <p class="prose note soft">{block.text}</p>;
+    case 'text':
+      return <pre class="card">{block.text}</pre>;
+    case 'grid':
+      return <FaultGridView {...block.grid} />;
     case 'checks':
       return <ul class="checks">{block.checks.map(checkView)}</ul>;
     case 'table':

@@ -11,6 +11,7 @@ import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
 import { planText, stepText } from './plan-text.ts';
 import type { RareSituation } from './rare-situations.ts';
+import { coveredNote, untriedLines } from './single-fault-text.ts';
 import type { SingleFault } from './single-faults.ts';
 
 const errorLinesMax = 10;
@@ -130,7 +131,7 @@ export function fuzzReport(
   const outcome = outcomeOf(failures, [...undecided, ...doubts]);
   const text = [
     ...failures.map((each) => `${each.text}\n`),
-    ...(failures.length > 0 ? [effortText(progress)] : [progressText(progress), ...gapLines(gaps)]),
+    ...(failures.length > 0 ? [effortText(progress)] : [progressText(progress), ...gapLines(gaps, progress)]),
     ...gaps.warnings.filter((warning) => !doubts.includes(warning)).map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNKNOWN  ${doubt}`),
     ...undecided.map((each) => each.text),
@@ -149,12 +150,19 @@ function effortText({ seconds, threads, runs }: FuzzProgress): string {
 }
 
 /** Says how far a search without a failure can be trusted. */
-function gapLines(gaps: FuzzGaps): readonly string[] {
+function gapLines(gaps: FuzzGaps, progress: FuzzProgress): readonly string[] {
   const listed = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
+  const isSingle = (text: string): boolean =>
+    gaps.singleFaults?.some(({ place }) => text.endsWith(` at ${place}`)) ?? false;
   return [
     ...clusterNote(gaps),
-    ...listed('Faults and setups never tried', gaps.neverTried),
+    ...coveredNote(gaps, progress),
+    ...untriedLines(gaps),
+    ...listed(
+      'Faults and setups never tried',
+      gaps.neverTried.filter((text) => !isSingle(text)),
+    ),
     ...listed('Recovery paths never reached (see docs/reference/faults.md#states-and-marks)', gaps.neverReached),
     ...timeoutNote(gaps),
     ...checkLines(gaps.checks),

@@ -27,6 +27,9 @@ export interface ReportSection {
 
 export type Block =
   | { readonly type: 'sentence' | 'note'; readonly text: string }
+  /** Preformatted. */
+  | { readonly type: 'text'; readonly text: string }
+  | { readonly type: 'grid'; readonly grid: FaultGrid }
   | { readonly type: 'checks'; readonly checks: readonly CheckRow[] }
   | { readonly type: 'table'; readonly label: string; readonly table: Table }
   | { readonly type: 'intervals'; readonly charts: readonly IntervalChart[] }
@@ -40,6 +43,17 @@ export interface CheckRow {
   readonly about: string;
   readonly claim: string;
   readonly details: readonly string[];
+}
+
+/** The single faults of a search. Each place has a cell for each of `faults`, which is empty if that does not apply. */
+export interface FaultGrid {
+  readonly faults: readonly string[];
+  readonly places: readonly { readonly name: string; readonly cells: readonly (readonly GridMark[])[] }[];
+}
+
+export interface GridMark {
+  readonly duration: string;
+  readonly runs: number;
 }
 
 /** One figure for each setup. */

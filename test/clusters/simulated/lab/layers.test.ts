@@ -10,6 +10,7 @@ import { fuzzWith } from '../../../../src/lab/fuzz/fuzz.ts';
 import { generatorOf } from '../../../../src/lab/fuzz/setups.ts';
 import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.ts';
 import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
+import { blocksOf, pageOf } from '../../../support/report-pages.ts';
 
 const small = { masters: 2, nodes: 0, controllers: [], scheduler: false, seconds: 0.2, workloads: [] };
 const trial = { seed: 1, subject: 'workloads', module: null, options: { layers: 'replica' }, steps: [] } as const;
@@ -102,7 +103,8 @@ test('a failure is told and saved before it shrinks, and an interruption keeps t
   const told: unknown[] = [];
   const tell = (text: string) =>
     told.push([text, JSON.parse(readFileSync(join(folder, 'a-1.json'), 'utf8')).steps.length]);
-  const options = { runs: 1, signal: interrupt.signal, onFound: tell, onShrinking: tell };
+  const reportFile = join(folder, 'a.html');
+  const options = { runs: 1, signal: interrupt.signal, onFound: tell, onShrinking: tell, reportFile };
   const report = await fuzzWith(generator, { threads: 1, run }, { files: join(folder, 'a') }, options);
   expect(told).toEqual([
     [expect.stringMatching(/^Run 1 has failed: a: claim\nwrong\nSaved as .*a-1.json/), 8],
@@ -111,4 +113,6 @@ test('a failure is told and saved before it shrinks, and an interruption keeps t
   ]);
   expect(report.failures[0]?.placed?.steps).toHaveLength(4);
   expect(report.text).toContain('Shrinking stopped after 2 runs');
+  const page = pageOf({ toHtml: () => readFileSync(reportFile, 'utf8') });
+  expect(blocksOf(page, 'text')).toMatchObject([{ text: report.text }]);
 });

@@ -1,0 +1,31 @@
+/** The page of a search, from made-up reports. */
+import { expect } from 'vitest';
+import { fuzzPage } from '../../../src/lab/fuzz/core/fuzz-page.ts';
+import { reportHtml } from '../../../src/lab/reports/report-html.ts';
+import { reportWith, singleFaultsAt } from '../../support/fuzz-reports.ts';
+import { browserTest, openHtml } from './browser.ts';
+import { lookAtDrawings } from './drawings.ts';
+
+const hostile = 'any pod sends GET /</script><img src=x onerror=alert(1)>';
+const long = 'any pod sends POST /'.padEnd(100, 'WITHOUT_ANY_SPACE_');
+
+for (const count of [10, 100])
+  browserTest(`the grid of ${count} places has a mark for each single fault, and fits the screen`, async () => {
+    const others = Array.from({ length: count - 2 }, (_, index) => `any pod sends SQL INSERT INTO table_${index}`);
+    const singleFaults = singleFaultsAt([hostile, long, ...others]);
+    const untried = singleFaults.filter(({ runs }) => runs === 0).length;
+    const page = await openHtml(reportHtml(fuzzPage(reportWith({ singleFaults, runsLeft: untried }), 60)));
+    expect(await page.getByRole('region', { name: 'Result' }).textContent()).toContain(
+      `Tried ${singleFaults.length - untried} of ${singleFaults.length} single faults at ${count} places.`,
+    );
+    const grid = page.getByRole('region', { name: 'Faults by place' });
+    expect(await grid.getByRole('row').count()).toBe(count + 1);
+    expect(await grid.getByRole('img').count()).toBe(singleFaults.length);
+    expect(await grid.getByRole('img', { name: 'never tried' }).count()).toBe(untried);
+    const column = (await grid.getByRole('columnheader').allTextContents()).indexOf('hold');
+    const cell = grid.getByRole('row').filter({ hasText: hostile }).getByRole('cell').nth(column);
+    expect(await cell.getByRole('img').getAttribute('aria-label')).toBe('brief: never tried');
+    expect(await page.locator('img').count()).toBe(0);
+    expect(await grid.evaluate((frame) => frame.scrollWidth - frame.clientWidth)).toBe(0);
+    await lookAtDrawings(page, `grid-${count}`);
+  });
