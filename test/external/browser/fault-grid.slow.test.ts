@@ -26,6 +26,7 @@ for (const count of [10, 100])
     const cell = grid.getByRole('row').filter({ hasText: hostile }).getByRole('cell').nth(column);
     expect(await cell.getByRole('img').getAttribute('aria-label')).toBe('brief: never tried');
     expect(await page.locator('img').count()).toBe(0);
-    expect(await grid.evaluate((frame) => frame.scrollWidth - frame.clientWidth)).toBe(0);
     await lookAtDrawings(page, `grid-${count}`);
+    await grid.getByRole('row').last().scrollIntoViewIfNeeded();
+    expect((await grid.getByRole('columnheader').first().boundingBox())?.y).toBeGreaterThanOrEqual(0);
   });

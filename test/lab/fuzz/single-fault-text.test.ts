@@ -34,11 +34,11 @@ test('a search without a failure counts what it has tried, and groups the rest w
   expect(reportWith({ singleFaults, runsLeft: 80, neverTried }).text.split('\n').slice(1)).toEqual([
     'Tried 3 of 10 single faults at 3 places. The rest would take about 80 more runs, or 2 min.',
     'Never tried:',
-    '  any fault at pod/db-0',
-    '  hold (beyond 5s, beyond 30s) at POST /a',
-    '  pause (beyond 5s) at POST /a; POST /b',
-    '  pause (brief) at POST /a',
-    '  lose at POST /b',
+    '  any fault: pod/db-0',
+    '  hold (beyond 5s, beyond 30s): POST /a',
+    '  pause (beyond 5s): POST /a; POST /b',
+    '  pause (brief): POST /a',
+    '  lose: POST /b',
     'Faults and setups never tried: 5 masters',
     'No failure found.',
   ]);
@@ -61,7 +61,7 @@ test('the text stays short and plain with many places that have odd names', () =
   const places = Array.from({ length: 100 }, (_, index) => `\u001b[2J\nGET /${index}`.padEnd(300, 'x'));
   const lines = reportWith({ singleFaults: singleFaultsAt(places), runsLeft: 300 }).text.split('\n');
   expect(lines).toHaveLength(10);
-  expect(lines[4]).toMatch(/^ {2}\w.* at .*\.\.\.; and \d+ more places$/);
+  expect(lines[4]).toMatch(/^ {2}\w.*: .*\.\.\.; and \d+ more places$/);
   expect(lines[8]).toMatch(/^ {2}and \d+ more, which/);
   expect(lines.filter((line) => line.length > 190 || /\p{Cc}/u.test(line))).toEqual([]);
 });

@@ -52,7 +52,7 @@ export function untriedLines({ singleFaults = [] }: Covered): readonly string[] 
   const rest = groups.slice(groupsShown).reduce((sum, { count }) => sum + count, 0);
   return [
     'Never tried:',
-    ...groups.slice(0, groupsShown).map(({ faults, places }) => `  ${faults} at ${placesText(places)}`),
+    ...groups.slice(0, groupsShown).map(({ faults, places }) => `  ${faults}: ${placesText(places)}`),
     ...(rest === 0 ? [] : [`  and ${rest} more, which lab fuzz --html FILE shows`]),
   ];
 }
