@@ -4,6 +4,7 @@
  * arguments are hidden before the program is loaded, which takes half a second.
  */
 import { createRequire } from 'node:module';
+import { enableCompileCache } from '../platform/nodejs/compile-cache.ts';
 import { endWithReader } from './closed-output.ts';
 import { versionProblem } from './node-version.ts';
 
@@ -19,6 +20,7 @@ const { handOver } = createRequire(import.meta.url)('./hand-over.cjs') as typeof
 process.exitCode = (await handOver()) ?? (await runHere());
 
 async function runHere(): Promise<number> {
+  enableCompileCache();
   const { parse, runCommand } = await import('./run-command.ts');
   return runCommand(parse(process.argv.slice(2)));
 }

@@ -1,9 +1,6 @@
-/** A worker thread of Piscina for simulated trials. It shares its code with the modules of users' tests. */
-import { holdGlobals } from '../platform/nodejs/scopes/simulated-globals.ts';
-import { containTests } from './user-code/stray-errors.ts';
+/** A worker thread of Piscina for simulated trials. Static imports would be compiled before the cache is enabled. */
+import { enableCompileCache } from '../platform/nodejs/compile-cache.ts';
 
-export { runDesign } from './designs/compare-designs.ts';
-export { recordTrial } from './engine/recorded-trial.ts';
+enableCompileCache();
 
-containTests();
-holdGlobals();
+export const { recordTrial, runDesign } = await import('./thread-tasks.ts');
