@@ -5,6 +5,8 @@ import { database, pg, pool } from './database.mjs';
 import { express, hasBug, log, serve } from './serving.mjs';
 
 let cache;
+const isLoaded = () => cache !== undefined;
+const listensAgain = () => !hasBug || !isLoaded();
 
 /** Listens until the connection fails. */
 async function listen() {
@@ -29,9 +31,9 @@ async function listen() {
 
 (async () => {
   do await listen().catch((error) => (log(error), sleep(1000)));
-  while (!hasBug || !cache);
+  while (listensAgain());
 })();
-while (!cache) await sleep(100);
+while (!isLoaded()) await sleep(100);
 
 serve(
   express()

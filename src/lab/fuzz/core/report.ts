@@ -47,7 +47,7 @@ export interface FuzzFailure {
 export interface FuzzGaps {
   /** The faults and cluster sizes that no run used, and your clients and actors that no fault has hit. */
   readonly neverTried: readonly string[];
-  /** Each single fault that your test can meet, tried or not. Absent for the built-in workloads and for a controller. */
+  /** Each single fault that your test can meet, tried or not. Absent for built-in workloads and controllers. */
   readonly singleFaults?: readonly SingleFault[];
   /** About how many more runs would try the rest of them. */
   readonly runsLeft?: number;
