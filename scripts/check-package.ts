@@ -99,7 +99,7 @@ async function runDemo(project: string): Promise<void> {
   say('the demo runs');
 }
 
-/** Returns the README's first block in a language: the script of "Start a cluster", or the manifest that it applies. */
+/** Returns the README's first block in a language: its opening script, or the manifest that it applies. */
 function fileOfReadme(language: 'ts' | 'yaml'): string {
   const file = blocksOf(readFileSync('README.md', 'utf8')).find((block) => block.language === language)?.code;
   if (file === undefined) throw new Error(`README.md has no ${language} block`);
