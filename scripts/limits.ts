@@ -1,6 +1,6 @@
 /**
- * Writes docs/reference/limits.md with the values of the sources. A test checks that the page is up to date. `npm run
- * docs`.
+ * Writes the table of docs/reference/limits.md with the values of the sources. A test checks that it is up to date.
+ * `npm run docs`.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -21,8 +21,10 @@ import * as shell from '../src/programs/shell/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
 import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
 import * as store from '../src/store/replica/limits.ts';
-import { markdownTable } from './markdown-table.ts';
+import { withTable } from './markdown-table.ts';
+import { repositoryText } from './repository-text.ts';
 
+const page = 'docs/reference/limits.md';
 const count = (value: number): string => value.toLocaleString('en');
 const seconds = (ms: number): string => `${ms / 1_000} s`;
 const size = (bytes: number): string => (bytes >= 2 ** 30 ? `${bytes / 2 ** 30} GiB` : `${bytes / 2 ** 20} MiB`);
@@ -75,24 +77,13 @@ export function faultPlanSchemaText(): string {
   return `${JSON.stringify(faultPlanSchema(), null, 2)}\n`;
 }
 
-/** Returns the page as text. */
+/** Returns the text of the page, with its table up to date. */
 export function limitsPage(): string {
-  return `# Limits
-
-${markdownTable(['limit', 'value', 'when exceeded'], limits)}
-A [custom control plane](control-planes.md) can add masters without a store replica, up to 12 masters in total.
-
-All data is held in memory. Large or dissimilar objects take slightly more than twice their size in each master, so a
-full store with three masters needs about 14 GB, or 17 GB while a master restarts. See
-[Large clusters](large-clusters.md) for what changes with many nodes.
-
-Each forwarded connection uses two file descriptors, so reaching the connection limit requires a \`ulimit -n\` above
-33,000.
-`;
+  return withTable(repositoryText(page), ['limit', 'value', 'when exceeded'], limits);
 }
 
 if (process.argv[1]?.endsWith('limits.ts')) {
-  writeFileSync('docs/reference/limits.md', limitsPage());
+  writeFileSync(page, limitsPage());
   writeFileSync('docs/fault-plan.schema.json', faultPlanSchemaText());
   writeFileSync('docs/cluster.schema.json', configSchemaText());
 }

@@ -5,47 +5,35 @@ import { clusterOptions, startOptions } from '../src/cluster/options/core/table.
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 
-type Line = readonly [name: string, meaning: string];
-
-function line(name: string, help: string, page?: string): Line {
-  return [`\`${name}\``, page === undefined ? help : `${help}. [Details](${page})`];
+function flagsOf({ flag, fieldFlags = {} }: Row): readonly string[] {
+  if (flag === undefined) return Object.values(fieldFlags).flatMap(flagsOf);
+  return [`\`${flag.negation === undefined ? flag.usage : flag.usage.replace('--', '--[no-]')}\``];
 }
 
-function flagLines(rows: Rows, page?: string): readonly Line[] {
-  return Object.values(rows).flatMap((row, index) => {
-    const { flag, fieldFlags } = row;
-    if (fieldFlags !== undefined) return flagLines(fieldFlags, row.page);
-    if (flag === undefined) return [];
-    const notes = [
-      helpText(row, flag),
-      ...(flag.isRepeatable ? ['You can repeat it'] : []),
-      ...(flag.isTransient ? ['For this start only'] : []),
-      ...(flag.negation === undefined ? [] : [`\`--no-${flag.usage.slice(2).split(' ')[0]}\` ${flag.negation.help}`]),
-    ];
-    return [line(flag.usage, notes.join('. '), index === 0 ? (page ?? row.page) : row.page)];
-  });
+function optionLine([name, row]: readonly [string, Row]): readonly string[] {
+  const details = row.page === undefined ? '' : `. [Details](${row.page})`;
+  return [name in clusterOptions ? `\`${name}\`` : '', flagsOf(row).join(', '), helpText(row) + details];
 }
 
-const rows = Object.entries<Row>(clusterOptions);
+const options: Rows = { ...clusterOptions, ...startOptions };
 const tables = [
   {
     page: 'docs/reference/options.md',
-    title: 'option',
-    lines: rows.map(([name, row]) => line(name, helpText(row), row.page)),
+    titles: ['option', 'flag', 'meaning'],
+    lines: Object.entries(options).map(optionLine),
   },
-  { page: 'docs/reference/cli.md', title: 'flag', lines: flagLines(startOptions) },
   {
-    page: 'docs/reference/envtest.md',
-    title: 'variable',
-    lines: rows.flatMap(([, row]) => (row.variable ? [line(row.variable.name, helpText(row, row.variable))] : [])),
+    page: 'docs/guides/envtest.md',
+    titles: ['variable', 'meaning'],
+    lines: Object.values(options).flatMap((row) =>
+      row.variable ? [[`\`${row.variable.name}\``, helpText(row, row.variable)]] : [],
+    ),
   },
 ];
 
 /** Returns the text of each page with its table up to date. The title of the first column identifies the table. */
 export function pagesWithOptionTables(): ReadonlyMap<string, string> {
-  return new Map(
-    tables.map(({ page, title, lines }) => [page, withTable(repositoryText(page), [title, 'meaning'], lines)]),
-  );
+  return new Map(tables.map(({ page, titles, lines }) => [page, withTable(repositoryText(page), titles, lines)]));
 }
 
 if (process.argv[1]?.endsWith('option-tables.ts')) {

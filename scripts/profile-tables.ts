@@ -22,8 +22,6 @@ const headlineRows: ReadonlySet<string> = new Set([
   'gap in writes, ms',
   'time of a write, ms',
   'until the controllers act, ms',
-  'a write',
-  'errors',
 ]);
 
 function linesOf(scenario: Scenario): readonly (readonly string[])[] {

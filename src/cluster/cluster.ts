@@ -500,7 +500,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Recovers from a permanent loss of quorum by replacing all masters with a single one, which gets the newest data
    * among the running or paused masters. Rejects with RecoveryError while a majority is running. Acknowledged writes
-   * can be lost; see docs/reference/recovery.md.
+   * can be lost; see docs/guides/backup-and-recovery.md.
    * @example console.log((await cluster.recover({ dryRun: true })).text);
    */
   recover(options: RecoveryOptions = {}): Promise<RecoveryReport> {

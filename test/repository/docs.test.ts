@@ -5,7 +5,7 @@ import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilePages } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
-import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
+import { fileRule, generatedRule, matches, readFiles, rule, type TextFile } from './rule.ts';
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
@@ -16,6 +16,17 @@ generatedRule('docs/reference/limits.md is what the sources say; otherwise run n
 generatedRule('the pages have the table of options; otherwise run npm run docs', () => [...pagesWithOptionTables()]);
 
 generatedRule('docs/reference/profiles.md has the shortcuts and the figures; otherwise run npm run docs', profilePages);
+
+const manualWordsMax = 70_000;
+
+rule('the manual has at most 70,000 words as wc -w counts them, without the internals and the generated API', {
+  inputs: () => [readFiles(/^docs\/(?!internals\/|reference\/api\/).*\.md$/).map(({ text }) => text)],
+  problems(texts) {
+    const words = texts.flatMap((text) => matches(text, /\S+/g)).length;
+    return words > manualWordsMax ? [`${words} words`] : [];
+  },
+  bad: [['a '.repeat(manualWordsMax), 'b']],
+});
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>

@@ -213,21 +213,21 @@ export const clusterOptions = {
   preVote: {
     ...onOrOff,
     help: 'Raft PreVote: a master checks that it could win before it starts an election (default: true)',
-    page: 'raft.md',
+    page: 'control-planes.md#raft',
     excludes: ownStore,
     flag: { usage: '--pre-vote', negation: { value: false, help: 'disables Raft PreVote' } },
   },
   checkQuorum: {
     ...onOrOff,
     help: 'Raft CheckQuorum: a leader steps down when it loses its quorum, and its followers ignore other candidates (default: true)',
-    page: 'raft.md',
+    page: 'control-planes.md#raft',
     excludes: ownStore,
     flag: { usage: '--check-quorum', negation: { value: false, help: 'disables Raft CheckQuorum' } },
   },
   readMode: {
     ...choice(['readIndex', 'lease', 'local']),
     help: 'how the store serves reads: confirmed by a quorum (`readIndex`, the default), under the leader `lease`, or from the `local` replica, which may be stale',
-    page: 'raft.md',
+    page: 'control-planes.md#raft',
     excludes: ownStore,
     flag: { usage: '--read-mode <mode>' },
   },
@@ -355,7 +355,7 @@ export const clusterOptions = {
     isPath: true,
     default: [],
     help: 'manifests, or folders with manifests, that are applied at each start',
-    page: 'config-file.md#manifests',
+    page: 'options.md#manifests',
     flag: { usage: '--apply <path>', isRepeatable: true, negation: { value: [], help: 'applies no manifests' } },
   },
   publish: {
@@ -460,7 +460,7 @@ export const startOptions = {
   config: {
     ...path,
     help: 'reads options from a YAML or JSON file. They replace those of earlier starts, and flags override them',
-    page: 'config-file.md',
+    page: 'options.md#config-file',
     flag: { usage: '--config <file>', isTransient: true },
   },
   ...clusterOptions,

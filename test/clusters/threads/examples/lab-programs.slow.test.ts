@@ -20,7 +20,6 @@ const printed = {
     /killed/,
   ],
   'docs/guides/compare-designs.md': [/\n3 voters [^]*\n3 \+ learner /],
-  'docs/reference/experiments.md': [/\nkill +3 masters +\d+/, /\nkill +near [^]*\nkill +far /],
   'docs/reference/lab-operator.md': [/^The operator survives/],
   'docs/guides/operators.md': [/^The controller survives/, /^node-0\n$/],
   'docs/concepts/profiles.md': [/^etcdserver: request timed out\n$/],
