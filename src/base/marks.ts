@@ -1,6 +1,6 @@
 /**
  * Marks name the paths on which a component recovers from a fault. Fault plans can wait for them, and a search counts
- * them. A mark changes nothing in the component. docs/reference/faults.md says what each one means.
+ * them. A mark changes nothing in the component. docs/reference/faults.md lists them.
  */
 
 export const marksByComponent = {
