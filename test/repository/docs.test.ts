@@ -6,7 +6,7 @@ import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilePages } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
 import { performancePage } from '../../scripts/user-bugs-table.ts';
-import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
+import { fileRule, generatedRule, matches, readFiles, rule, type TextFile } from './rule.ts';
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
@@ -21,6 +21,17 @@ generatedRule('docs/reference/profiles.md has the shortcuts and the figures; oth
 generatedRule('docs/reference/performance.md has the recorded searches; otherwise run npm run docs', () => [
   performancePage(),
 ]);
+
+const manualWordsMax = 70_000;
+
+rule('the manual has at most 70,000 words as wc -w counts them, without the internals and the generated API', {
+  inputs: () => [readFiles(/^docs\/(?!internals\/|reference\/api\/).*\.md$/).map(({ text }) => text)],
+  problems(texts) {
+    const words = texts.flatMap((text) => matches(text, /\S+/g)).length;
+    return words > manualWordsMax ? [`${words} words`] : [];
+  },
+  bad: [['a '.repeat(manualWordsMax), 'b']],
+});
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>
