@@ -289,7 +289,8 @@ stage_counts() {
 stage_bugs() {
   need_programs
   need_published
-  use_node 24
+  # The runs of a seed differ between releases, for example with their `fetch`.
+  use_node 24.24.0
   step env USER_BUGS_BASELINE=no USER_BUGS_RECORD=check npm run bench -- user-bugs \
     $(basename --suffix .fixed.mjs benchmarks/user-bugs/*.fixed.mjs | this_part)
 }

@@ -135,7 +135,7 @@ need() {
   [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}"
 }
 
-# use_node MAJOR: the rest of the stage runs with this version.
+# use_node VERSION: the rest of the stage runs with this version.
 use_node() {
   local folder=$scratch/node-$1
   [ -d "$folder" ] || install -D "$(npx --yes --package="node@$1" -c 'node --print process.execPath')" "$folder/node"

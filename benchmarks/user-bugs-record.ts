@@ -57,7 +57,7 @@ export function differenceText(results: readonly SearchResult[], recorded: reado
   return [
     `These searches differ from ${recordPath}:`,
     ...differing.map(({ line }) => line),
-    'If the change is intended, record them again with Node.js 24, and run `npm run docs`:',
+    'If the change is intended, record them again with the Node.js of the stage `bugs`, and run `npm run docs`:',
     `  USER_BUGS_RECORD=write USER_BUGS_TRACES=no USER_BUGS_BASELINE=no npm run bench -- user-bugs ${programs}`,
   ].join('\n');
 }

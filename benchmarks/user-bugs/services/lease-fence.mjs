@@ -17,7 +17,9 @@ const roles = {
         try {
           const items = await call('http://store/read', { token });
           await sleep(50); // renders the document
-          await call('http://store/write', { token, items: [...items, item] });
+          const write = () => call('http://store/write', { token, items: [...items, item] });
+          // After a pause, `fetch` of some Node.js versions still uses a connection that the store has closed.
+          await write().catch((error) => (error.cause?.code === 'UND_ERR_SOCKET' ? write() : Promise.reject(error)));
           return true;
         } finally {
           await call('http://locks/release', { token }).catch(() => {});

@@ -15,7 +15,7 @@ import { importOptions, type ModuleForm } from '../user-code/test-module.ts';
 import { ControllerGenerator } from './core/controller-generator.ts';
 import { hasChosenParts } from './core/draw-cluster.ts';
 import type { FuzzGenerator } from './core/feedback.ts';
-import { TrialScheduler } from './core/trial-scheduler.ts';
+import { TableSearch } from './core/table-search.ts';
 import { type Setup, WorkloadGenerator } from './core/workload-generator.ts';
 
 /** A test of your own: workloads as for `stress`, or a controller as for `exploreCrashes`. */
@@ -134,7 +134,7 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
     zeroDowntime: test.zeroDowntime === true,
     excluded: test.excludeFaults,
   };
-  return new TrialScheduler(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
+  return new TableSearch(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
 }
 
 /** One replica is enough for the faults of clients and actors. Several are needed for elections. */

@@ -3,24 +3,28 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
 import { peerGroups } from '../../../src/lab/fuzz/core/actor-faults.ts';
+import { placeOf } from '../../../src/lab/fuzz/core/places.ts';
 import { planText } from '../../../src/lab/fuzz/core/plan-text.ts';
 import { fuzzReport } from '../../../src/lab/fuzz/core/report.ts';
 import { generatorOf } from '../../../src/lab/fuzz/setups.ts';
 
 function tell(from: string, to: string) {
-  const rest = { name: 'tell beat', previous: '', skip: 0, atMs: 0, replyMs: 0, nextWrite: null, ttlMs: 0 };
-  return { sender: `actor ${from}`, receiver: `actor ${to}`, ...rest };
+  return placeOf('tell', 'any actor sends tell beat', {
+    senders: [`actor ${from}`],
+    members: [`actor ${to}`],
+    count: 9,
+  });
 }
 
 /** Returns the plans of a search, one per line, with `x` for each actor. */
 function plansOf(actors: readonly string[], options = {}): string {
   const own = { kubernetes: false, workloads: [async () => {}], ...options };
   const generator = generatorOf(own, { module: null, options: {} }, new Random(1));
-  const userRequests = [tell(actors[0], actors.at(-1))];
+  const seen = { places: [tell(actors[0], actors.at(-1))], ttlsMs: [] };
   const feedback = { messages: 1, newPoints: 0, hasFailed: false, injectionPoints: [], clients: [] };
   const plans = Array.from({ length: 300 }, () => {
     const trial = generator.next();
-    generator.learn(trial, { ...feedback, actors, userRequests });
+    generator.learn(trial, { ...feedback, actors, seen });
     if (trial.steps.length > 0) parseFaultPlan({ steps: trial.steps });
     return planText(trial);
   });

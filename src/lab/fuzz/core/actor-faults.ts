@@ -5,9 +5,9 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
-import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import type { FaultAction, FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import { groupBy } from '../../common/core/collections.ts';
-import { isActor, roleOf, type UserRequest } from './request-log.ts';
+import { isActor, type Place, roleOf } from './places.ts';
 import { msText } from './timeouts.ts';
 
 /** Actors as the targets of a fault plan, such as `actor n0`. */
@@ -53,17 +53,18 @@ const mixes: readonly (readonly Shape[])[] = [
 /** The timeouts of a protocol are unknown, so the length of the rounds differs from run to run. */
 const roundCounts = [2, 3, 4, 6, 8, 12];
 const killsChance = 0.4;
-
-export function isAmongActors({ sender, receiver }: UserRequest): boolean {
-  return sender !== receiver && isActor(sender) && isActor(receiver);
-}
+/** A kind of message is rare if the most frequent one is sent this many times as often. */
+const rareBy = 8;
+const restartsMax = 24;
 
 /** Returns the sets of actors that can form a protocol: the spawned ones, and children that talk to their siblings. */
-export function peerGroups(spawned: readonly string[], requests: readonly UserRequest[]): readonly Peers[] {
+export function peerGroups(spawned: readonly string[], places: readonly Place[]): readonly Peers[] {
   const parentOf = (actor: string): string => actor.slice(0, actor.lastIndexOf('/') + 1);
-  const talking = requests
-    .filter((request) => isAmongActors(request) && parentOf(request.sender) === parentOf(request.receiver))
-    .flatMap(({ sender, receiver }) => [sender, receiver]);
+  const talking = places.flatMap(({ senders, members }) => {
+    const hasSibling = (one: string, all: readonly string[]): boolean =>
+      isActor(one) && all.some((other) => other !== one && isActor(other) && parentOf(other) === parentOf(one));
+    return [...senders.filter((one) => hasSibling(one, members)), ...members.filter((one) => hasSibling(one, senders))];
+  });
   const actors = new Set([...spawned.map((name) => `actor ${name}`), ...talking]);
   const groups = [...groupBy([...actors], parentOf).values()];
   return groups.length > 1 ? groups.filter(({ length }) => length > 1) : groups;
@@ -82,24 +83,31 @@ export function drawActorFaults(
   return [
     ...(peers.length > 1 ? network(runMs, duplicates, random) : []),
     ...(random.chance(peers.length > 1 ? 0.2 : 1) ? [skewedClock(group, runMs, random)] : []),
-    ...rounds(peers, runMs, random),
+    ...drawRounds(peers, runMs, random),
   ];
 }
 
 /**
  * Returns partitions in which one actor reaches both sides, from the start, when the first roles are chosen. Only then
- * can both sides ask it for the same promise, so these show what it forgets in a restart.
+ * can both sides ask it for the same promise. Each actor restarts at once whenever it sends a rare kind of message,
+ * which belongs to a change of roles, and often makes a promise that must outlive its sender.
  */
-export function drawBridges(peers: Peers, runMs: number, random: Random): readonly FaultStep[] {
+export function drawBridges(peers: Peers, places: readonly Place[], runMs: number, random: Random): FaultStep[] {
   const count = random.pick([2, 3, 4]);
-  return Array.from({ length: count }, (_, index) => ({
-    at: msText((index * runMs) / count),
-    ...bridge(random.shuffle(peers), { for: msText(runMs / count) }, random),
-  }));
+  const tells = places.filter(({ type }) => type === 'tell');
+  const countMax = Math.max(...tells.map((place) => place.count)) / rareBy;
+  const rare = random.shuffle(tells.filter((place) => place.count <= countMax)).slice(0, 1);
+  return [
+    ...Array.from({ length: count }, (_, index) => ({
+      at: msText((index * runMs) / count),
+      ...bridge(random.shuffle(peers), { for: msText(runMs / count) }, random),
+    })),
+    ...rare.map(({ name }) => ({ when: name as FaultTrigger, times: restartsMax, kill: 'that member', for: '10ms' })),
+  ];
 }
 
 /** Without a gap between two rounds, an actor that has fallen behind is needed at once for a majority. */
-function rounds(peers: Peers, runMs: number, random: Random): readonly FaultStep[] {
+export function drawRounds(peers: Peers, runMs: number, random: Random): readonly FaultStep[] {
   const shapes = peers.length > 1 ? random.pick(mixes) : ofOneActor;
   const usualMs = runMs / random.pick(roundCounts);
   const gapChance = random.pick([0, 0.5, 1]);

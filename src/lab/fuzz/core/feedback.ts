@@ -6,6 +6,14 @@ import type { Trial } from '../../engine/core/trial.ts';
 import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { Coverage } from './coverage.ts';
 import type { RareSituation } from './rare-situations.ts';
+import type { Covered } from './single-faults.ts';
+
+/** A fault that had an effect, and the index of its step in the plan. */
+export interface Happened {
+  readonly step: number;
+  readonly fromMs: number;
+  readonly lastedMs: number;
+}
 
 export interface Feedback
   extends Pick<
@@ -17,11 +25,10 @@ export interface Feedback
     | 'actors'
     | 'hasChildren'
     | 'controllers'
-    | 'userRequests'
-    | 'services'
+    | 'seen'
     | 'timeouts'
-    | 'hits'
   > {
+  readonly happened?: readonly Happened[];
   /** The number of coverage points that no earlier run had reached. */
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */
@@ -42,6 +49,8 @@ export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>>
   readonly choosesLength?: boolean;
   /** The marks of the components that the trials have. */
   readonly marks?: readonly Mark[];
+  /** Returns the single faults of a user's test, and how often they have happened so far. */
+  covered?(): Covered;
   /** Returns whether a situation can make a difference to the test. Default: each can. */
   matters?(situation: RareSituation): boolean;
 }

@@ -12,7 +12,7 @@ import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';
 import { CheckTally } from './check-tally.ts';
 import type { Coverage } from './coverage.ts';
 import { labelsOfCluster } from './draw-cluster.ts';
-import type { FuzzGenerator } from './feedback.ts';
+import type { FuzzGenerator, Happened } from './feedback.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareSituations } from './rare-situations.ts';
 import type { FuzzGaps } from './report.ts';
@@ -79,7 +79,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
     this.#checks.take(verdict);
     this.#timeouts.learn(coverage.timeouts);
-    this.#longestFaultMs = Math.max(this.#longestFaultMs, longestFaultMs(trial, verdict));
+    const happened = happenedIn(verdict);
+    this.#longestFaultMs = Math.max(this.#longestFaultMs, longestFaultMs(trial, happened));
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     for (const warning of verdict.warning?.split(warningSeparator) ?? []) this.#warnings.add(warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
@@ -93,7 +94,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
         gaps.filter(({ claim }) => claim === evidenceClaims.work),
       );
     const newPoints = this.points.size - known;
-    this.#generator.learn(trial, { ...coverage, newPoints, hasFailed, needsAllLayers, requests: controller?.requests });
+    const requests = controller?.requests;
+    this.#generator.learn(trial, { ...coverage, happened, newPoints, hasFailed, needsAllLayers, requests });
   }
 
   /** Returns what the runs so far have left out. */
@@ -103,10 +105,17 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const spared = this.#generator.isOwn ? [...this.#own].filter((name) => !this.#hit.has(name)).sort() : [];
     const isMissing = (situation: RareSituation): boolean =>
       !this.rare.has(situation) && this.#generator.matters?.(situation) !== false;
+    const covered = this.#generator.covered?.();
+    const untried = (covered?.singleFaults ?? []).filter(({ runs }) => runs === 0);
     return {
-      neverTried: [...aims.filter((aim) => !this.#tried.has(aim)), ...spared.map((name) => `any fault of ${name}`)],
+      neverTried: [
+        ...aims.filter((aim) => !this.#tried.has(aim)),
+        ...spared.map((name) => `any fault of ${name}`),
+        ...untried.map(({ place, fault, duration }) => `${fault}${duration && ` (${duration})`} at ${place}`),
+      ],
+      ...covered,
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
-      neverReached: aims.length === 0 ? [] : [...rareSituations, ...marks].filter(isMissing),
+      neverReached: aims.length === 0 && covered === undefined ? [] : [...rareSituations, ...marks].filter(isMissing),
       ...(this.#generator.isOwn && {
         longestFault: { ms: this.#longestFaultMs, timeoutsMs: this.#timeouts.longerThan(this.#longestFaultMs) },
       }),
@@ -132,13 +141,19 @@ function fewer(known: readonly Finding[] | undefined, gaps: readonly Finding[]):
   return known === undefined || gaps.length < known.length ? gaps : known;
 }
 
-/** Counts the faults that have happened, for as long as they lasted. Nobody waits for a killed process. */
-function longestFaultMs(trial: Trial, { faults, seconds }: StressVerdict): number {
+/** A fault that outlasts the load counts for the length of the load. */
+function happenedIn({ faults, seconds }: StressVerdict): readonly Happened[] {
+  return ((faults as FaultReport | undefined)?.faults ?? [])
+    .filter(({ prevented }) => prevented === null)
+    .map(({ step, fromMs, untilMs }) => ({ step, fromMs, lastedMs: Math.min(seconds * 1_000, untilMs - fromMs) }));
+}
+
+/** Nobody waits for a killed process. */
+function longestFaultMs(trial: Trial, happened: readonly Happened[]): number {
   const steps = clusterFaults(trial)?.steps ?? [];
-  const lasted = ((faults as FaultReport | undefined)?.faults ?? []).map(({ step, prevented, fromMs, untilMs }) => {
+  const lasted = happened.map(({ step, lastedMs }) => {
     const planned = steps[step];
-    if (prevented !== null || planned === undefined || 'kill' in planned) return 0;
-    return Math.min(untilMs - fromMs, outageMsOf(planned, untilMs - fromMs));
+    return planned === undefined || 'kill' in planned ? 0 : Math.min(lastedMs, outageMsOf(planned, lastedMs));
   });
-  return Math.min(seconds * 1_000, Math.max(0, ...lasted));
+  return Math.max(0, ...lasted);
 }

@@ -4,8 +4,7 @@ import { type Mark } from '../../../base/marks.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
 import { type Envelope, operation } from '../../../runtime/host/delivery/envelope.ts';
 import type { Message } from '../../../store/raft/message.ts';
-import { isApiServer, isStore } from '../../replay/core/participants.ts';
-import { isWatch, type UserRequest } from './request-log.ts';
+import type { Place } from './places.ts';
 
 export const rareSituations = [
   'a snapshot sent to a follower',
@@ -19,12 +18,12 @@ export const rareSituations = [
 /** Messages show the situations above. Components report marks themselves. */
 export type RareSituation = (typeof rareSituations)[number] | Mark;
 
-/** Returns the situations that the sender of a request can notice. The cluster hides the others from its clients. */
-export function noticedBy({ name, receiver, ttlMs, replyMs }: UserRequest): readonly RareSituation[] {
-  const situations: RareSituation[] = replyMs > 0 ? ['a request whose receiver died'] : [];
-  if (isStore(receiver) && ttlMs > 0) situations.push('leaseExpired');
-  if (isApiServer(receiver)) situations.push('nodeLost', 'podEvicted');
-  if (isApiServer(receiver) && isWatch({ name })) situations.push('watchExpired');
+/** Returns the situations that the user's code can notice at a place. The cluster hides the others from its clients. */
+export function noticedBy({ type, name, members, servers, repliesMs }: Place): readonly RareSituation[] {
+  const situations: RareSituation[] = repliesMs.length > 0 ? ['a request whose receiver died'] : [];
+  if (name.endsWith(' lease')) situations.push('leaseExpired');
+  if (members.includes('every master/apiserver')) situations.push('nodeLost', 'podEvicted');
+  if (type === 'watcher' && servers.includes('every master/apiserver')) situations.push('watchExpired');
   return situations;
 }
 

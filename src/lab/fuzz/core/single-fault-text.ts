@@ -2,16 +2,11 @@
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, shortened } from '../../reports/core/format.ts';
-import type { SingleFault } from './single-faults.ts';
+import type { Covered, SingleFault } from './single-faults.ts';
 
 const groupsShown = 5;
 /** The room for the places in a line. */
 const placesLength = 100;
-
-export interface Covered {
-  readonly singleFaults?: readonly SingleFault[] | undefined;
-  readonly runsLeft?: number | undefined;
-}
 
 /** The runs so far, and their real time. */
 export interface Effort {

@@ -8,6 +8,11 @@ export interface SingleFault {
   readonly fault: string;
   /** Such as `brief` or `beyond 30s`. Empty for a fault without a duration. */
   readonly duration: string;
-  /** The number of runs in which it has happened. */
+  /** The number of runs in which it has happened for that long, while no other fault was in effect. */
   readonly runs: number;
+}
+
+export interface Covered {
+  readonly singleFaults?: readonly SingleFault[];
+  readonly runsLeft?: number;
 }

@@ -1,56 +1,36 @@
-/** The timeouts of the tested code, and the durations of the faults that outlast them. */
+/** The timeouts and TTLs of the tested code, which faults must outlast. */
 import { parseDurationMs } from '../../../base/duration.ts';
-import type { Random } from '../../../base/random.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { SeenTimeouts } from '../../../runtime/host/timeout-log.ts';
 
-/** A longer fault would cost more than several usual runs. */
-export const outlastedMaxMs = 60_000;
 /** A fault that outlasts a timeout also stands for those that are shorter by up to this factor. */
-const similarBy = 1.6;
-/** The time in which an expired timeout or lease is noticed, and a rival takes over. */
-export const takeoverMs = 300;
+const similarBy = 2;
 
 /** The faults during which somebody waits in vain. */
 const outages = ['kill', 'pause', 'isolate', 'partition', 'drop', 'delay'] as const;
 
 export class Timeouts {
-  readonly #knownMs = new Set<number>();
-  readonly #ofProgramMs = new Set<number>();
+  readonly ofProgramMs = new Set<number>();
+  readonly ofClientsMs = new Set<number>();
 
   learn(seen: SeenTimeouts | undefined): void {
-    const { ofProgramMs = [], ofClientsMs = [] } = seen ?? {};
-    for (const timeoutMs of ofProgramMs) this.#ofProgramMs.add(timeoutMs);
-    for (const timeoutMs of [...ofProgramMs, ...ofClientsMs]) this.#knownMs.add(timeoutMs);
-  }
-
-  isOfProgramBetween(minMs: number, maxMs: number): boolean {
-    return [...this.#ofProgramMs].some((timeoutMs) => timeoutMs > minMs && timeoutMs <= maxMs);
+    for (const timeoutMs of seen?.ofProgramMs ?? []) this.ofProgramMs.add(timeoutMs);
+    for (const timeoutMs of seen?.ofClientsMs ?? []) this.ofClientsMs.add(timeoutMs);
   }
 
   /** The longest comes first. */
   longerThan(minMs: number): readonly number[] {
-    return [...this.#knownMs].filter((timeoutMs) => timeoutMs > minMs).sort((left, right) => right - left);
+    const all = new Set([...this.ofProgramMs, ...this.ofClientsMs]);
+    return [...all].filter((timeoutMs) => timeoutMs > minMs).sort((left, right) => right - left);
   }
+}
 
-  /**
-   * Returns the duration of a fault that outlasts all timeouts up to `maxMs`, all those of the program, or any one.
-   * Null if none is known.
-   */
-  outlasting(which: 'all' | 'program' | 'any', maxMs: number, random: Random): number | null {
-    const all = which === 'program' ? [...this.#ofProgramMs].filter((each) => each <= maxMs) : this.#distinct(maxMs);
-    if (all.length === 0) return null;
-    const timeoutMs = which === 'any' ? random.pick(all) : Math.max(...all);
-    return Math.ceil(takeoverMs + timeoutMs * (1.1 + 0.2 * random.fraction()));
-  }
-
-  /** Returns one timeout for each order of magnitude, the longest first. */
-  #distinct(maxMs: number): readonly number[] {
-    const distinct: number[] = [];
-    for (const timeoutMs of this.longerThan(0))
-      if (timeoutMs <= maxMs && timeoutMs * similarBy <= (distinct.at(-1) ?? Infinity)) distinct.push(timeoutMs);
-    return distinct;
-  }
+/** Returns the longest of each group of similar timeouts, the longest first. */
+export function distinctTimeouts(timeoutsMs: readonly number[]): readonly number[] {
+  const distinct: number[] = [];
+  for (const timeoutMs of timeoutsMs.toSorted((left, right) => right - left))
+    if (timeoutMs * similarBy < (distinct.at(-1) ?? Infinity)) distinct.push(timeoutMs);
+  return distinct;
 }
 
 /** Returns how long a step keeps somebody waiting, if it lasts for `lastedMs`. */

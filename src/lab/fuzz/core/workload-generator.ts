@@ -29,7 +29,6 @@ import {
 } from './draw-faults.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { marksIn, Steering } from './steering.ts';
-import { byWorth, type Repeatable } from './turns.ts';
 
 /** A kind of trial, without seed and faults. */
 export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNames, 'without'> {
@@ -65,10 +64,13 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
 }
 
 /** A run that has ended. */
-interface KnownRun extends Repeatable, Pick<Feedback, 'injectionPoints'> {
+interface KnownRun extends Pick<Feedback, 'injectionPoints'> {
   readonly trial: Trial;
   readonly marks: readonly Mark[];
+  /** How much it has reached that no earlier run had. */
+  readonly news: number;
   /** How often a trial was made from this run. */
+  draws: number;
 }
 
 /** The runs of one setup. */
@@ -308,6 +310,12 @@ export class WorkloadGenerator implements FuzzGenerator {
 /** Returns the size of a cluster in the words of a report. */
 export function sizeLabels({ masters, learners = 0 }: Trial['options']): readonly string[] {
   return [masters === 1 ? '1 master' : `${masters} masters`, ...(learners === 0 ? [] : ['learners'])];
+}
+
+/** Sorts the runs first that have reached something new, and that were repeated less often. */
+function byWorth(one: KnownRun, other: KnownRun): number {
+  const worthOf = ({ news, draws }: KnownRun): number => (news + 1) / (draws + 1) ** 2;
+  return worthOf(other) - worthOf(one);
 }
 
 function numbered(type: string, count: number): readonly string[] {

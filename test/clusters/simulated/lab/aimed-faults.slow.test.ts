@@ -127,17 +127,23 @@ test.each([
   expect(outcomes).toEqual(expected);
 });
 
-test('the request log distinguishes the holder of a lock from its waiters', async () => {
-  async function run({ cluster, signal }) {
+test('a run shows its kinds of requests, its members and the TTLs of its leases', async () => {
+  async function run({ cluster, signal, client }) {
+    const spec = { holderIdentity: 'a', leaseDurationSeconds: 7 };
+    await cluster.api.create('leases', { metadata: { name: `lease-${client}` }, spec });
     const lock = await cluster.acquireLock('a', { ttlSeconds: 2, signal });
     await cluster.store.get('guarded');
     await cluster.sleep(1_500).then(() => lock.release());
   }
   const makeTest = () => ({ ...bare, seconds: 1, workloads: [{ run, clients: 2 }] });
-  const { coverage } = await recordTrial({ trial, record: 'coverage' }, makeTest);
-  const holding = coverage.userRequests.filter(({ ttlMs }) => ttlMs === 2_000);
-  expect(new Set(holding.map(({ sender }) => sender)).size).toBe(1);
-  expect([...new Set(holding.map(({ name }) => name))]).toEqual(['put lock/a/*', 'get guarded', 'renew lease']);
+  const { places, ttlsMs } = (await recordTrial({ trial, record: 'coverage' }, makeTest)).coverage.seen;
+  const requests = ['create leases', 'put lock/a/*', 'get guarded', 'renew lease'].map(
+    (name) => `any client sends ${name}`,
+  );
+  expect(places.map(({ name }) => name)).toEqual(
+    expect.arrayContaining([...requests, 'random client', 'every master']),
+  );
+  expect(ttlsMs).toEqual([7_000, 2_000]);
 });
 
 const writing = (): LabTest => {

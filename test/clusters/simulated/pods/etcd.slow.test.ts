@@ -8,8 +8,6 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Random } from '../../../../src/base/random.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { drawIncidents } from '../../../../src/lab/fuzz/core/service-faults.ts';
-import { Timeouts } from '../../../../src/lab/fuzz/core/timeouts.ts';
 import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
 import { Client } from '../../../external/etcd/differential/client.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
@@ -134,18 +132,6 @@ test('a trace has no value of a Secret that a client writes to etcd or reads fro
   expect(run.about('copy').text).toMatch(/master-\d\/store +put copy <redacted>/);
   for (const secret of ['swordfish', btoa('swordfish'), binary])
     expect(JSON.stringify(run.messages)).not.toContain(secret);
-});
-
-test('the incidents of a service with etcd kill, pause and isolate masters, also all at once', () => {
-  const services = { pods: [{ name: 'pod/a', node: 'node-0' }], clients: [], requests: [], etcdMasters: ['master-1'] };
-  const length = { usualMs: 8_000, outlastedMs: 0 };
-  const sources = { services, length, timeouts: new Timeouts(), excluded: [], random: new Random(1) };
-  const steps = Array.from({ length: 100 }, (_, number) => drawIncidents(sources, number)).flat();
-  for (const fault of ['kill', 'pause', 'isolate'])
-    expect(steps.map((step) => step[fault])).toEqual(
-      expect.arrayContaining(['leader', 'master-1', 'majority of masters']),
-    );
-  expect(steps).toContainEqual(expect.objectContaining({ kill: 'every master' }));
 });
 
 test('fuzz finds the write without a fencing token', async () => {

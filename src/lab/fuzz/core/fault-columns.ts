@@ -1,0 +1,288 @@
+/** The faults of the table: at which places each can happen, how long it can last, and what it does there. */
+
+import type { Random } from '../../../base/random.ts';
+import type { FaultAction, FaultTiming } from '../../../cluster/faults/core/plan.ts';
+import { isFromOutside, isOfClients, isToCluster, type Place, type PlaceType } from './places.ts';
+import { msText } from './timeouts.ts';
+
+/** One use of a fault. */
+export interface Aim {
+  readonly place: Place;
+  /** The duration of its row. */
+  readonly forMs: number;
+  /** The length of a run without a long fault. */
+  readonly usualMs: number;
+  readonly random: Random;
+}
+
+/** A fault that begins `laterMs` after its request, or after the time that was chosen for its member. */
+export type Action = FaultAction & Pick<FaultTiming, 'overlap'> & { readonly laterMs?: number };
+
+export interface Column {
+  readonly name: string;
+  readonly at: readonly PlaceType[];
+  readonly fits?: (place: Place) => boolean;
+  /** Besides its brief row, it has one for `each timeout` and TTL of the sender, or one beyond `all timeouts`. */
+  readonly outlasts?: 'each timeout' | 'all timeouts';
+  /**
+   * It comes `once`, at a `series` of consecutive requests, or `scattered`, with time for work that the next one can
+   * lose. Default: both once and several times in a row, and its first try shares a run.
+   */
+  readonly pattern?: 'once' | 'series' | 'scattered';
+  /** It also outlasts a lease that the code measures without a timer. */
+  readonly outlastsUnseen?: true;
+  /** If it lasts long, the pods of a node are replaced. */
+  readonly evicts?: true;
+  /** Its share of the random runs, and of the others while rows are equally tried. Default: 1. */
+  readonly weight?: number;
+  readonly actions: (aim: Aim) => readonly Action[];
+}
+
+const sender = 'that member';
+/** The time in which a kill reaches a container, and for which a file operation is held until then. */
+const killMs = 10;
+const fileHoldMs = 50;
+/** The time for a request without a reply, and the most for one that waits for further requests. */
+const handlingMs = { unknown: 5, max: 500 };
+/** A watcher is cut off for at least this long, so that the store can elect a leader and accept further writes. */
+const unwatchedMs = 2_500;
+const skew = '30s';
+/** A plan that names the Deployment still applies after a change of the manifest. Generated names have no vowels. */
+const podOfDeployment = /^pod\/(\S+)-[^\Waeiou]{6,10}-[^\Waeiou]{5}(?= |$)/;
+
+const messages = ['ask', 'tell', 'socket'] as const;
+const members = ['pod', 'actor', 'client', 'master', 'start'] as const;
+const canKillSender = (place: Place): boolean => !isOfClients(place);
+const hasReceivers = (place: Place): boolean => place.members.length > 0;
+const hasNodes = ({ nodes }: Place): boolean => nodes.length > 0;
+const isOne = ({ members }: Place): boolean => members.length === 1;
+const lasting = (forMs: number): { readonly for: string } => ({ for: msText(forMs) });
+const hold = (forMs: number): Action => ({ delay: 'that request', by: msText(forMs) });
+
+const ofRequests: readonly Column[] = [
+  { name: 'hold', at: messages, outlasts: 'each timeout', weight: 3, actions: ({ forMs }) => [hold(forMs)] },
+  {
+    name: 'kill the receiver',
+    at: messages,
+    fits: hasReceivers,
+    actions: (aim) => [killReceiver(aim)],
+  },
+  {
+    name: 'kill the sender',
+    at: messages,
+    fits: canKillSender,
+    actions: (aim) => [{ laterMs: aim.random.pick([0, handledMs(aim)]), kill: sender, ...restart(aim) }],
+  },
+  { name: 'lose the request', at: messages, actions: () => [{ drop: 'that request' }] },
+  {
+    name: 'pause the sender',
+    at: messages,
+    fits: (place) => !isFromOutside(place),
+    outlasts: 'each timeout',
+    outlastsUnseen: true,
+    weight: 2,
+    actions: (aim) => [pauseSender(aim)],
+  },
+  {
+    name: 'kill the receiver while the sender is paused',
+    at: messages,
+    fits: (place) => hasReceivers(place) && !isOfClients(place) && !isToCluster(place),
+    pattern: 'series',
+    weight: 2,
+    // Its rivals are paused too, so that their requests arrive in any order.
+    actions: (aim) => [{ ...pauseSender(aim), overlap: true }, killReceiver(aim)],
+  },
+  {
+    name: 'lose the reply',
+    at: messages,
+    outlasts: 'each timeout',
+    // The messages of an isolated client are only held. A sender goes on sending, which must not prolong the fault.
+    actions: ({ place, forMs }) => [
+      {
+        overlap: false,
+        ...(isOfClients(place) ? { drop: sender, chance: 1 } : { isolate: sender }),
+        ...lasting(forMs),
+      },
+    ],
+  },
+  {
+    name: 'hold, and kill the sender',
+    at: [...messages, 'file'],
+    fits: canKillSender,
+    pattern: 'series',
+    weight: 2,
+    actions: (aim) => [hold(aim.place.type === 'file' ? fileHoldMs : aim.forMs), { kill: sender, ...restart(aim) }],
+  },
+  {
+    name: 'cut the power of the receiver',
+    at: ['socket'],
+    fits: hasNodes,
+    actions: (aim) => cutPower(aim, handledMs(aim)),
+  },
+  {
+    name: 'hold, and cut the power',
+    at: ['file'],
+    pattern: 'scattered',
+    weight: 2,
+    actions: (aim) => [hold(fileHoldMs), ...cutPower(aim, 0)],
+  },
+  { name: 'duplicate', at: ['tell'], fits: canKillSender, actions: () => [{ duplicate: 'that request' }] },
+];
+
+const ofMembers: readonly Column[] = [
+  {
+    name: 'kill',
+    at: ['pod', 'actor', 'master', 'start'],
+    outlasts: 'all timeouts',
+    actions: ({ place, forMs }) => [{ kill: place.members, ...lasting(forMs) }],
+  },
+  {
+    name: 'pause',
+    at: members,
+    outlasts: 'all timeouts',
+    outlastsUnseen: true,
+    actions: ({ place, forMs }) => [{ pause: place.members, ...lasting(forMs) }],
+  },
+  {
+    name: 'isolate',
+    at: members,
+    outlasts: 'all timeouts',
+    outlastsUnseen: true,
+    actions: ({ place, forMs }) => [{ isolate: place.members, ...lasting(forMs) }],
+  },
+  {
+    name: 'cut off from the other pods',
+    at: ['pod'],
+    fits: ({ others }) => others.length > 0,
+    outlasts: 'all timeouts',
+    outlastsUnseen: true,
+    actions: ({ place, forMs }) => [{ partition: [place.members, place.others], ...lasting(forMs) }],
+  },
+  {
+    name: 'cut the power',
+    at: ['node', 'start'],
+    outlasts: 'all timeouts',
+    evicts: true,
+    actions: ({ place, forMs }) => [{ kill: place.nodes, ...lasting(forMs) }],
+  },
+  {
+    name: 'isolate the node',
+    at: ['node'],
+    fits: isOne,
+    outlasts: 'all timeouts',
+    evicts: true,
+    actions: ({ place, forMs }) => [{ isolate: place.nodes, ...lasting(forMs) }],
+  },
+  {
+    name: 'miss events',
+    at: ['watcher'],
+    pattern: 'once',
+    weight: 2,
+    // The restart of its servers ends the watch, which would otherwise deliver its events when the link is back.
+    actions: ({ place, usualMs }) => {
+      const forMs = Math.max(unwatchedMs, usualMs / 2);
+      return [
+        { isolate: place.members, ...lasting(forMs) },
+        { laterMs: 0.05 * forMs, kill: place.servers, for: '20ms' },
+        { laterMs: 0.9 * forMs, compact: 'history' },
+      ];
+    },
+  },
+  {
+    name: 'slow network',
+    at: ['pod', 'actor', 'client'],
+    pattern: 'once',
+    actions: ({ place, usualMs, random }) => [
+      { delay: place.members, by: ['1ms', random.pick(['50ms', '200ms', '1s'])], ...lasting(usualMs) },
+    ],
+  },
+  {
+    name: 'clock behind, then ahead',
+    at: ['node', 'actor'],
+    fits: (place) => isOne(place) && place.name !== 'random child',
+    pattern: 'once',
+    actions: ({ place, usualMs }) => [
+      { skewClock: place.members, by: `-${skew}`, ...lasting(0.3 * usualMs) },
+      { laterMs: 0.35 * usualMs, skewClock: place.members, by: skew, ...lasting(0.3 * usualMs) },
+    ],
+  },
+  {
+    name: 'refuse writes',
+    at: ['master'],
+    fits: ({ name, servers }) => name === 'every master' && servers.some((server) => server.endsWith('/apiserver')),
+    pattern: 'once',
+    actions: ({ place, usualMs }) => [{ refuseWrites: place.members, chance: 0.5, ...lasting(usualMs / 2) }],
+  },
+  // Force would break the guarantee of a StatefulSet that a name has at most one process.
+  {
+    name: 'delete',
+    at: ['pod'],
+    pattern: 'once',
+    actions: ({ place }) => [{ deletePods: place.members, graceful: true }],
+  },
+];
+
+/** No request may fail during these if a test has `zeroDowntime`. */
+export const maintenance: readonly Column[] = [
+  {
+    name: 'rollout',
+    at: ['workload'],
+    weight: 0.25,
+    pattern: 'once',
+    actions: ({ place }) => [
+      { rollout: [...new Set(place.members.map((pod) => pod.replace(podOfDeployment, 'deployment/$1')))] },
+    ],
+  },
+  {
+    name: 'drain',
+    weight: 0.25,
+    at: ['node'],
+    fits: isOne,
+    pattern: 'once',
+    actions: ({ place, usualMs }) => [{ drain: place.nodes, ...lasting(0.6 * usualMs) }],
+  },
+];
+
+export const columns: readonly Column[] = [...ofRequests, ...ofMembers, ...maintenance];
+
+/** Gives each order of magnitude the same chance. */
+export function logUniform(min: number, max: number, random: Random): number {
+  return min * (max / min) ** random.fraction();
+}
+
+/** A killed member is mostly back at once, so that the messages of its last incarnation are still under way. */
+function restart({ forMs, random }: Aim): { readonly for: string } {
+  return lasting(logUniform(5, random.chance(0.75) ? 30 : forMs, random));
+}
+
+/** Kills all replicas, or one of them. */
+function killReceiver(aim: Aim): Action {
+  const { place, random } = aim;
+  const kill = isToCluster(place) || random.chance(0.7) ? place.members : [random.pick(place.members)];
+  return { laterMs: handledMs(aim), overlap: false, kill, ...restart(aim) };
+}
+
+/** The first kill closes the connections. Otherwise the clients would wait for the rest of the run. */
+function cutPower(aim: Aim, laterMs: number): readonly Action[] {
+  return [
+    { laterMs, overlap: false, kill: aim.place.members, ...restart(aim) },
+    { laterMs: laterMs + killMs, overlap: false, kill: aim.place.nodes, ...restart(aim) },
+  ];
+}
+
+/** After a pause, the timeout of a pod's request fires before its reply is read. So this waits for the reply. */
+function pauseSender({ place, forMs }: Aim): Action {
+  return { laterMs: place.type === 'socket' ? repliedMs(place) : 0, overlap: false, pause: sender, ...lasting(forMs) };
+}
+
+/** Returns a time at about which the receiver has done the work, before or after its reply. */
+function handledMs({ place: { repliesMs }, random }: Aim): number {
+  const replyMs = repliesMs.length === 0 ? handlingMs.unknown : random.pick(repliesMs);
+  return Math.min(replyMs, handlingMs.max) * (0.5 + 2 * random.fraction());
+}
+
+/** Returns a time at which nearly all replies have come. */
+function repliedMs({ repliesMs }: Place): number {
+  const slowMs = repliesMs.toSorted((left, right) => left - right)[Math.floor(0.9 * repliesMs.length)];
+  return 1.5 * Math.min(slowMs ?? handlingMs.unknown, handlingMs.max) + 1;
+}

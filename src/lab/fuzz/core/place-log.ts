@@ -1,0 +1,256 @@
+/**
+ * Records the places of a run: what its clients, actors and pods send, and these members themselves. It knows no
+ * protocol of a pod, because the reader of each protocol has named the requests.
+ */
+
+import { utf8Text } from '../../../base/bytes.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import {
+  isFileOperation,
+  nameOfMessage,
+  nameOfRequest,
+  nameOfTraffic,
+  senderOfTraffic,
+} from '../../../cluster/faults/core/requests.ts';
+import { requestForm } from '../../../cluster/faults/core/triggers.ts';
+import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
+import { memberOf } from '../../../runtime/actor/address.ts';
+import { operation, sentBody } from '../../../runtime/host/delivery/envelope.ts';
+import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import type { Traffic } from '../../../runtime/host/traffic.ts';
+import { isServerRead } from '../../../simulated-pods/servers/catalog.ts';
+import { isSpawned } from '../../replay/core/participants.ts';
+import { isActor, isToCluster, isWrite, type Place, type PlaceType, placeOf, roleOf } from './places.ts';
+
+export interface SeenPlaces {
+  readonly places: readonly Place[];
+  /** The TTLs of the leases and Lease objects of the user's code. */
+  readonly ttlsMs: readonly number[];
+  /** The run had more kinds of requests than a log keeps. */
+  readonly isTruncated: boolean;
+}
+
+/** A request as a trigger names it. */
+export interface SentRequest {
+  readonly sender: string;
+  readonly name: string;
+}
+
+interface Kind {
+  readonly type: PlaceType;
+  readonly atMs: number;
+  readonly isRead: boolean;
+  count: number;
+  readonly senders: Set<string>;
+  readonly receivers: Set<string>;
+  readonly repliesMs: number[];
+}
+
+interface LeaseTerms {
+  readonly ttlSeconds?: number;
+  readonly spec?: { readonly leaseDurationSeconds?: number };
+}
+
+export const kindsMax = 200;
+const repliesMax = 20;
+const readRequest = /^(?:GET|etcd Range|etcd Watch|get|list|watch)\b/;
+const watchRequest = /^(?:etcd Watch|watch)\b|^GET \S*[?&]watch=(?:true|1)\b/;
+/** A crash before these shows a file that is half rewritten, or not yet durable. */
+const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync']);
+/** The suffixes that controllers give to the names of their pods have no vowels. */
+const generatedSuffix = /(?:-[^\Waeiou]{6,10})?-[^\Waeiou]{5}(?= |$)/;
+const ordinal = /-\d+(?= |$)/;
+
+export class PlaceLog {
+  readonly #noteTimeout: (timeoutMs: number) => void;
+  readonly #kinds = new Map<string, Kind>();
+  readonly #pods = new Map<string, Pick<Place, 'nodes' | 'isServer'>>();
+  /** The last start of each pod's containers in the time for faults. */
+  readonly #startsMs = new Map<string, number>();
+  readonly #watchers = new Map<string, string>();
+  readonly #ttlsMs = new Set<number>();
+  /** What to do with the reply to a request, by the ID of the request. */
+  readonly #awaited = new Map<string, (reply: unknown, atMs: number) => void>();
+  readonly #servers = new Set<string>();
+  #isTruncated = false;
+  #beganMs: number | null = null;
+  #isOver = false;
+
+  /** `noteTimeout` takes the time that each write may last. */
+  constructor(noteTimeout: (timeoutMs: number) => void) {
+    this.#noteTimeout = noteTimeout;
+  }
+
+  setFaultTime(isOpen: boolean, nowMs: number): void {
+    if (isOpen) this.#beganMs = nowMs;
+    this.#isOver = !isOpen;
+  }
+
+  /** Takes a message among actors, and returns it if the user's code has sent it. `client` may be that sender. */
+  takeMessage(message: SentMessage, client: string | undefined): SentRequest | null {
+    const { from, to, envelope, thread, peer } = message;
+    if (envelope[0] === operation.reply) return this.#replied(`${peer} ${envelope[1]}`, envelope[2], message);
+    const sent = client !== undefined || isSpawned(from) ? sentBody(envelope) : null;
+    const name = sent && (isSpawned(to) ? nameOfMessage(sent.way, sent.body) : nameOfRequest(sent.body));
+    if (sent === null || name === null || this.#isOver) return null;
+    const sender = client ?? `actor ${from}`;
+    const receiver = isSpawned(to) ? `actor ${to}` : to.replace(/^[^/]+/, 'every master');
+    const id = envelope[0] === operation.ask ? `${thread} ${envelope[4]}` : null;
+    const request = (isSpawned(to) ? {} : sent.body.request) as Partial<ResourceRequest>;
+    if (name === 'grant lease') this.#noteLease(request);
+    if (envelope[0] === operation.ask && isWrite(name) && this.#beganMs !== null) this.#noteTimeout(envelope[5]);
+    if (!isSpawned(to)) this.#noteClusterRequest(sender, name, receiver);
+    // An actor and its children can rely on at-most-once delivery among themselves.
+    const isDatagram = sent.way === 'tell' && memberOf(from) !== memberOf(to);
+    this.#count(isDatagram ? 'tell' : 'ask', { sender, name }, receiver, id, message);
+    if (id !== null && request.resource === 'leases') this.#awaitLease(id);
+    return { sender, name };
+  }
+
+  /** Takes what a pod or its client has sent or done. */
+  takeTraffic(message: SentMessage, traffic: Traffic): void {
+    const { from, to, envelope } = message;
+    if (this.#isOver) return;
+    if (traffic.type === 'note') this.#noteContainer(message, traffic);
+    if (envelope[0] === operation.reply) this.#replied(String(envelope[1]), null, message);
+    const sender = senderOfTraffic(from);
+    const name = nameOfTraffic(traffic);
+    const isOfFile = isFileOperation(traffic);
+    if (sender === null || name === null || (isOfFile && !aimedFileOperations.has(traffic.head))) return;
+    const server = name.startsWith('etcd ') ? 'store' : to.endsWith('/gateway') ? 'apiserver' : null;
+    const receiver = server === null || this.#pods.has(to) ? to : `every master/${server}`;
+    if (receiver !== to) this.#noteClusterRequest(sender, traffic.head, receiver);
+    if (receiver !== to && /^etcd LeaseGrant|\/leases/.test(name)) this.#noteLease(traffic.payload?.());
+    const id = envelope[0] === operation.ask ? String(envelope[4]) : null;
+    const isMember = receiver !== to || this.#pods.has(to);
+    this.#count(isOfFile ? 'file' : 'socket', { sender, name }, isMember ? receiver : null, id, message);
+  }
+
+  /** `paths` are those of the actors that the test has spawned, and of their descendants. */
+  seen(paths: readonly string[]): SeenPlaces {
+    const actors = paths.map((path) => `actor ${path}`);
+    // Some threads of the cluster have names like those of actors. A fault of them would never begin.
+    const exists = (member: string): boolean => !isActor(member) || actors.includes(member);
+    const requests = [...this.#kinds].flatMap(([name, { senders, receivers, ...kind }]) => {
+      const roles = new Set([...receivers].filter(isActor).map(roleOf));
+      const members = [...new Set([...receivers, ...actors.filter((actor) => roles.has(roleOf(actor)))])];
+      const details = { ...kind, members, senders: [...senders], nodes: this.#nodesOf(members) };
+      return [...senders].some(exists) ? [placeOf(kind.type, name, details)] : [];
+    });
+    const spawned = paths.filter((path) => memberOf(path) === path).map((path) => `actor ${path}`);
+    const hasClients = requests.some((place) => place.name.startsWith('any client') && isToCluster(place));
+    const watchers = [...this.#watchers].filter(([member]) => exists(member));
+    const servers = [...this.#servers];
+    const places = [
+      ...requests,
+      ...this.#podPlaces(),
+      ...[...spawned, ...(actors.length > spawned.length ? ['random child'] : [])].map((name) =>
+        placeOf('actor', name),
+      ),
+      ...(hasClients ? [placeOf('client', 'random client')] : []),
+      ...watchers.map(([member, server]) =>
+        placeOf('watcher', this.#nameOf(member), {
+          members: [member],
+          nodes: this.#nodesOf([member]),
+          servers: [server],
+        }),
+      ),
+      ...(servers.length > 0 ? ['leader', 'every master'].map((name) => placeOf('master', name, { servers })) : []),
+    ];
+    return { places, ttlsMs: [...this.#ttlsMs], isTruncated: this.#isTruncated };
+  }
+
+  #podPlaces(): readonly Place[] {
+    const pods = [...this.#pods].toSorted(([left], [right]) => (left < right ? -1 : 1));
+    const members = pods.map(([pod]) => pod);
+    const places = pods.flatMap(([pod, details]) => {
+      const others = members.filter((other) => other !== pod);
+      const place = placeOf('pod', this.#nameOf(pod), { members: [pod], others, ...details });
+      const atMs = this.#startsMs.get(pod);
+      if (atMs === undefined) return [place];
+      return [{ ...place, atMs }, { ...place, type: 'start', name: `start of ${place.name}`, atMs } as const];
+    });
+    const groupOf = (type: PlaceType, name: string, group: typeof pods): Place => {
+      const names = group.map(([pod]) => pod);
+      const nodes = this.#nodesOf(names);
+      const isServer = group.some(([, pod]) => pod.isServer);
+      return placeOf(type, name, { members: type === 'node' ? nodes : names, nodes, isServer });
+    };
+    const nodes = [...groupBy(pods, ([, pod]) => pod.nodes.join())];
+    const workloads = [...groupBy(pods, ([pod]) => pod.replace(generatedSuffix, '-*').replace(ordinal, '-*'))];
+    return [
+      ...places,
+      ...workloads.flatMap(([name, group]) => (name.includes('*') ? [groupOf('workload', name, group)] : [])),
+      ...(pods.length > 1 ? [groupOf('pod', 'every pod', pods)] : []),
+      ...nodes.map(([node, group]) => groupOf('node', node, group)),
+      ...(nodes.length > 1 ? [groupOf('node', 'every node', pods)] : []),
+    ];
+  }
+
+  /** The names of most pods depend on the seed, so their places are numbered. */
+  #nameOf(member: string): string {
+    if (!this.#pods.has(member) || !generatedSuffix.test(member)) return member;
+    const patternOf = (pod: string): string => pod.replace(generatedSuffix, '-*');
+    const replicas = [...this.#pods.keys()].filter((pod) => patternOf(pod) === patternOf(member)).sort();
+    return replicas.length === 1 ? patternOf(member) : `${patternOf(member)} #${replicas.indexOf(member) + 1}`;
+  }
+
+  #nodesOf(members: readonly string[]): readonly string[] {
+    return [...new Set(members.flatMap((member) => this.#pods.get(member)?.nodes ?? []))];
+  }
+
+  #count(type: PlaceType, request: SentRequest, receiver: string | null, id: string | null, sent: SentMessage): void {
+    const when = `any ${/^[a-z]+/.exec(request.sender)?.[0]} sends ${request.name}`;
+    if (this.#beganMs === null || !requestForm.test(when)) return;
+    let kind = this.#kinds.get(when);
+    if (kind === undefined) {
+      this.#isTruncated ||= this.#kinds.size >= kindsMax;
+      if (this.#isTruncated) return;
+      const atMs = sent.atMs - this.#beganMs;
+      const isRead = readRequest.test(request.name) || isServerRead(request.name);
+      kind = { type, atMs, isRead, count: 0, senders: new Set(), receivers: new Set(), repliesMs: [] };
+      this.#kinds.set(when, kind);
+    }
+    const { senders, receivers, repliesMs } = kind;
+    kind.count += 1;
+    senders.add(request.sender);
+    if (receiver !== null) receivers.add(receiver);
+    if (id !== null && kind.count <= repliesMax) this.#awaited.set(id, (_, atMs) => repliesMs.push(atMs - sent.atMs));
+  }
+
+  #replied(id: string, reply: unknown, { atMs }: SentMessage): null {
+    this.#awaited.get(id)?.(reply, atMs);
+    this.#awaited.delete(id);
+    return null;
+  }
+
+  /** A pod that has ended before the faults could begin, like that of a migration, is no place for them. */
+  #noteContainer({ from, atMs }: SentMessage, { head, payload, isServer = false }: Traffic): void {
+    if (head === 'exit' && this.#beganMs === null && payload?.() === 'with code 0') this.#pods.delete(from);
+    if (head !== 'start') return;
+    const nodes = [String(payload?.()).replace('on ', '')];
+    this.#pods.set(from, { nodes, isServer: isServer || this.#pods.get(from)?.isServer === true });
+    if (this.#beganMs !== null && !this.#startsMs.has(from)) this.#startsMs.set(from, atMs - this.#beganMs);
+  }
+
+  #noteClusterRequest(sender: string, request: string, server: string): void {
+    this.#servers.add(server);
+    if (watchRequest.test(request)) this.#watchers.set(sender, server);
+  }
+
+  /** A patch need not have the duration of its Lease, but the reply has. */
+  #awaitLease(id: string): void {
+    const other = this.#awaited.get(id);
+    this.#awaited.set(id, (reply, atMs) => {
+      other?.(reply, atMs);
+      const text = utf8Text((reply as ApiResponse).bytes);
+      if (text.startsWith('{')) this.#noteLease(JSON.parse(text));
+    });
+  }
+
+  #noteLease(terms: unknown): void {
+    const { ttlSeconds, spec } = (terms ?? {}) as LeaseTerms;
+    const seconds = Number(ttlSeconds ?? spec?.leaseDurationSeconds);
+    if (seconds > 0) this.#ttlsMs.add(1_000 * seconds);
+  }
+}

@@ -1,0 +1,70 @@
+/** The places at which a fault can hit the user's code. A run shows them, and the table has rows for each. */
+
+/** A kind of request, by the way in which it travels. A `file` operation is a request of a pod to its volume. */
+export const requestTypes = ['ask', 'tell', 'socket', 'file'] as const;
+
+/** A `workload` is the pods of one controller, and a `watcher` any member that watches. A container has a `start`. */
+type MemberType = 'pod' | 'workload' | 'node' | 'actor' | 'client' | 'master' | 'start' | 'watcher';
+
+export type PlaceType = (typeof requestTypes)[number] | MemberType;
+
+export interface Place {
+  readonly type: PlaceType;
+  /** It is the same with each seed. That of a request is its trigger, such as `any pod sends POST /charges`. */
+  readonly name: string;
+  /** The member itself, or the receivers of a request. These and the other lists hold targets of fault plans. */
+  readonly members: readonly string[];
+  /** The nodes of those members that are pods. */
+  readonly nodes: readonly string[];
+  readonly senders: readonly string[];
+  /** For a pod, all other pods. */
+  readonly others: readonly string[];
+  /** For a watcher and for masters, the parts of the masters that the user's code talks to. */
+  readonly servers: readonly string[];
+  /** How often the run had this request, and how long some of them have waited for their replies. */
+  readonly count: number;
+  readonly repliesMs: readonly number[];
+  /** When it first came up, since the faults could begin. */
+  readonly atMs: number;
+  /** The request changes nothing, as far as its name tells. */
+  readonly isRead: boolean;
+  /** One of its pods runs a database. */
+  readonly isServer: boolean;
+}
+
+export function placeOf(type: PlaceType, name: string, details: Partial<Place> = {}): Place {
+  const lists = { members: [name], nodes: [], senders: [], others: [], servers: [], repliesMs: [] };
+  return { type, name, ...lists, count: 0, atMs: 0, isRead: false, isServer: false, ...details };
+}
+
+export function isRequest({ type }: Place): boolean {
+  return (requestTypes as readonly PlaceType[]).includes(type);
+}
+
+export function isOfClients({ name }: Place): boolean {
+  return name.startsWith('any client ');
+}
+
+/** Its receivers are the store or the API servers. */
+export function isToCluster({ members }: Place): boolean {
+  return members.some((member) => member.startsWith('every master'));
+}
+
+/** Its sender stands for the users of a service, and is not under test itself. */
+export function isFromOutside(place: Place): boolean {
+  return place.type === 'socket' && isOfClients(place) && !isToCluster(place);
+}
+
+/** Messages to actors count as writes, because they can change their state. */
+export function isWrite(request: string): boolean {
+  return /^(put|create|update|patch|delete|ask|tell)/.test(request);
+}
+
+export function isActor(target: string): boolean {
+  return target.startsWith('actor ');
+}
+
+/** Members whose names differ only in their numbers run the same code. */
+export function roleOf(name: string): string {
+  return name.replace(/\d+/g, '');
+}

@@ -1,0 +1,78 @@
+/** The order in which a search takes the rows of its table, and which of them share a run. */
+
+import { groupBy } from '../../../base/group-by.ts';
+import type { Random } from '../../../base/random.ts';
+import { isSingle, type Row } from './fault-table.ts';
+import { isFromOutside, isRequest, roleOf } from './places.ts';
+
+/** The most untried rows that share a run. */
+const sharedMax = 4;
+/** The brief faults of members seldom show more than those of their requests, so all of them are one group. */
+const ofMembers = { group: 'members', weight: 3 };
+
+export class RowOrder {
+  /** How often each group was taken, each column in it, and each role in that. */
+  readonly #turns = new Map<string, number>();
+
+  /**
+   * Takes the least-tried of these rows, and the untried ones that can share its run. Among equals, the groups take
+   * turns by their weights. Writes within the service come before other places, and long faults before shorter ones.
+   */
+  take(rows: readonly Row[], random: Random): readonly Row[] {
+    const turnsOf = (key: string): number => this.#turns.get(key) ?? 0;
+    const weightOf = (row: Row): number => (groupOf(row) === ofMembers.group ? ofMembers : row.column).weight ?? 1;
+    const [due] = sortedBy(rows, (row) => [levelOf(row), (turnsOf(groupOf(row)) + 1) / weightOf(row)]);
+    if (due === undefined) return [];
+    const equals = rows.filter((row) => levelOf(row) === levelOf(due) && groupOf(row) === groupOf(due));
+    const [first = due, ...rest] = sortedBy(random.shuffle(equals), (row) => [
+      ...keysOf(row).map(turnsOf),
+      Number(isFromOutside(row.place)) + Number(row.place.isRead),
+      -row.timeoutMs,
+    ]);
+    const sharing = canShare(first) ? rest.filter((row) => canShare(row) && row.timeoutMs === first.timeoutMs) : [];
+    const taken = [first, ...sharing].slice(0, sharedMax);
+    for (const key of [groupOf(first), ...taken.flatMap(keysOf)]) this.#turns.set(key, turnsOf(key) + 1);
+    for (const { tally } of taken) tally.tries += 1;
+    return taken;
+  }
+}
+
+/** Returns about how many runs would try the single faults that still have a try to come. */
+export function runsFor(rows: readonly Row[]): number {
+  const left = rows.filter((row) => levelOf(row) === 0);
+  const shared = groupBy(left.filter(canShare), (row) => `${groupOf(row)} ${row.timeoutMs}`).values();
+  const alone = left.filter((row) => !canShare(row)).length;
+  return [...shared].reduce((sum, { length }) => sum + Math.ceil(length / sharedMax), alone);
+}
+
+/**
+ * A place that only a fault reveals waits until each single fault was tried. A fault that has not happened, or only
+ * together with another one, gets a second run before that.
+ */
+function levelOf(row: Row): number {
+  return Math.max(row.tally.runs, row.tally.tries - 1) + (isSingle(row) ? 0 : 1);
+}
+
+/** Brief faults can follow each other in one run, and a request that is held on its connection stops no other. */
+function canShare(row: Row): boolean {
+  const { place, column, timeoutMs, tally } = row;
+  const isIndependent = timeoutMs === 0 || (column.name === 'hold' && place.type === 'socket');
+  return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent;
+}
+
+function groupOf({ place, column, timeoutMs }: Row): string {
+  if (timeoutMs > 0) return `long ${column.name}`;
+  return isRequest(place) || place.type === 'watcher' ? column.name : ofMembers.group;
+}
+
+function keysOf(row: Row): readonly string[] {
+  const column = `${groupOf(row)}/${row.column.name}`;
+  return [column, `${column}/${roleOf(row.place.name)}`];
+}
+
+function sortedBy<Item>(items: readonly Item[], ranksOf: (item: Item) => readonly number[]): readonly Item[] {
+  return items
+    .map((item) => ({ item, ranks: ranksOf(item) }))
+    .sort((left, right) => left.ranks.reduce((order, rank, index) => order || rank - (right.ranks[index] ?? 0), 0))
+    .map(({ item }) => item);
+}

@@ -1,0 +1,125 @@
+/** Turns rows of the table into the steps of a run: which requests or moments they hit, and for how long. */
+
+import type { Random } from '../../../base/random.ts';
+import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
+import { logUniform } from './fault-columns.ts';
+import { isSingle, type Row } from './fault-table.ts';
+import type { Happened } from './feedback.ts';
+import { isRequest } from './places.ts';
+
+export interface Plan {
+  readonly steps: readonly FaultStep[];
+  readonly rows: readonly Row[];
+  /** For each step, the row that has happened if the step has. Of a fault with several steps, that is the last. */
+  readonly completes?: readonly (Row | undefined)[];
+  /** The length of a run in which each long fault ends, and its effects can show. */
+  readonly neededMs: number;
+}
+
+/** Requests in a row, or one moment. `share` is the part of a usual run that comes before. */
+interface Burst {
+  readonly share: number;
+  readonly times: number;
+}
+
+/** The time in which an expired timeout or lease is noticed, and a rival takes over. */
+const takeoverMs = 300;
+const aftermathMs = 2_000;
+/** A retransmission or a retry with backoff comes this much later than the end of an outage, as a share of it. */
+const backoffShare = 0.3;
+/** A brief fault lasts for a share of the run. It must make a request out of date without a timeout. */
+const briefShare = { min: 0.1, max: 0.2 };
+/** The default profile evicts the pods of a node that is silent for longer. */
+const unevictedMs = 5_000;
+/** The part of a run in which faults begin. A second try also has some that last until the run ends. */
+const widths = { early: 0.35, usual: 0.7, again: 0.95 };
+const burstsMax = 6;
+const inRow = { usual: 3, max: 40 };
+/** The time after a start in which a fault comes: during the recovery, or when work has followed it. */
+const afterStartMs = { min: 20, max: 4_000 };
+
+/** Gives each row a part of the run of its own. */
+export function planInTurn(rows: readonly Row[], usualMs: number, random: Random): Plan {
+  const bursts = rows.map((row, slot) => burstsOf(row, slot, rows.length, random));
+  return planOf(rows, bursts, usualMs, random);
+}
+
+/** Lets the faults overlap. Those at one place hit the same requests. */
+export function planTogether(rows: readonly Row[], usualMs: number, random: Random): Plan {
+  const byPlace = new Map(rows.toReversed().map((row) => [row.place, burstsOf(row, 0, 1, random)]));
+  const bursts = rows.map(({ place }) => byPlace.get(place) ?? []);
+  return planOf(rows, bursts, usualMs, random);
+}
+
+/** Returns the rows whose fault has happened for its whole duration, while that of no other row was in effect. */
+export function triedRows(completes: Plan['completes'], happened: readonly Happened[]): ReadonlySet<Row> {
+  const faults = happened.flatMap(({ step, fromMs, lastedMs }) => {
+    const row = completes?.[step];
+    return row === undefined ? [] : [{ row, fromMs, untilMs: fromMs + lastedMs }];
+  });
+  const tried = faults.filter(
+    ({ row, fromMs, untilMs }) =>
+      untilMs - fromMs >= row.timeoutMs &&
+      faults.every((other) => other.row === row || other.fromMs > untilMs || fromMs > other.untilMs),
+  );
+  return new Set(tried.map(({ row }) => row));
+}
+
+/**
+ * Most faults come once, so that the requests after it can build on the damage or notice it, and later several times in
+ * a row, so that they also hit the retries and the successor of a leader.
+ */
+function burstsOf(row: Row, slot: number, slots: number, random: Random): readonly Burst[] {
+  const { place, column, timeoutMs, tally } = row;
+  const isEarly = timeoutMs > 0 || column.pattern !== undefined;
+  const width = isEarly ? widths.early : tally.tries > 1 ? widths.again : widths.usual;
+  const shareOf = (index: number, count: number): number =>
+    (width * (slot + (index + random.fraction()) / count)) / slots;
+  const once = { share: shareOf(0, 1), times: column.pattern === 'series' ? inRow.max : inRow.usual };
+  // A server closes a kept connection that seems idle, and so loses its held request. The first one has a new one.
+  const first = { share: 0, times: 1 };
+  if (timeoutMs > 0 && column.name === 'hold') return [first, { ...once, share: once.share + width / 2 }];
+  if ((isEarly && column.pattern !== 'scattered') || place.type === 'start') return [once];
+  const count = column.pattern === 'scattered' ? burstsMax : slots === 1 ? random.integer(1, burstsMax) : 2;
+  const lastTimes = slots === 1 ? Math.ceil(logUniform(inRow.usual, inRow.max, random)) : inRow.usual;
+  return Array.from({ length: count }, (_, index) => ({
+    share: shareOf(index, count),
+    times: index === count - 1 ? lastTimes : 1,
+  }));
+}
+
+function planOf(rows: readonly Row[], bursts: readonly (readonly Burst[])[], usualMs: number, random: Random): Plan {
+  const steps: FaultStep[] = [];
+  const completes: (Row | undefined)[] = [];
+  let neededMs = usualMs;
+  for (const [index, row] of rows.entries()) {
+    const { place, column, timeoutMs } = row;
+    const skips = new Set<number>();
+    // The run that has shown the place can have had another length.
+    const count = place.count * (isSingle(row) ? usualMs / 1_000 / Number(row.shownBy.options['seconds']) : 1);
+    for (const { share, times } of bursts[index] ?? []) {
+      const skip = Math.floor(share * count);
+      if (isRequest(place) && skips.has(skip)) continue;
+      skips.add(skip);
+      const forMs = durationMs(row, usualMs, random);
+      const afterMs = place.type === 'start' ? logUniform(afterStartMs.min, afterStartMs.max, random) : share * usualMs;
+      const beginMs = place.atMs + afterMs;
+      const actions = column.actions({ place, forMs, usualMs, random });
+      const trigger = { when: place.name as FaultTrigger, ...(skip > 0 && { skip }), times };
+      for (const [number, { laterMs = 0, ...action }] of actions.entries()) {
+        const atMs = isRequest(place) ? laterMs : beginMs + laterMs;
+        // Times are not round, because those of requests are.
+        steps.push({ ...(isRequest(place) && trigger), ...(atMs > 0 && { at: `${atMs.toFixed(1)}ms` }), ...action });
+        completes.push(number === actions.length - 1 ? row : undefined);
+      }
+      if (timeoutMs > 0 || place.atMs > usualMs / 2)
+        neededMs = Math.max(neededMs, beginMs + (1 + backoffShare) * forMs + aftermathMs);
+    }
+  }
+  return { steps, rows, completes, neededMs };
+}
+
+function durationMs({ timeoutMs }: Row, usualMs: number, random: Random): number {
+  if (timeoutMs > 0) return takeoverMs + timeoutMs * (1.1 + 0.2 * random.fraction());
+  return Math.min(unevictedMs, usualMs * logUniform(briefShare.min, briefShare.max, random));
+}

@@ -1,0 +1,181 @@
+/**
+ * The search for a test of the user. A run without faults shows the places. Each further run takes the least-tried row
+ * of the table, and a fixed share of runs is random. docs/internals/search-heuristics.md has the reasons.
+ */
+
+import type { Mark } from '../../../base/marks.ts';
+import type { Random } from '../../../base/random.ts';
+import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { type Trial, type TrialStep, withNeededLayers, withoutFaults } from '../../engine/core/trial.ts';
+import { peerGroups } from './actor-faults.ts';
+import { maintenance } from './fault-columns.ts';
+import { FaultTable, isSingle, type Row } from './fault-table.ts';
+import type { Feedback, FuzzGenerator } from './feedback.ts';
+import { isActor } from './places.ts';
+import { doActorsTalk, randomPlans } from './random-plans.ts';
+import { noticedBy, type RareSituation } from './rare-situations.ts';
+import { RowOrder, runsFor } from './row-order.ts';
+import { type Plan, planInTurn, triedRows } from './row-plans.ts';
+import type { Covered } from './single-faults.ts';
+import type { Setup } from './workload-generator.ts';
+
+/** One of this many runs is random. A protocol among actors mostly fails only after a sequence of partitions. */
+const randomEvery = { usual: 4, amongActors: 2 };
+/** Each duplicate of a message that gets a reply starts another exchange, so their number would grow exponentially. */
+const duplicatesMax = 8;
+const seedMax = 2 ** 31;
+
+export class TableSearch implements FuzzGenerator {
+  readonly isOwn = true;
+  readonly #ofCluster: FuzzGenerator;
+  readonly #setup: Setup;
+  readonly #random: Random;
+  readonly #table: FaultTable;
+  readonly #order = new RowOrder();
+  /** For each running trial: the rows of its steps, or the trial as `ofCluster` has drawn it. */
+  readonly #completes = new Map<Trial, Plan['completes']>();
+  readonly #drawn = new Map<Trial, Trial>();
+  #peers: readonly (readonly string[])[] = [];
+  #hasQuietRun = false;
+  #needsAllLayers = false;
+  #isMaintenance = false;
+  #runs = 0;
+
+  /** `ofCluster` draws random faults of the cluster. All other trials begin with `setup`. */
+  constructor(ofCluster: FuzzGenerator, setup: Setup, random: Random) {
+    this.#ofCluster = ofCluster;
+    this.#setup = setup;
+    this.#random = random;
+    this.#table = new FaultTable(setup);
+  }
+
+  /** The table has no rows for the faults that only built-in workloads notice. */
+  get aims(): readonly string[] {
+    const { testsCluster, excluded = [] } = this.#setup;
+    const isOf = (aim: string, fault: string): boolean =>
+      fault === 'powerFailure' ? aim === 'kill of a node' : aim.split(' ')[0] === fault;
+    return testsCluster ? this.#ofCluster.aims.filter((aim) => !excluded.some((fault) => isOf(aim, fault))) : [];
+  }
+
+  get choosesLength(): boolean {
+    return this.#setup.mayLastLonger === true;
+  }
+
+  get marks(): readonly Mark[] {
+    return this.#setup.hasSockets ? [] : (this.#ofCluster.marks ?? []);
+  }
+
+  matters(situation: RareSituation): boolean {
+    const { hasSockets, testsCluster } = this.#setup;
+    return !hasSockets && (testsCluster || this.#table.places.some((place) => noticedBy(place).includes(situation)));
+  }
+
+  covered(): Covered {
+    const share = (1 - 1 / this.#randomEvery()) * (this.#setup.zeroDowntime ? 0.5 : 1);
+    return { singleFaults: this.#table.singleFaults(), runsLeft: Math.ceil(runsFor(this.#table.rows()) / share) };
+  }
+
+  next(): Trial {
+    if (!this.#hasQuietRun) return this.#trialOf({ steps: [], rows: [], neededMs: this.#table.usualMs });
+    const rows = this.#table.rows();
+    // `zeroDowntime` judges only these, so they get every second run.
+    const ofMaintenance = this.#setup.zeroDowntime ? rows.filter(({ column }) => maintenance.includes(column)) : [];
+    this.#isMaintenance = !this.#isMaintenance && ofMaintenance.length > 0;
+    if (this.#isMaintenance) return this.#leastTried(ofMaintenance);
+    this.#runs += 1;
+    const isRandom = rows.length === 0 || this.#runs % this.#randomEvery() === 0;
+    return isRandom ? this.#randomTrial(rows) : this.#leastTried(rows);
+  }
+
+  learn(trial: Trial, feedback: Feedback): void {
+    const { seen, happened = [], hasFailed, needsAllLayers = false } = feedback;
+    const drawn = this.#drawn.get(trial);
+    if (drawn !== undefined) this.#ofCluster.learn(drawn, feedback);
+    for (const { tally } of triedRows(this.#completes.get(trial), happened)) tally.runs += 1;
+    for (const running of [this.#drawn, this.#completes]) running.delete(trial);
+    this.#needsAllLayers ||= needsAllLayers;
+    this.#table.timeouts.learn(feedback.timeouts);
+    this.#hasQuietRun ||= seen !== undefined;
+    // More faults would only hide the failure.
+    if (seen === undefined || (hasFailed && trial.steps.length > 0)) return;
+    this.#table.learn(withNeededLayers(trial, { needsAllLayers }), seen);
+    const peers = peerGroups(feedback.actors, seen.places);
+    if (peers.flat().length >= this.#peers.flat().length) this.#peers = peers;
+  }
+
+  #randomEvery(): number {
+    return doActorsTalk(this.#table.places) ? randomEvery.amongActors : randomEvery.usual;
+  }
+
+  #leastTried(rows: readonly Row[]): Trial {
+    return this.#trialOf(planInTurn(this.#order.take(rows, this.#random), this.#table.usualMs, this.#random));
+  }
+
+  /** Some of these runs follow a fault that has revealed a place, because a large table would keep it waiting. */
+  #randomTrial(rows: readonly Row[]): Trial {
+    const { hasSockets, testsCluster } = this.#setup;
+    const singles = rows.filter(isSingle);
+    const revealed = rows.filter((row) => !isSingle(row));
+    const plans = randomPlans({ singles, peers: this.#peers, usualMs: this.#table.usualMs, random: this.#random });
+    return this.#random.pick([
+      ...plans.map((draw) => () => this.#trialOf({ ...draw(), completes: [] })),
+      ...(revealed.length > 0 ? [() => this.#leastTried(revealed)] : []),
+      ...(plans.length === 0 || testsCluster || !hasSockets ? [() => this.#clusterTrial()] : []),
+    ])();
+  }
+
+  #clusterTrial(): Trial {
+    const drawn = this.#ofCluster.next();
+    const steps = this.#peers.length > 0 ? drawn.steps.map(sparingActors) : drawn.steps;
+    const trial = this.#allowed({ ...drawn, steps });
+    this.#drawn.set(trial, drawn);
+    return trial;
+  }
+
+  /** A trial gets a new seed, unless it repeats the run that has shown its place, or names the pods of that run. */
+  #trialOf({ steps, rows, completes = [], neededMs }: Plan): Trial {
+    const { module, options, replicatedOptions = options, mayLastLonger, seconds: chosen } = this.#setup;
+    const shown = rows.find((row) => !isSingle(row) || steps.some((step) => namesPodOf(row, step)))?.shownBy;
+    const prefix = shown?.steps ?? [];
+    const repeated = prefix.length > 0 ? shown?.options : undefined;
+    const base = repeated ?? (rows.some(needsReplicas) ? replicatedOptions : options);
+    const seconds = mayLastLonger ? Math.max(Number(repeated?.['seconds'] ?? 0), Math.ceil(neededMs / 1_000)) : chosen;
+    const drawn = this.#allowed({
+      seed: shown?.seed ?? this.#random.integer(1, seedMax),
+      subject: 'workloads',
+      module,
+      options: { ...base, seconds },
+      steps: withFewDuplicates([...prefix, ...steps]),
+    });
+    const trial = withNeededLayers(drawn, { needsAllLayers: this.#needsAllLayers });
+    this.#completes.set(trial, [...prefix.map(() => undefined), ...completes]);
+    return trial;
+  }
+
+  #allowed(trial: Trial): Trial {
+    const nodes = this.#table.places.flatMap((place) => place.nodes);
+    return withoutFaults(trial, this.#setup.excluded, nodes);
+  }
+}
+
+/** The later requests of an actor wait behind a held one, unless it has timed out and they go to another replica. */
+function needsReplicas({ place, column, timeoutMs }: Row): boolean {
+  return place.name === 'leader' || (column.name === 'hold' && timeoutMs > 0 && place.senders.some(isActor));
+}
+
+function namesPodOf({ place: { members, nodes } }: Row, step: FaultStep): boolean {
+  const targets = Object.values(step).flat(2);
+  return nodes.length > 0 && [...members, ...nodes].some((name) => targets.includes(name));
+}
+
+/** Actors can live on a master. Only the table duplicates their messages, because it bounds the number. */
+function sparingActors(step: TrialStep): TrialStep {
+  return 'duplicate' in step && 'chance' in step ? { ...step, to: 'every master/store' } : step;
+}
+
+/** Shortens the series of duplicates. Each step stays, because the rows of a trial are known by their places in it. */
+function withFewDuplicates(steps: readonly TrialStep[]): readonly TrialStep[] {
+  const isDuplicate = (step: TrialStep): step is FaultStep => 'duplicate' in step && step.duplicate === 'that request';
+  const timesMax = Math.max(1, Math.floor(duplicatesMax / steps.filter(isDuplicate).length));
+  return steps.map((step) => (isDuplicate(step) ? { ...step, times: Math.min(step.times ?? 1, timesMax) } : step));
+}
