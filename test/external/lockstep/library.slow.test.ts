@@ -35,6 +35,7 @@ describe.runIf(has('linux') && findPackaged('cc', 'build-essential') !== null)('
       argv: ['probe', ...args],
       seed: 1,
       hasRealTime: false,
+      hasRealChance: false,
       now: () => ({ monotonicMs: state.nowMs, wallMs: state.nowMs }),
       network: new PrivateNetwork(),
       files: null,

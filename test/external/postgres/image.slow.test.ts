@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { inSimulation, modes, onThreads } from '../redis/modes.ts';
+import { until } from '../redis/store.mjs';
 import { database, deploy, query } from './database.mjs';
 
 describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_000 }, () => {
@@ -45,6 +46,23 @@ describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_
       },
       { images: { sidecar: new URL('sidecar.mjs', import.meta.url).href } },
     );
+  });
+
+  test.for(modes)('%s, gives each new database other random values', async ([, run]) => {
+    const scripts = { 'a.sql': 'CREATE TABLE t AS SELECT gen_random_uuid()::text UNION ALL SELECT random()::text' };
+    const values: string[] = [];
+    await run(async (cluster) => {
+      await deploy(cluster, { scripts, volume: { emptyDir: {} } });
+      const { metadata, status } = await cluster.api.get('pod/db-0');
+      values.push(...(await query('TABLE t', { host: status.podIP })));
+      await cluster.api.delete('pod/db-0');
+      const read = async (): Promise<unknown> => {
+        const pod = await cluster.api.get('pod/db-0');
+        return pod.metadata.uid !== metadata.uid && pod.status.podIP && query('TABLE t', { host: pod.status.podIP });
+      };
+      values.push(...(await until(cluster, read)));
+    });
+    expect(new Set(values).size, values.join()).toBe(4);
   });
 
   test.for(modes)('%s, refuses a new data directory that has other files', ([, run]) =>

@@ -35,8 +35,10 @@ export type Outcome =
   | { readonly type: 'failed'; readonly error: unknown };
 
 export interface LockstepOptions extends Command, Pick<ToolCall, 'seed' | 'input'> {
-  /** True if time also passes while the program computes, and its random bytes are the machine's. */
+  /** True if time also passes while the program computes. */
   readonly hasRealTime: boolean;
+  /** True if its random bytes are the machine's. */
+  readonly hasRealChance: boolean;
   readonly now: () => ServerClock;
   readonly network: Network;
   /** Null if the program has no container. */
@@ -174,7 +176,7 @@ export class LockstepProcess implements SocketHost {
     const options = this.#options;
     switch (name) {
       case 'hello':
-        return doubles([options.seed, Number(options.hasRealTime)]);
+        return doubles([options.seed, Number(options.hasRealTime), Number(options.hasRealChance)]);
       case 'collect':
         return this.#results.get(call.task) ?? 0;
       case 'refresh':

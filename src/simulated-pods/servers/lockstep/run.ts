@@ -37,6 +37,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     seed: call.seed,
     input: call.input,
     hasRealTime: simulation === null,
+    hasRealChance: simulation === null,
     now: processClock(),
     network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, onStranger }),
     files: new PodFiles(call, program.folderInPod),

@@ -1,12 +1,13 @@
 /** The programs of the image `postgres`. */
 import { join, posix } from 'node:path';
+import { fnv1a } from '../../../base/hash.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import { ServerError } from '../errors.ts';
 import { libraryFor, requireLinux } from '../lockstep/build.ts';
 import type { ServerOnMachine } from '../lockstep/cache.ts';
 import type { Folder } from '../lockstep/folders.ts';
 import { runInLockstep } from '../lockstep/run.ts';
-import type { ToolCall } from '../server.ts';
+import type { ToolCall, ToolSimulation } from '../server.ts';
 import { majorOf, reportVersion } from '../version.ts';
 import { type Build, commandOf } from './command.ts';
 import { openData } from './data-folder.ts';
@@ -26,6 +27,8 @@ import { waitReporter } from './waits.ts';
 export const ownSources = { machine: ['machine-files.c', 'postgres-hooks.c'], volume: ['files.c', 'postgres-hooks.c'] };
 const minuteMs = 60_000;
 const builds = new Map<string, Build>();
+/** For each simulation, how many databases it has created of each content. */
+const createdBySimulation = new WeakMap<ToolSimulation['whole'], Map<string, number>>();
 /** The rest of the log is routine, or repeats the errors that a trace has as replies. */
 const tracedLog = /(?<=LOG: {2})(?:.*automatic recovery|.*is ready to accept|.*terminated by signal).*|PANIC: .*/g;
 
@@ -109,10 +112,20 @@ async function recipeOf(
   const initial = call.simulation === null ? { ...read, localAuthMethod: read.authMethod } : read;
   // The scripts run in the recent past, at a time that most runs of a search share.
   const wallMs = (Math.floor(Date.now() / minuteMs) - 1) * minuteMs;
+  const seed = call.simulation && seedOf(call.simulation, JSON.stringify([settings, initial]));
   for (const { path } of initial.scripts) call.output('stderr', `running ${path}\n`);
   const fill = (data: Folder): void => {
     mirror(templateOf(call, build, initial.initdbArgs), data.path);
-    initialize({ build, data, settings, wallMs }, initial);
+    initialize({ build, data, settings, wallMs, seed }, initial);
   };
-  return { key: JSON.stringify([build, settings, wallMs, initial]), fill: (data) => unscoped(() => fill(data)) };
+  const key = JSON.stringify([build, settings, wallMs, seed, initial]);
+  return { key, fill: (data) => unscoped(() => fill(data)) };
+}
+
+/** Each database of a run gets other random values. The runs of a search get the same, so that they can share data. */
+function seedOf({ whole }: ToolSimulation, content: string): number {
+  const created = createdBySimulation.get(whole) ?? new Map<string, number>();
+  const count = (created.get(content) ?? 0) + 1;
+  createdBySimulation.set(whole, created.set(content, count));
+  return fnv1a(`${count} ${content}`);
 }

@@ -8,6 +8,8 @@ import { encode, errorOf, type Message, MessageReader, startMessage } from './me
 
 interface PrivateOptions extends ServerOptions {
   readonly wallMs: number;
+  /** Null for the random bytes of the machine. */
+  readonly seed: number | null;
 }
 
 const bootMs = 100;
@@ -41,11 +43,12 @@ export class PrivateServer {
     }
   }
 
-  private constructor({ wallMs, ...options }: PrivateOptions) {
+  private constructor({ wallMs, seed, ...options }: PrivateOptions) {
     this.#process = new LockstepProcess({
       ...commandOf(options, 5_432),
-      seed: 1,
+      seed: seed ?? 0,
       hasRealTime: false,
+      hasRealChance: seed === null,
       now: () => ({ monotonicMs: this.#nowMs, wallMs: wallMs + this.#nowMs }),
       network: this.#network,
       files: null,

@@ -19,7 +19,7 @@ export function checkDeterminism(build: Build, template: string, temporary: Temp
   const data = temporary.add();
   const run = (): readonly string[] => {
     mirror(template, data.path);
-    return PrivateServer.use({ build, data, settings: [], wallMs: 0 }, (server) => {
+    return PrivateServer.use({ build, data, settings: [], wallMs: 0, seed: 1 }, (server) => {
       server.connect('postgres', 'postgres');
       return statements.map((sql) => JSON.stringify(server.query(sql)));
     });

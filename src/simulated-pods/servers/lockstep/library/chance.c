@@ -12,7 +12,7 @@ uint64_t draw(void) {
 
 /* On threads nothing has to repeat, and the salts and keys of a server must not be guessed. */
 ssize_t getrandom(void *bytes, size_t count, UNUSED unsigned flags) {
-  if (self != NULL && lockstep->has_real_time) return syscall(SYS_getrandom, bytes, count, 0);
+  if (self != NULL && lockstep->has_real_chance) return syscall(SYS_getrandom, bytes, count, 0);
   for (size_t index = 0; index < count; index++) ((uint8_t *)bytes)[index] = self == NULL ? index : draw();
   return count;
 }

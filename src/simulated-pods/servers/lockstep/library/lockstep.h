@@ -80,6 +80,7 @@ typedef struct {
 typedef struct {
   int64_t now_us, wall_offset_us, started_us, idle_us;
   bool has_real_time; /* On threads, time also passes while the program computes. */
+  bool has_real_chance;
   int64_t real_offset_us;
   uint64_t random, idle_count;
   int slots_used, last_pid;

@@ -22,10 +22,11 @@ __attribute__((constructor)) static void start(UNUSED int count, char **argument
   lockstep = mmap(NULL, sizeof *lockstep, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (lockstep == MAP_FAILED) abort();
   self = lockstep->holder = new_task(lockstep->last_pid = 1, false);
-  struct { double seed, has_real_time; } hello;
+  struct { double seed, has_real_time, has_real_chance; } hello;
   call(HELLO, 0, 0, 0, NULL, 0, &hello);
   lockstep->random = hello.seed;
   lockstep->has_real_time = hello.has_real_time;
+  lockstep->has_real_chance = hello.has_real_chance;
   if (lockstep->has_real_time) lockstep->real_offset_us = lockstep->now_us - real_time_us();
   /* Programs seed themselves with the time and their PID, which are the same in pods that start together. */
   lockstep->started_us = lockstep->idle_us = lockstep->now_us += draw() % 1000;
