@@ -1,12 +1,21 @@
 /** The image `postgres` initializes its data as the entry point of the official one does. */
 import { execFile } from 'node:child_process';
+import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { inSimulation, modes, onThreads } from '../redis/modes.ts';
 import { until } from '../redis/store.mjs';
 import { database, deploy, query } from './database.mjs';
+
+/** Under root, the server runs as another user. */
+function openFolder(): string {
+  const folder = temporaryProject({});
+  chmodSync(folder, 0o777);
+  return folder;
+}
 
 describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_000 }, () => {
   test.for([
@@ -64,6 +73,37 @@ describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_
     });
     expect(new Set(values).size, values.join()).toBe(4);
   });
+
+  test.for(modes)('%s, an init script writes no file of the machine', ([, run]) =>
+    run(async (cluster) => {
+      const folder = openFolder();
+      const before = readdirSync(folder);
+      await cluster.apply(database({ scripts: { 'a.sql': `COPY (SELECT 1) TO '${folder}/rows'` } }));
+      await cluster.waitFor('pod/db-0', ({ status }) => status?.containerStatuses?.[0]?.lastState?.terminated);
+      expect(await cluster.podLog('pod/db-0', { previous: true })).toMatch(/a\.sql: .*outside of its data directory/);
+      expect(readdirSync(folder)).toEqual(before);
+    }),
+  );
+
+  test('on threads, a statement writes no file of the machine', () =>
+    onThreads(async (cluster) => {
+      const folder = openFolder();
+      const before = readdirSync(folder);
+      await deploy(cluster);
+      const host = (await cluster.api.get('pod/db-0')).status.podIP;
+      const exported = (path: string): string => `SELECT lo_export(lo_from_bytea(0, 'x'), '${path}')`;
+      for (const sql of [
+        `COPY (SELECT 1) TO '${folder}/rows'`,
+        exported(`${folder}/object`),
+        exported(`${'../'.repeat(30)}${folder}/object`),
+        `CREATE TABLESPACE outside LOCATION '${folder}'`,
+      ])
+        await expect(query(sql, { host }), sql).rejects.toThrow('Read-only file system');
+      for (const sql of [exported('object'), "ALTER SYSTEM SET work_mem = '5MB'", 'CREATE DATABASE other'])
+        await query(sql, { host });
+      expect(readdirSync(folder)).toEqual(before);
+      expect(await cluster.podLog('pod/db-0')).toContain('write access outside of its data directory');
+    }));
 
   test.for(modes)('%s, refuses a new data directory that has other files', ([, run]) =>
     run(async (cluster) => {

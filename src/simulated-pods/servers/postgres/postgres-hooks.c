@@ -22,11 +22,9 @@ __attribute__((format(printf, 1, 2))) static void remark(const char *format, ...
   post(REMARK, 0, 0, text, strlen(text));
 }
 
-#define DATA "/proc/self/fd/5"
-
 /* With files.c, the pod has the data directory, except for the shared memory that is mapped from files in it. */
 bool is_machine_path(const char *path) {
-  return path[0] == '/' ? strncmp(path, DATA, strlen(DATA)) != 0 : strncmp(path, "pg_dynshmem", 11) == 0;
+  return path[0] == '/' ? !is_in_folder(path) : strncmp(path, "pg_dynshmem", 11) == 0 && !leads_up(path);
 }
 
 /* Replaces PostgreSQL's lock file, which virtual PIDs defeat. A server that was just killed can still be dying. */
@@ -38,7 +36,7 @@ void after_start(void) {
     }
     syscall(SYS_ppoll, NULL, 0, &(struct timespec){.tv_nsec = 1000000}, NULL, 0);
   }
-  unlink(DATA "/postmaster.pid");
+  unlink(FOLDER "/postmaster.pid");
 }
 
 /* Version 19 begins by comparing the clock with the processor's counter, and the number of its readings varies. */

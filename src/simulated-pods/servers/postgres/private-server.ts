@@ -20,6 +20,8 @@ export class PrivateServer {
   readonly #network = new PrivateNetwork();
   readonly #process: LockstepProcess;
   #log = '';
+  /** Explains the error of the current statement, if a call was refused during it. */
+  #refusal = '';
   #nowMs = 0;
   #wakeMs = Infinity;
   #outcome: Outcome | null = null;
@@ -54,7 +56,7 @@ export class PrivateServer {
       files: null,
       input: async () => null,
       output: (_, bytes) => (this.#log += bytes.toString()),
-      onRefusal: (what) => (this.#log += `WARNING:  a server in lockstep cannot have ${what}\n`),
+      onRefusal: (what) => (this.#refusal = ` (a server in lockstep cannot have ${what})`),
       onIdle: (wakeMs) => (this.#wakeMs = wakeMs),
       onEnd: (outcome) => (this.#outcome = outcome),
     });
@@ -77,10 +79,11 @@ export class PrivateServer {
   #exchange(request: Buffer): readonly Message[] {
     const connection = this.#connection;
     const reply: Message[] = [];
+    this.#refusal = '';
     connection?.write(request);
     for (const untilMs = this.#nowMs + waitMsMax; ; this.#advance(untilMs)) {
       for (const message of this.#reader.take(Buffer.from(connection?.output.take() ?? []))) {
-        if (message.type === 'E') throw new ServerError(errorOf(message).text);
+        if (message.type === 'E') throw new ServerError(errorOf(message).text + this.#refusal);
         if (message.type !== 'A' && message.type !== 'N') reply.push(message);
       }
       if (reply.at(-1)?.type === 'Z') return reply;
@@ -91,7 +94,7 @@ export class PrivateServer {
   #failure(): unknown {
     if (this.#outcome?.type === 'stuck') return endlessStatement(this.#outcome.work);
     if (this.#outcome?.type === 'failed') return this.#outcome.error;
-    return new ServerError(`the server has ended:\n${this.#log.trimEnd().slice(-2_000)}`);
+    return new ServerError(`the server has ended${this.#refusal}:\n${this.#log.trimEnd().slice(-2_000)}`);
   }
 
   #advance(untilMs: number): void {

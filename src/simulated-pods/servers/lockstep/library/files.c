@@ -251,8 +251,6 @@ int closedir(DIR *folder) {
 
 /* ---- What would reach the files of the machine ---- */
 
-int symlink(UNUSED const char *target, UNUSED const char *path) { return refuse("a symbolic link", EPERM); }
-
 ssize_t readlink(const char *path, char *target, size_t size) {
   if (is_exempt(path)) return REAL(readlink)(path, target, size);
   return access(path, F_OK) == 0 ? fail(EINVAL) : -1;

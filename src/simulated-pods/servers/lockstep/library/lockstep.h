@@ -45,6 +45,7 @@
 
 /* calls.ts has the same numbers. The calls from SEND on are posted. */
 enum { CONTROL_FD = 3, LIBRARY_FD, FOLDER_FD, GUARD_FD };
+#define FOLDER "/proc/self/fd/5"
 enum {
   HELLO, IDLE, COLLECT, REFRESH, PIPE, READ, WRITE,
   OPEN, SEEK, STAT, TRUNCATE, SYNC, RENAME, UNLINK, MKDIR, RMDIR, CHMOD, CHDIR, CWD, LIST,
@@ -120,6 +121,13 @@ typedef struct {
 static inline int fail(int code) {
   errno = code;
   return -1;
+}
+
+static inline bool leads_up(const char *path) { return strstr(path, "../") != NULL; }
+
+static inline bool is_in_folder(const char *path) {
+  size_t length = strlen(FOLDER);
+  return strncmp(path, FOLDER, length) == 0 && (path[length] == '/' || path[length] == 0) && !leads_up(path);
 }
 
 #pragma GCC visibility push(hidden)

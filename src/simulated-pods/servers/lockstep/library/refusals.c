@@ -12,4 +12,6 @@ int system(UNUSED const char *command) { return refuse_program(); }
 
 FILE *popen(UNUSED const char *command, UNUSED const char *mode) { return refuse_program(), NULL; }
 
+int symlink(UNUSED const char *target, UNUSED const char *path) { return refuse("a symbolic link", EPERM); }
+
 int eventfd(UNUSED unsigned count, UNUSED int flags) { return refuse("eventfd", ENOSYS); }
