@@ -3,9 +3,11 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { sourcesOf } from '../../../src/simulated-pods/servers/lockstep/build.ts';
 import { LockstepProcess, type Outcome } from '../../../src/simulated-pods/servers/lockstep/lockstep-process.ts';
+import { PodFiles } from '../../../src/simulated-pods/servers/lockstep/pod-files.ts';
 import { PrivateNetwork } from '../../../src/simulated-pods/servers/lockstep/private-network.ts';
 import { findPackaged } from '../../support/installed.ts';
 import { has } from '../../support/needs.ts';
@@ -27,7 +29,8 @@ describe.runIf(has('linux') && findPackaged('cc', 'build-essential') !== null)('
 
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  function run(...args: readonly string[]): { output: string; refused: readonly string[] } {
+  /** Runs the probe until it ends, or waits for something else than a timer. */
+  function start(args: readonly string[], files: PodFiles | null = null) {
     const state = { output: '', refused: [] as string[], nowMs: 0, wakeMs: 0, outcome: null as Outcome | null };
     const process = new LockstepProcess({
       program: join(folder, 'probe'),
@@ -38,7 +41,7 @@ describe.runIf(has('linux') && findPackaged('cc', 'build-essential') !== null)('
       hasRealChance: false,
       now: () => ({ monotonicMs: state.nowMs, wallMs: state.nowMs }),
       network: new PrivateNetwork(),
-      files: null,
+      files,
       input: async () => null,
       output: (_, bytes) => (state.output += bytes),
       onRefusal: (what) => state.refused.push(what),
@@ -46,13 +49,35 @@ describe.runIf(has('linux') && findPackaged('cc', 'build-essential') !== null)('
       onEnd: (outcome) => (state.outcome = outcome),
     });
     for (process.start(); state.outcome === null && state.wakeMs < 1_000; process.tick()) state.nowMs = state.wakeMs;
-    process.kill();
+    onTestFinished(() => process.kill());
+    return state;
+  }
+
+  function run(...args: readonly string[]): { output: string; refused: readonly string[] } {
+    const state = start(args);
     expect(state.outcome, state.output).toEqual({ type: 'exited', exitCode: 0 });
     return state;
   }
 
   test.for(['processes', 'threads'])('has the %s of Linux', (subject) => {
     expect(run(subject).output).toBe(execFileSync(join(folder, 'probe'), [subject], { cwd: folder, encoding: 'utf8' }));
+  });
+
+  test('the sync of a killed process keeps its file open, and does not end that of the next process', async () => {
+    const syncs: ((error: unknown) => void)[] = [];
+    const closed: number[] = [];
+    const fs = {
+      openSync: () => syncs.length,
+      fsync: (_: number, end: (error: unknown) => void) => syncs.push(end),
+      closeSync: (fd: number) => closed.push(fd),
+    };
+    const state = start(['syncs'], new PodFiles({ fs, workingDirectory: '/', simulation: null } as never));
+    expect([syncs.length, closed]).toEqual([2, []]);
+    syncs[0](null);
+    await setImmediate();
+    expect([state.output, closed]).toEqual(['', [0]]);
+    syncs[1]({ code: 'EIO' });
+    await expect.poll(() => state.output).toBe('sync: Input/output error\n');
   });
 
   test('does not reach the machine with a call that goes past the library', () => {

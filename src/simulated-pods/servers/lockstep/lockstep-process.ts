@@ -64,6 +64,8 @@ export class LockstepProcess implements SocketHost {
   readonly #channel: Channel;
   /** Pairs of a subject and a value, for the next reply. */
   readonly #changes: number[] = [];
+  /** The last call of each task that ends later. A killed task can leave one behind, and its number is used again. */
+  readonly #awaited = new Map<number, Call>();
   /** The results of the calls that have ended later, by task. */
   readonly #results = new Map<number, Answer>();
   #state: 'running' | 'idle' | 'ended' = 'running';
@@ -159,10 +161,12 @@ export class LockstepProcess implements SocketHost {
     }
     if (postedCalls.has(call.name)) return;
     if (!(answer instanceof Promise)) return this.#reply(answer);
+    this.#awaited.set(call.task, call);
     this.#reply(later);
     answer
       .catch((error: unknown) => -errorNumberOf(error))
       .then((result) => {
+        if (this.#awaited.get(call.task) !== call) return;
         this.#results.set(call.task, result);
         this.#changes.push(-1 - call.task, 0);
         this.#wake();

@@ -83,6 +83,8 @@ class OpenFile implements Resource {
   readonly #isAppend: boolean;
   /** Null after an append, which ends wherever the file does. */
   #position: number | null = 0;
+  /** The program, and each sync in progress. As in Linux, a close does not end a sync of another thread. */
+  #users = 1;
 
   constructor(fs: ToolFiles, fd: number, isAppend: boolean) {
     this.#fs = fs;
@@ -120,8 +122,12 @@ class OpenFile implements Resource {
       case 'sync':
         // The main thread blocks the whole container, as that of Node.js does. The others go on beside it.
         if (task === 0) return done(b ? fs.fdatasyncSync(fd) : fs.fsyncSync(fd));
+        this.#users += 1;
         return new Promise((resolve, reject) =>
-          fs[b ? 'fdatasync' : 'fsync'](fd, (error) => (error ? reject(error) : resolve(0))),
+          fs[b ? 'fdatasync' : 'fsync'](fd, (error) => {
+            this.close();
+            return error ? reject(error) : resolve(0);
+          }),
         );
       default:
         return -errno.ENOTSOCK;
@@ -129,7 +135,8 @@ class OpenFile implements Resource {
   }
 
   close(): void {
-    this.#fs.closeSync(this.#fd);
+    this.#users -= 1;
+    if (this.#users === 0) this.#fs.closeSync(this.#fd);
   }
 
   /** `given` is an offset plus one, or 0 for the position of the file. */
