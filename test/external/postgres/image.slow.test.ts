@@ -91,7 +91,8 @@ describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_
       const before = readdirSync(folder);
       await deploy(cluster);
       const host = (await cluster.api.get('pod/db-0')).status.podIP;
-      const exported = (path: string): string => `SELECT lo_export(lo_from_bytea(0, 'x'), '${path}')`;
+      const exported = (path: string): string => `SELECT lo_export(70000, '${path}')`;
+      await query("SELECT lo_from_bytea(70000, 'x')", { host });
       for (const sql of [
         `COPY (SELECT 1) TO '${folder}/rows'`,
         exported(`${folder}/object`),

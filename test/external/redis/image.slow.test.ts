@@ -110,6 +110,23 @@ describe.runIf(installedRedis !== null).for(modes)('Redis %s', ([, run]) => {
       expect(await command(host, 'PING')).toBe('PONG');
     }));
 
+  test('in protected mode, serves only its own pod', () =>
+    run(
+      async (cluster) => {
+        const pinger = (value: string) => ({ name: 'pinger', image: 'pinger', env: [{ name: 'HOST', value }] });
+        const readinessProbe = { exec: { command: ['redis-cli', '-e', 'dbsize'] }, periodSeconds: 1, timeoutSeconds: 30 };
+        const objects = store({ args: ['--protected-mode', 'yes'], readinessProbe });
+        objects.at(-1).spec.template.spec.containers.push(pinger('localhost'));
+        const spec = { containers: [pinger('redis')] };
+        await cluster.apply([...objects, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'other' }, spec }]);
+        await cluster.waitFor('pod/redis-0', 'Ready');
+        const replyIn = (pod: string) =>
+          until(cluster, async () => /PONG|DENIED/.exec(await cluster.podLog(pod, { container: 'pinger' }))?.[0]);
+        expect([await replyIn('pod/redis-0'), await replyIn('pod/other')]).toEqual(['PONG', 'DENIED']);
+      },
+      { images: { pinger: 'test/external/redis/pinger.mjs' } },
+    ));
+
   test('does not start Sentinel with a file that it cannot write', () =>
     run(async (cluster) => {
       const files = { 'sentinel.conf': 'port 26379\n' };

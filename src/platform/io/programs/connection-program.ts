@@ -4,6 +4,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
+import { isPrivatePort } from '../../nodejs/sockets/private-ports.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 
 export class ConnectionProgram implements RunningProgram {
@@ -12,7 +13,9 @@ export class ConnectionProgram implements RunningProgram {
   #isConnected = false;
 
   constructor(host: string, port: number, listener: ProgramListener) {
-    this.#socket = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    // A real server must see a forwarded connection come from its own pod.
+    const source = isPrivatePort({ host, port }) && { localAddress: host };
+    this.#socket = connect({ host, port, ...source, noDelay: true, allowHalfOpen: true });
     this.#socket.once('connect', () => {
       this.#isConnected = true;
       listener.started();

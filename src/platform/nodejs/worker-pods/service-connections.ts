@@ -20,6 +20,7 @@ import type { ContainerFaults } from '../../../programs/container/container-faul
 import { connectTimeoutMs, type ServiceRoutes } from '../../../programs/container/service-routes.ts';
 import type { Link, PodLinks } from '../../../runtime/ports/pod-faults.ts';
 import { replace } from '../patch.ts';
+import { isPrivatePort } from '../sockets/private-ports.ts';
 import {
   type ConnectRequest,
   errorNumber,
@@ -60,6 +61,8 @@ function leadStreams(routes: ServiceRoutes, faults: ContainerFaults): void {
   const connect: Connect = function (request, endpoint): number {
     const { host, port } = endpoint;
     if (!routes.permits('TCP', endpoint)) return refuse(this, request);
+    // A real server knows the clients of its own pod by that address.
+    if (routes.isOwn(host) && isPrivatePort(endpoint)) this.bind(host, 0);
     const isRelayed = routes.isPeer(host) || routes.isApi(endpoint) || routes.mayBeEtcd(host);
     return isRelayed ? throughNode.call(this, request, endpoint) : open.call(this, request, host, port);
   };

@@ -20,6 +20,8 @@ export interface RelayOptions {
   readonly loopback: string;
   /** Is called when a connection of another user is reset. Null in simulation, which has no other users. */
   readonly onStranger: (() => void) | null;
+  /** Shows all clients outside of the pod at one address, because on threads theirs would pass for localhost. */
+  readonly hidesClients?: boolean | undefined;
   /** Is called for each accepted connection. The result gets its input, and returns what the program may see. */
   readonly screen?: ((socket: Socket) => (bytes: Buffer) => Buffer) | undefined;
   /** Gets each connection before the program does, and passes it on, perhaps within TLS. */
@@ -28,6 +30,8 @@ export interface RelayOptions {
 
 const localhost = '127.0.0.1';
 const anywhere = '0.0.0.0';
+/** RFC 5737 reserves it for documentation. */
+const elsewhere = '192.0.2.1';
 const unreadBytesMax = 131_072;
 const socketOptions = { noDelay: true, allowHalfOpen: true };
 const shutdowns = { input: 0, output: 1 };
@@ -143,7 +147,7 @@ export class RelayedSocket implements Resource {
       if (this.#isClosed) return reset(socket);
       const accepted = new RelayedSocket(this.#options, this.#host);
       accepted.#attach(socket, this.#options.screen?.(socket));
-      accepted.#establish(socket);
+      accepted.#establish(socket, this.#options.hidesClients);
       this.#accepted.push(accepted);
       this.#host.changed(this);
     };
@@ -200,10 +204,11 @@ export class RelayedSocket implements Resource {
     for (const event of ['connect', 'drain', 'end', 'close', 'data']) socket.on(event, () => this.#host.changed(this));
   }
 
-  #establish(socket: Socket): void {
+  #establish(socket: Socket, isHidden = false): void {
     const remote = ipv4Of(socket.remoteAddress);
+    const shown = isHidden ? elsewhere : remote;
     this.#local = { host: ipv4Of(socket.localAddress), port: socket.localPort ?? 0 };
-    this.remote = { host: remote === this.#options.loopback ? localhost : remote, port: socket.remotePort ?? 0 };
+    this.remote = { host: remote === this.#options.loopback ? localhost : shown, port: socket.remotePort ?? 0 };
     this.#applyOptions();
   }
 

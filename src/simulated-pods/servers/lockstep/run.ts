@@ -7,7 +7,7 @@ import { LockstepProcess, type Outcome, type ServerClock } from './lockstep-proc
 import { PodFiles } from './pod-files.ts';
 import { RelayedSocket, type RelayOptions, relayOf } from './relay.ts';
 
-export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade'> {
+export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade' | 'hidesClients'> {
   /** The path in the container that the program sees in place of its `folder`. */
   readonly folderInPod?: string;
   /** Null for a client, which ends at once when it is asked to stop. */
@@ -25,7 +25,7 @@ const strangerWarning =
 /** Resolves with the exit code. Rejects with ServerError if the program cannot start, or had to be stopped. */
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
   const { simulation, output } = call;
-  const { stopSignal, tracedLog, onRemark, screen, upgrade } = program;
+  const { stopSignal, tracedLog, onRemark, screen, upgrade, hidesClients } = program;
   let end: (outcome: Outcome) => void = () => {};
   const ended = new Promise<Outcome>((resolve) => (end = resolve));
   const alarm = new Alarm(() => process.tick());
@@ -39,7 +39,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     hasRealTime: simulation === null,
     hasRealChance: simulation === null,
     now: processClock(),
-    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, onStranger }),
+    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, hidesClients, onStranger }),
     files: new PodFiles(call, program.folderInPod),
     output(stream, bytes) {
       output(stream, bytes);

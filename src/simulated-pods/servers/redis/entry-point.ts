@@ -4,7 +4,7 @@ import { EndlessWorkError, ServerError } from '../errors.ts';
 import { runInLockstep } from '../lockstep/run.ts';
 import type { ToolCall } from '../server.ts';
 import { reportVersion } from '../version.ts';
-import { serverArguments } from './image-options.ts';
+import { serverSettings } from './image-options.ts';
 import { buildOf } from './installation.ts';
 import { pingOf, sendPing } from './ping.ts';
 
@@ -56,10 +56,12 @@ async function startServer(call: ToolCall): Promise<number> {
   if (image === null) throw new ServerError(`only the image ${server.image} has this command`);
   const build = unscoped(() => buildOf(call, 'server'));
   reportVersion(call, build.version);
+  const { args, isProtected } = serverSettings({ ...call, isSimulated: simulation !== null });
   return runInLockstep(call, {
     ...build,
     // Sentinel is the same program, which looks at its own name.
-    argv: [tool, ...serverArguments({ ...call, isSimulated: simulation !== null })],
+    argv: [tool, ...args],
+    hidesClients: isProtected && simulation === null,
     // Lua orders the keys of a table by their addresses.
     env: { ...variables, ...(simulation && { LOCKSTEP_FIXED_ADDRESSES: '' }) },
     stopSignal: 'SIGTERM',

@@ -19,11 +19,17 @@ type Input = Pick<ToolCall, 'args' | 'workingDirectory'> & {
   readonly isSimulated: boolean;
 };
 
+interface ServerSettings {
+  readonly args: readonly string[];
+  /** True if its protected mode turns away all clients but those on localhost. */
+  readonly isProtected: boolean;
+}
+
 /** Throws ServerError for a setting that cannot work here. */
-export function serverArguments(input: Input): readonly string[] {
+export function serverSettings(input: Input): ServerSettings {
   const { args, isSimulated } = input;
   // The server only prints something for these, and takes them only in the first place.
-  if (/^(?:-[vh]|--(?:version|help|test-memory|check-system))$/.test(args[0] ?? '')) return args;
+  if (/^(?:-[vh]|--(?:version|help|test-memory|check-system))$/.test(args[0] ?? '')) return { args, isProtected: false };
   const file = args[0] === undefined || args[0].startsWith('-') ? [] : [['include', args[0]]];
   const given = args
     .join('\0')
@@ -37,7 +43,9 @@ export function serverArguments(input: Input): readonly string[] {
     throw new ServerError('TLS is not supported in simulation: use "port" in place of "tls-port"');
   // The official image changes this default in the source.
   const open = valueOf('protected-mode') === undefined ? ['--protected-mode', 'no'] : [];
-  return [...args, ...open, ...fixed];
+  const mayHavePassword = ['requirepass', 'aclfile', 'user'].some(valueOf);
+  const isProtected = valueOf('protected-mode')?.toLowerCase() === 'yes' && !mayHavePassword;
+  return { args: [...args, ...open, ...fixed], isProtected };
 }
 
 function withIncludes(settings: readonly string[][], input: Input, depth: number): readonly string[][] {

@@ -1,6 +1,6 @@
 /** What the arguments and files of a container make of the server's arguments. */
 import { expect, test } from 'vitest';
-import { serverArguments } from '../../../../src/simulated-pods/servers/redis/image-options.ts';
+import { serverSettings } from '../../../../src/simulated-pods/servers/redis/image-options.ts';
 import { majorOf } from '../../../../src/simulated-pods/servers/version.ts';
 
 const files: Readonly<Record<string, string>> = {
@@ -10,10 +10,12 @@ const files: Readonly<Record<string, string>> = {
   '/etc/loop.conf': 'include /etc/loop.conf',
 };
 
-function argumentsOf(line: string, isSimulated = true): string {
+function settingsOf(line: string, isSimulated = true): ReturnType<typeof serverSettings> {
   const fs = { readFileSync: (path: string) => files[path].toString() } as never;
-  return serverArguments({ args: line.split(' '), workingDirectory: '/data', fs, isSimulated }).join(' ');
+  return serverSettings({ args: line.split(' '), workingDirectory: '/data', fs, isSimulated });
 }
+
+const argumentsOf = (line: string, isSimulated = true): string => settingsOf(line, isSimulated).args.join(' ');
 
 test.for([
   ['--port 7', true],
@@ -25,6 +27,14 @@ test.for([
   const added = `${getsDefault ? ' --protected-mode no' : ''} --io-threads 1 --jemalloc-bg-thread no`;
   expect(argumentsOf(line)).toBe(line + added);
 });
+
+test.for([
+  ['--port 7', false],
+  ['safe.conf', true],
+  ['safe.conf --protected-mode no', false],
+  ['safe.conf --requirepass sesame', false],
+  ['safe.conf --requirepass ""', true],
+] as const)('"%s" accepts only localhost: %s', ([line, expected]) => expect(settingsOf(line).isProtected).toBe(expected));
 
 test('refuses modules, and TLS in simulation', () => {
   for (const line of ['--loadmodule /json.so', '/etc/outer.conf', '--include /etc/inner.conf'])
