@@ -3,8 +3,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { poll } from '../common/attempt.ts';
 import { runClient } from './clients.ts';
-import { recoveryFindings } from './core/evidence/recovery.ts';
-import type { Finding } from './core/verdict.ts';
+import { recoveryFindings, stillWaiting } from './core/evidence/recovery.ts';
+import { type Finding, unknownFinding } from './core/verdict.ts';
 import type { FaultTimes } from './fault-times.ts';
 import type { MaintenanceWatch } from './maintenance-watch.ts';
 import type { StressOptions } from './options.ts';
@@ -34,6 +34,8 @@ export class Load {
   readonly #settleMs: number;
   readonly #hasCheck: boolean;
   readonly #parts: LoadParts;
+  /** Each resolves when the clients of its workload have ended. */
+  readonly #working = new Map<Workload, Promise<void>>();
   /** The time until the last client of each workload had its reply. */
   readonly #workedMs = new Map<Workload, number>();
 
@@ -50,15 +52,26 @@ export class Load {
     return Math.max(maxWaitMs, this.#settleMs) + this.durationMs;
   }
 
-  /** Returns a promise for each workload, which resolves when its clients have ended. */
-  start(startMs: number): readonly Promise<void>[] {
+  start(startMs: number): void {
     const { workloads, maintenance } = this.#parts;
     const endMs = (): number =>
       Math.max(startMs + this.durationMs, maintenance.isInProgress ? this.#cluster.nowMs() + stepMs : 0);
-    return workloads.map(async (workload) => {
+    const run = async (workload: Workload): Promise<void> => {
       await this.#runClients(workload, endMs);
       this.#workedMs.set(workload, this.#cluster.nowMs() - startMs);
-    });
+    };
+    for (const workload of workloads) this.#working.set(workload, run(workload));
+  }
+
+  /** Waits for the clients, whose time must be over. Resolves with a finding for each workload that has stuck ones. */
+  async untilEnded(): Promise<readonly Finding[]> {
+    const findings: Finding[] = [];
+    for (const [{ name }, clients] of this.#working) {
+      const ended = clients.then(() => true);
+      if (!(await withinTime(this.#cluster.inspection.clock, ended, maxWaitMs, false)))
+        findings.push(unknownFinding(name, 'its clients end', stillWaiting));
+    }
+    return findings;
   }
 
   /** Resolves when the time for faults is over. */
@@ -95,8 +108,10 @@ export class Load {
     const fromMs = this.#cluster.nowMs();
     const resumes = !isOver();
     if (resumes) await this.#resume(repeated, isOver, withinMs);
+    const stuck = resumes ? await this.untilEnded() : [];
     const time = { healedMs, fromMs, withinMs, isFaultInForce: faultTimes.isInForce(), hasCheck: this.#hasCheck };
-    const findings = awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
+    const stalls = awaited.flatMap(({ name, progress }) => recoveryFindings(name, progress, time));
+    const findings = [...stalls, ...stuck.filter(({ about }) => !stalls.some((stall) => stall.about === about))];
     return resumes || findings.length > 0 ? findings : null;
   }
 
@@ -104,11 +119,11 @@ export class Load {
   async #resume(workloads: readonly Own[], isOver: () => boolean, withinMs: number): Promise<void> {
     const cluster = this.#cluster;
     const over = new AbortController();
-    const endMs = (): number => cluster.nowMs() + (over.signal.aborted ? 0 : stepMs);
+    // A real clock advances between two readings, so it would never reach an end that is always the present.
+    const endMs = (): number => (over.signal.aborted ? -Infinity : cluster.nowMs() + stepMs);
     for (const workload of workloads) workload.resume(over.signal);
-    const working = Promise.all(workloads.map((workload) => this.#runClients(workload, endMs)));
+    for (const workload of workloads) this.#working.set(workload, this.#runClients(workload, endMs));
     await poll(cluster, isOver, Boolean, withinMs, recoveryPauseMs).finally(() => over.abort());
-    await withinTime<unknown>(cluster.inspection.clock, working, maxWaitMs, null);
   }
 
   /** A client with a single operation may be a script that cannot run twice. */

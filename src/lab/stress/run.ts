@@ -24,7 +24,6 @@ import { type SubjectContext } from '../engine/subject.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { ActorCrashes } from './actor-crashes.ts';
 import { idleSteps } from './core/evidence/plan.ts';
-import { stillWaiting } from './core/evidence/recovery.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { startClaim } from './core/leaks.ts';
 import { LongestGap } from './core/longest-gap.ts';
@@ -216,7 +215,7 @@ export class StressRun {
     const progress = this.#tellProgress(startMs);
     this.#subscriptions.add(progress);
     this.#subscriptions.add(this.#evidence.watchTraffic());
-    const working = this.#load.start(startMs);
+    this.#load.start(startMs);
     const { faults } = this.#options;
     this.#conduct.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
@@ -228,7 +227,7 @@ export class StressRun {
     this.#judgeService();
     if (this.#options.liveness === true) this.#add(...(await this.#convergence().results(true)));
     this.#faultsOver.abort();
-    const report = await this.#finish(working, failing);
+    const report = await this.#finish(failing);
     progress.unsubscribe();
     await this.#judge(report);
     if (!this.#hasEnded) this.#add(...(await judgeInvariants(invariants, watch)));
@@ -407,7 +406,7 @@ export class StressRun {
   /**
    * Waits until clients and faults have ended and the cluster is ready again. Resolves with the result of the faults.
    */
-  async #finish(working: readonly Promise<void>[], failing: Promise<Attempt<unknown>>): Promise<unknown> {
+  async #finish(failing: Promise<Attempt<unknown>>): Promise<unknown> {
     const faults = await this.#inTime(failing);
     const reason = faults === null ? 'they did not end in time' : 'error' in faults ? String(faults.error) : null;
     if (reason !== null) this.#add(unknownFinding('cluster', 'the faults ended without an error', reason));
@@ -417,11 +416,7 @@ export class StressRun {
       const trouble = ready === null ? 'it was not ready in time' : ready.error.message;
       this.#add(unknownFinding('cluster', 'it is ready after the run', trouble));
     }
-    for (const [index, clients] of working.entries()) {
-      const name = this.#workloads[index]?.name ?? '';
-      if ((await this.#inTime(clients.then(() => true))) === null)
-        this.#add(unknownFinding(name, 'its clients end', stillWaiting));
-    }
+    this.#add(...(await this.#load.untilEnded()));
     return faults?.type === 'done' ? faults.value : undefined;
   }
 
