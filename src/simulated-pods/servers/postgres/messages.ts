@@ -1,4 +1,5 @@
 /** The messages of PostgreSQL's protocol, version 3. See "Message Formats" in its manual. */
+import { MessageSplitter } from '../message-splitter.ts';
 
 export interface Message {
   /** A letter, such as `Q` for a query. */
@@ -40,27 +41,16 @@ export function errorOf({ body }: Message): Readonly<Record<'severity' | 'code' 
   return { severity: field('V'), code: field('C'), text: field('M'), detail: field('D') };
 }
 
-/** Splits a stream into its messages, however it is cut. */
-export class MessageReader {
-  #chunks: Buffer[] = [];
-  #missingBytes = 0;
-
-  /** Returns the messages that these bytes complete. Throws RangeError if the stream is of another protocol. */
-  take(chunk: Buffer): readonly Message[] {
-    this.#chunks.push(Buffer.from(chunk));
-    this.#missingBytes -= chunk.length;
-    if (this.#missingBytes > 0) return [];
-    const messages: Message[] = [];
-    for (let rest = Buffer.concat(this.#chunks); ; ) {
-      const end = rest.length < 5 ? 5 : 1 + rest.readInt32BE(1);
-      if (end < 5) throw new RangeError(`a message has the length ${end - 1}`);
-      if (end > rest.length) {
-        this.#chunks = [rest];
-        this.#missingBytes = end - rest.length;
-        return messages;
-      }
-      messages.push({ type: rest.toString('latin1', 0, 1), body: rest.subarray(5, end) });
-      rest = rest.subarray(end);
-    }
+export class MessageReader extends MessageSplitter<Message> {
+  constructor() {
+    super(parse);
   }
+}
+
+function parse(bytes: Buffer, at: number): (Message & { readonly end: number }) | number {
+  const length = bytes.length < at + 5 ? 4 : bytes.readInt32BE(at + 1);
+  if (length < 4) throw new RangeError(`a message has the length ${length}`);
+  const end = at + 1 + length;
+  if (end > bytes.length) return end;
+  return { type: bytes.toString('latin1', at, at + 1), body: bytes.subarray(at + 5, end), end };
 }

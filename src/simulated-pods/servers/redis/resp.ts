@@ -1,4 +1,5 @@
 /** Splits a stream of the Redis serialization protocol, version 2 or 3, into its values. */
+import { MessageSplitter } from '../message-splitter.ts';
 
 /** A bulk string keeps its bytes. */
 export type Value = Buffer | string | number | null | readonly Value[];
@@ -11,27 +12,9 @@ export interface Message {
 
 type Parsed = Message & { readonly end: number };
 
-export class RespReader {
-  #chunks: Buffer[] = [];
-  #missingBytes = 0;
-
-  /** Returns the messages that these bytes complete. Throws RangeError if the stream is of another protocol. */
-  take(chunk: Buffer): readonly Message[] {
-    this.#chunks.push(Buffer.from(chunk));
-    this.#missingBytes -= chunk.length;
-    if (this.#missingBytes > 0) return [];
-    const bytes = Buffer.concat(this.#chunks);
-    const messages: Message[] = [];
-    for (let at = 0; ; ) {
-      const next = parse(bytes, at);
-      if (typeof next === 'number') {
-        this.#chunks = [bytes.subarray(at)];
-        this.#missingBytes = next - bytes.length;
-        return messages;
-      }
-      messages.push(next);
-      at = next.end;
-    }
+export class RespReader extends MessageSplitter<Message> {
+  constructor() {
+    super(parse);
   }
 }
 
