@@ -1,5 +1,6 @@
 /** Describes pods for the message of an error: the state of each container, and the end of its log. */
 import { type SecretData, SecretValues } from '../../kubernetes/api/secret-values.ts';
+import { statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { ContainerStatus, Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { Deadline } from '../../waiting/deadline.ts';
 import type { ApiClient } from './api-client.ts';
@@ -80,10 +81,6 @@ export function logExcerpt(log: string, secrets: SecretValues, end: 'first' | 'l
 /** Returns a name as traces have it, such as `pod/web-0` or `pod/web-0 in shop`. */
 export function podName(namespace: string, name: string): string {
   return namespace === 'default' ? `pod/${name}` : `pod/${name} in ${namespace}`;
-}
-
-function statusesOf({ status }: Pod): readonly ContainerStatus[] {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
 
 function isFailing({ ready, restartCount, state }: ContainerStatus): boolean {

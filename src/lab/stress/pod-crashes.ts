@@ -5,7 +5,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import type { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';
-import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
+import { containersOf, statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { ContainerEnd } from '../../kubernetes/protocol/container-end.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
@@ -210,13 +210,13 @@ export class PodCrashes {
     if (listed.type !== 'done') return awaited;
     const early = this.#earlyCrashes();
     return awaited.filter((end) => {
-      const { status, spec } =
-        listed.value.find(({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace) ?? {};
-      const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-      const state = statuses.find(({ name }) => name === end.container)?.state;
+      const own = listed.value.find(({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace);
+      if (own === undefined) return false;
+      const { status, spec } = own;
+      const state = statusesOf(own).find(({ name }) => name === end.container)?.state;
       if (status?.phase === 'Failed' && early.has(end)) return !listed.value.some((pod) => succeeds(pod, end));
       const isOver = isTerminalPhase(status?.phase) || state?.terminated?.exitCode === 0;
-      if (state === undefined || isOver || spec?.restartPolicy === 'Never') return false;
+      if (state === undefined || isOver || spec.restartPolicy === 'Never') return false;
       // A status lags behind a crash, and its start time is rounded down to a second, on a clock that may be skewed.
       const upMs = Math.abs(clock.wallMs() - Date.parse(state.running?.startedAt ?? '')) - 1_000;
       // A container that has crashed after a restart must outlive that attempt.

@@ -5,6 +5,7 @@ import { exceptionOf } from '../../../src/lab/stress/core/crash-rule.ts';
 import { unusedImages } from '../../../src/lab/stress/core/evidence/containers.ts';
 import { idleSteps } from '../../../src/lab/stress/core/evidence/plan.ts';
 import { Progress } from '../../../src/lab/stress/core/evidence/progress.ts';
+import { unreadyOwners } from '../../../src/lab/stress/core/evidence/readiness.ts';
 import { OperationRequests } from '../../../src/lab/stress/core/evidence/replies.ts';
 
 const hit = { step: 0, fault: 'pause', targets: ['pod/web'], prevented: null };
@@ -93,4 +94,19 @@ test('the exception of a real process is known by the last line that Node.js pri
   const error = 'TypeError: no lamp\n    at main.js:1:1';
   expect(exceptionOf({ log: `main.js:1\n\n${error}\n\nNode.js v20.19.0\n` })).toBe(error);
   expect(exceptionOf({ log: `${error}\n` })).toBeUndefined();
+});
+
+test('a sidecar in a restart loop makes its pod unready, and an init container that has retried does not', () => {
+  const textsWith = (state: object): readonly string[] => {
+    const metadata = { name: 'web', namespace: 'default', labels: { app: 'web' } };
+    const init = { name: 'init', ready: true, restartCount: 2, state, lastState: { terminated: { exitCode: 3 } } };
+    const status = { conditions: [{ type: 'Ready', status: 'True' }], initContainerStatuses: [init] };
+    const object = { metadata, spec: { replicas: 1, selector: { matchLabels: metadata.labels } } };
+    const manifests = { pods: [{ metadata, status }], owners: [{ kind: 'deployment', object }] };
+    return unreadyOwners(manifests as never, { former: [], exempt: new Set(), wallMs: 0 }).map(({ text }) => text);
+  };
+  expect(textsWith({ terminated: { exitCode: 0 } })).toEqual([]);
+  expect(textsWith({ running: { startedAt: new Date(0).toISOString() } })).toEqual([
+    expect.stringContaining('keeps restarting container init, which exits with code 3'),
+  ]);
 });

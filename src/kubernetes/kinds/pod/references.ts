@@ -3,7 +3,7 @@
  * VisitPodSecretNames.
  */
 import { nameOf } from '../../api/object-meta.ts';
-import type { Container, Pod } from './types.ts';
+import type { Container, ContainerStatus, Pod } from './types.ts';
 import type { Volume } from './volume-types.ts';
 
 /** Names in the pod's namespace, without duplicates. */
@@ -45,6 +45,11 @@ export function referencesOf(pod: Pod): PodReferences {
 /** Returns all containers of a pod, including init containers and ephemeral containers. */
 export function containersOf({ spec }: Pod): readonly Container[] {
   return [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
+}
+
+/** Returns the statuses of the init containers, and then those of the regular ones. */
+export function statusesOf({ status }: Pod): readonly ContainerStatus[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
 
 /**

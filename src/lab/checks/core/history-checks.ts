@@ -7,6 +7,7 @@ import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import { pinnedNodes } from '../../../kubernetes/kinds/pod/node-selector.ts';
+import { statusesOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Taint } from '../../../kubernetes/kinds/pod/scheduling-types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
@@ -209,10 +210,6 @@ function checkRestart(pod: Pod, { object, previous, createdMs }: Entry): Violati
   const node = pod.spec.nodeName ?? '';
   const where = `${nameOf(pod)} on ${node}`;
   if (hasEnded(before) && pod.status?.phase !== before.status?.phase) return `${where} had already terminated`;
-  const statusesOf = ({ status }: Pod) => [
-    ...(status?.containerStatuses ?? []),
-    ...(status?.initContainerStatuses ?? []),
-  ];
   const ofNode = { node, effects: ['endedContainers'], sinceMs: createdMs } as const;
   for (const now of statusesOf(pod)) {
     const then = statusesOf(before).find(({ name }) => name === now.name);

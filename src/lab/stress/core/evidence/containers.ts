@@ -8,7 +8,7 @@ import {
   namespaceOf,
 } from '../../../../kubernetes/api/object-meta.ts';
 import type { LabelSelectorSpec } from '../../../../kubernetes/api/selectors/label-selector.ts';
-import { containersOf } from '../../../../kubernetes/kinds/pod/references.ts';
+import { containersOf, statusesOf } from '../../../../kubernetes/kinds/pod/references.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 
 type Template = Pick<Pod, 'spec'>;
@@ -123,9 +123,8 @@ function containersIn(template: Template | undefined): readonly Container[] {
   return template === undefined ? [] : containersOf({ spec: template.spec } as Pod);
 }
 
-function statusOf({ status }: Pod, container: string): ContainerStatus | undefined {
-  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  return statuses.find(({ name }) => name === container);
+function statusOf(pod: Pod, container: string): ContainerStatus | undefined {
+  return statusesOf(pod).find(({ name }) => name === container);
 }
 
 function hasStarted(status: ContainerStatus | undefined): boolean {

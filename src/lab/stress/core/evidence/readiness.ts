@@ -2,6 +2,7 @@
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { isConditionTrue } from '../../../../kubernetes/kinds/condition.ts';
+import { statusesOf } from '../../../../kubernetes/kinds/pod/references.ts';
 import type { ContainerStatus, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import { startupMs } from '../crash-rule.ts';
 import { builtInPod, type Manifests, titleOf } from './containers.ts';
@@ -41,7 +42,7 @@ export function unreadyOwners(
     const down = own.filter((pod) => !isReady(pod) || statusesOf(pod).some((status) => isLooping(status, wallMs)));
     const ready = own.length - down.length;
     if (ready >= wanted) return [];
-    const example = down[0] === undefined ? '' : `: pod/${nameOf(down[0])} ${troubleOf(down[0])}`;
+    const example = down[0] === undefined ? '' : `: pod/${nameOf(down[0])} ${troubleOf(down[0], wallMs)}`;
     return { text: `${titleOf(kind, object)} has ${ready} of ${wanted} pods ready${example}`, wasReady: before > 0 };
   });
 }
@@ -50,20 +51,20 @@ function isReady({ status }: Pod): boolean {
   return isConditionTrue(status?.conditions, 'Ready');
 }
 
-function statusesOf({ status }: Pod): readonly ContainerStatus[] {
-  return status?.containerStatuses ?? [];
-}
-
 /** A container without a probe is ready for a moment at each turn of a restart loop. Its clock may be skewed. */
 function isLooping({ restartCount, state }: ContainerStatus, wallMs: number): boolean {
+  // An init container can have needed several attempts.
+  if (state?.terminated !== undefined) return false;
   return restartCount > 0 && !(Math.abs(wallMs - Date.parse(state?.running?.startedAt ?? '')) >= startupMs);
 }
 
-function troubleOf(pod: Pod): string {
+function troubleOf(pod: Pod, wallMs: number): string {
   const statuses = statusesOf(pod);
-  const { name, state, lastState } = statuses.find(({ ready }) => !ready) ?? statuses[0] ?? {};
+  const { name, state, lastState } =
+    statuses.find(({ ready }) => !ready) ?? statuses.find((status) => isLooping(status, wallMs)) ?? {};
   const exitCode = (state?.terminated ?? lastState?.terminated)?.exitCode;
-  if (state?.running !== undefined && !isReady(pod)) return `fails the readiness probe of container ${name}`;
+  const isInitialized = isConditionTrue(pod.status?.conditions, 'Initialized');
+  if (state?.running !== undefined && isInitialized && !isReady(pod)) return `fails the readiness probe of container ${name}`;
   return exitCode === undefined
     ? 'does not start'
     : `keeps restarting container ${name}, which exits with code ${exitCode}`;
