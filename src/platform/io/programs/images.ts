@@ -2,6 +2,7 @@
  * The images of the runtime `worker`: built-in programs, well-known names for these programs, and modules of the user.
  */
 
+import { keysOfImage, withoutTag } from '../../../base/image-keys.ts';
 import {
   type BuiltInImage,
   builtInImages,
@@ -75,7 +76,8 @@ export type FoundImage =
 export function findImage(image: string, images: Readonly<Record<string, string>>): FoundImage {
   if (image.startsWith('file:')) return { type: 'module', url: image, note: '' };
   const bare = withoutTag(image);
-  const url = Object.hasOwn(images, image) ? images[image] : Object.hasOwn(images, bare) ? images[bare] : undefined;
+  const key = keysOfImage(image).find((each) => Object.hasOwn(images, each));
+  const url = key === undefined ? undefined : images[key];
   if (url !== undefined) return { type: 'module', url, note: '' };
   const own = builtInImages.find((name) => bare === `threemaster/${name}`);
   if (own !== undefined) return { type: 'builtIn', name: own, note: '' };
@@ -113,15 +115,8 @@ function wellKnown(bare: string): BuiltInImage | undefined {
 function sampleOf(image: string): BuiltInImage | undefined {
   if (!registriesOfSamples.test(image)) return undefined;
   const name = (image.split('@')[0] ?? '').replace(registriesOfSamples, '');
-  const found = [name, withoutTag(name)].find((each) => Object.hasOwn(samples, each));
+  const found = keysOfImage(name).find((each) => Object.hasOwn(samples, each));
   return found === undefined ? undefined : samples[found];
-}
-
-function withoutTag(image: string): string {
-  const withoutDigest = image.split('@')[0] ?? image;
-  const slash = withoutDigest.lastIndexOf('/');
-  const colon = withoutDigest.indexOf(':', slash + 1);
-  return colon < 0 ? withoutDigest : withoutDigest.slice(0, colon);
 }
 
 function listOf(images: Readonly<Record<string, string>>): string {

@@ -1,4 +1,5 @@
 /** Finds the containers of the user's manifests that have not run, and the options that name none of them. */
+import { keysOfImage } from '../../../../base/image-keys.ts';
 import {
   controllerOf,
   isBeingDeleted,
@@ -91,10 +92,9 @@ export function declaredContainers({ pods, owners }: Manifests): readonly NamedC
 
 export function unusedImages(keys: readonly string[], containers: readonly NamedContainer[]): readonly string[] {
   const images = containers.map(({ image = '' }) => image);
-  const isUsed = (key: string): boolean =>
-    images.some((image) => image.startsWith(key) && /^($|[:@])/.test(image.slice(key.length)));
+  const used = new Set(images.flatMap(keysOfImage));
   return keys
-    .filter((key) => !isUsed(key))
+    .filter((key) => !used.has(key))
     .map((key) => `no container has the image "${key}". Correct or remove that key; ${choices('images', images)}`);
 }
 
