@@ -2,7 +2,7 @@
 import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { builtInPod, type Manifests, templateOf } from './evidence/containers.ts';
+import { builtInPod, type Manifests, templateOf, titleOf } from './evidence/containers.ts';
 import { startClaim, withWarning } from './leaks.ts';
 import { type Finding, type StressVerdict, unknownFinding, withAdvice } from './verdict.ts';
 
@@ -58,7 +58,7 @@ export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
     const spec = kind === 'pod' ? (object as Pod).spec : templateOf(object as never)?.spec;
     if (spec === undefined || topOf(object) !== object || builtInPod.test(nameOf(object))) return [];
     const namespace = namespaceOf(object);
-    const title = `${kind}/${nameOf(object)}${namespace === 'default' ? '' : ` in ${namespace}`}`;
+    const title = titleOf(kind, object);
     const { volumeClaimTemplates = [] } = object.spec as { readonly volumeClaimTemplates?: readonly KubeObject[] };
     return { title, namespace, spec, hasPods: withPods.has(object), ownClaims: volumeClaimTemplates.map(nameOf) };
   });
