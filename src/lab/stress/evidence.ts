@@ -69,11 +69,10 @@ export class Evidence {
   }
 
   /** Must be called before the clients start. */
-  async noteStart(): Promise<void> {
+  async noteStart(pods: readonly Pod[]): Promise<void> {
     const { options, observer, clock } = this.#cluster.inspection;
     if (hasFakeContainers(options) || !options.kubernetes) return;
-    const listed = await attempt(() => observer.api.list<Pod>('pods', { namespace: '' }));
-    if (listed.type === 'done') this.#formerPods = listed.value;
+    this.#formerPods = pods;
     this.secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
   }
 

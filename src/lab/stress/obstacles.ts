@@ -15,6 +15,7 @@ import {
   type NeededObject,
   needsOf,
   type PodGroup,
+  type PodSurvey,
   podGroupsOf,
   type Survey,
   unmetNeeds,
@@ -25,20 +26,21 @@ import { listManifests } from './evidence.ts';
 const nothing: Survey = { obstacles: [], warnings: [] };
 
 /** Finds nothing if the API does not respond. */
-export async function surveyPods(cluster: Cluster): Promise<Survey> {
+export async function surveyPods(cluster: Cluster): Promise<PodSurvey> {
   const { options, observer } = cluster.inspection;
-  if (!options.kubernetes || hasFakeContainers(options)) return nothing;
+  if (!options.kubernetes || hasFakeContainers(options)) return { ...nothing, pods: [] };
   const listed = await attempt(async () => {
-    const groups = podGroupsOf(await listManifests(cluster));
+    const manifests = await listManifests(cluster);
+    const groups = podGroupsOf(manifests);
     const kinds = [...new Set(groups.flatMap((group) => needsOf(group)).map(({ kind }) => kind))];
     const listOf = async (kind: NeededKind): Promise<[NeededKind, readonly NeededObject[]]> => [
       kind,
       await observer.api.list<NeededObject>(`${kind.toLowerCase()}s`, { namespace: '' }),
     ];
-    return { groups, objects: new Map(await Promise.all(kinds.map(listOf))) };
+    return { pods: manifests.pods, groups, objects: new Map(await Promise.all(kinds.map(listOf))) };
   });
-  if (listed.type !== 'done') return nothing;
-  const { groups, objects } = listed.value;
+  if (listed.type !== 'done') return { ...nothing, pods: [] };
+  const { pods, groups, objects } = listed.value;
   const surveys = groups.flatMap((group) => {
     const lookup: Lookup = (kind, name) =>
       objects.get(kind)?.find((each) => nameOf(each) === name && namespaceOf(each) === group.namespace);
@@ -55,7 +57,7 @@ export async function surveyPods(cluster: Cluster): Promise<Survey> {
     ];
   });
   const warnings = [...new Set(surveys.flatMap((each) => each.warnings))];
-  return { obstacles: surveys.flatMap((each) => each.obstacles), warnings };
+  return { obstacles: surveys.flatMap((each) => each.obstacles), warnings, pods };
 }
 
 function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Container, lookup: Lookup): Survey {

@@ -362,12 +362,13 @@ export class StressRun {
     );
     this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
     this.#subscriptions.add(this.#evidence.watchContainers());
-    this.#survey = await runSetup(cluster, this.#options);
+    const { pods, ...survey } = await runSetup(cluster, this.#options);
+    this.#survey = survey;
     if (isBlocked(this.#survey)) {
       this.#add(obstaclesFinding(this.#survey));
       return this.end();
     }
-    await this.#evidence.noteStart();
+    await this.#evidence.noteStart(pods);
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#conduct;
     const onViolation = (finding: Finding): void => this.#violated(finding);

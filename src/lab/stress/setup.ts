@@ -8,7 +8,7 @@ import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { asError, attempt } from '../common/attempt.ts';
 import { networkOutcome } from '../common/network-errors.ts';
 import { causesOf } from '../user-code/user-lines.ts';
-import { obstaclesText, type Survey } from './core/obstacles.ts';
+import { obstaclesText, type PodSurvey } from './core/obstacles.ts';
 import { surveyPods } from './obstacles.ts';
 import type { StressOptions } from './options.ts';
 
@@ -19,7 +19,7 @@ const dryRunMs = 10_000;
  * Resolves with what is in the way of the pods, and rejects with the error of `setup`. That is not under test, so its
  * simulated processes need no time to start.
  */
-export async function runSetup(cluster: Cluster, options: StressOptions): Promise<Survey> {
+export async function runSetup(cluster: Cluster, options: StressOptions): Promise<PodSurvey> {
   const { setInstantStarts } = cluster.inspection;
   setInstantStarts(true);
   try {

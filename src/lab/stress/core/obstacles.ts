@@ -47,6 +47,11 @@ export interface Survey {
   readonly warnings: readonly string[];
 }
 
+/** With the pods that existed at that time. */
+export interface PodSurvey extends Survey {
+  readonly pods: readonly Pod[];
+}
+
 export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
   const all = [...owners, ...pods.map((object) => ({ kind: 'pod', object }))];
   const topOf = (object: KubeObject): KubeObject => {
