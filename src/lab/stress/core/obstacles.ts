@@ -54,9 +54,10 @@ export interface PodSurvey extends Survey {
 
 export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
   const all = [...owners, ...pods.map((object) => ({ kind: 'pod', object }))];
+  const byUid = new Map(all.map(({ object }) => [object.metadata.uid, object]));
   const topOf = (object: KubeObject): KubeObject => {
-    const owner = all.find((each) => each.object.metadata.uid === controllerOf(object)?.uid);
-    return owner === undefined ? object : topOf(owner.object);
+    const owner = byUid.get(controllerOf(object)?.uid);
+    return owner === undefined ? object : topOf(owner);
   };
   const withPods = new Set(pods.map(topOf));
   return all.flatMap(({ kind, object }) => {

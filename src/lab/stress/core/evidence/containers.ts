@@ -1,12 +1,13 @@
 /** Finds the containers of the user's manifests that have not run, and the options that name none of them. */
+import { groupBy } from '../../../../base/group-by.ts';
 import { keysOfImage } from '../../../../base/image-keys.ts';
 import {
   controllerOf,
   isBeingDeleted,
-  isControlledBy,
   type KubeObject,
   nameOf,
   namespaceOf,
+  uidOf,
 } from '../../../../kubernetes/api/object-meta.ts';
 import type { LabelSelectorSpec } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { containersOf, statusesOf } from '../../../../kubernetes/kinds/pod/references.ts';
@@ -57,16 +58,18 @@ const passingReasons: ReadonlySet<unknown> = new Set([undefined, 'ContainerCreat
 
 /** Of the replicas of a container, one must have started. `exempt` has the names of those that may be fake. */
 export function idleContainers({ pods, owners }: Manifests, exempt: readonly string[]): readonly IdleContainer[] {
+  const ownerUids = new Set<string | undefined>(owners.map(({ object }) => uidOf(object)));
+  const podsByOwner = groupBy(pods, (pod) => controllerOf(pod)?.uid);
   const groups = [
     ...owners.flatMap(({ kind, object }) =>
       needsPods(kind, object) ? { kind, object, template: templateOf(object) } : [],
     ),
     ...pods.flatMap((pod) =>
-      owners.some(({ object }) => isControlledBy(pod, object)) ? [] : { kind: 'pod', object: pod, template: pod },
+      ownerUids.has(controllerOf(pod)?.uid) ? [] : { kind: 'pod', object: pod, template: pod },
     ),
   ].filter(({ object }) => !builtInPod.test(nameOf(object)) && !isBeingDeleted(object));
   return groups.flatMap(({ kind, object, template }) => {
-    const own = pods.filter((pod) => pod === object || isControlledBy(pod, object));
+    const own = kind === 'pod' ? [object as Pod] : (podsByOwner.get(uidOf(object)) ?? []);
     const failure = (object as PodOwner).status?.conditions?.find(
       ({ type, status }) => type === 'Failed' && status === 'True',
     );
