@@ -37,7 +37,7 @@ export interface Traffic {
   readonly isServer?: boolean;
   /** Without secrets. It is computed on demand, because most runs have no trace. */
   readonly payload?: () => unknown;
-  /** True if a partition keeps it back. */
+  /** True if a partition or a slow link keeps it back. */
   readonly isHeld?: boolean;
 }
 

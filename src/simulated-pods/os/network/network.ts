@@ -35,7 +35,7 @@ export interface Delivery {
 
 /** Sees the traffic of one connection. */
 export interface TrafficObserver {
-  /** `isHeld` says that the bytes cannot arrive before a retransmission. */
+  /** `isHeld` says that their link delays the bytes, or that they cannot arrive before a retransmission. */
   wrote(from: NetworkHost, to: NetworkHost, bytes: Uint8Array, isHeld: boolean): Delivery;
   /** `how` is `close`, or the code of the error that `to` gets. */
   ended(from: NetworkHost, to: NetworkHost, how: string): void;

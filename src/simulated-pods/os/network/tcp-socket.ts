@@ -127,8 +127,8 @@ export class TcpSocket {
     const bytes = concatBytes(this.#written.splice(0));
     if (!this.#isOpen || this.#hasSentFin || bytes.length === 0) return;
     const { random } = this.#network.world;
-    const { isBlocked } = this.#sender;
-    const { isLost, delayMs, arrived } = this.#observer.wrote(this.#host, this.#peer.#host, bytes, isBlocked);
+    const isHeld = this.#sender.isBlocked || this.#network.link(this.#host, this.#peer.#host).out.delayMaxMs > 0;
+    const { isLost, delayMs, arrived } = this.#observer.wrote(this.#host, this.#peer.#host, bytes, isHeld);
     // TCP cannot skip bytes, so a fault can only drop them with their connection.
     if (isLost) {
       this.#emit?.({ type: 'failed', code: 'ECONNRESET' });

@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadUserBug } from '../../../../benchmarks/user-bugs.ts';
+import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
 import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
 import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
 import { rules } from '../../../../src/lab/replay/core/selection.ts';
@@ -15,25 +15,36 @@ const pool = new TrialPool(1);
 
 afterAll(() => pool[Symbol.dispose]());
 
+/** Without `plan`, it uses that of the program. */
+async function expectCause(name: string, linesMax: number, plan?: object): Promise<void> {
+  const { buggy, faults, seconds, seed: first, cause } = await loadUserBug(name);
+  for (let seed = first; seed < first + seedsMax; seed += 1) {
+    const options = { faults: plan ?? faults, endsEarly: true, ...(seconds && { seconds }) };
+    const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
+    const { verdict, log } = await pool.run({ trial, record: 'messages' });
+    const [violation] = violationsOf(verdict);
+    if (violation === undefined) continue;
+    const { text, lines } = traceOf(log, violation);
+    for (const pattern of cause) expect(text).toMatch(pattern);
+    expect(lines.length).toBeLessThan(linesMax);
+    expect(rules.flatMap((rule) => rule(log))).toEqual([]);
+    return;
+  }
+  throw new Error('no seed shows the bug');
+}
+
 test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak'])(
   'the trace of %s shows the cause',
-  async (name) => {
-    const { buggy, faults, seconds, seed: first, cause } = await loadUserBug(name);
-    for (let seed = first; seed < first + seedsMax; seed += 1) {
-      const options = { faults, endsEarly: true, ...(seconds && { seconds }) };
-      const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
-      const { verdict, log } = await pool.run({ trial, record: 'messages' });
-      const [violation] = violationsOf(verdict);
-      if (violation === undefined) continue;
-      const { text, lines } = traceOf(log, violation);
-      for (const pattern of cause) expect(text).toMatch(pattern);
-      expect(lines.length).toBeLessThan(60);
-      expect(rules.flatMap((rule) => rule(log))).toEqual([]);
-      return;
-    }
-    throw new Error('no seed shows the bug');
-  },
+  (name) => expectCause(name, 60),
 );
+
+test.runIf(userBugNames().includes('redis-lock')).for([
+  ['redis-lock', { when: 'any pod sends Redis GET cart', skip: 25, delay: 'that member', by: '600ms', for: '1s' }],
+  ['redis-job', { when: 'any pod sends Redis HSETNX payouts', skip: 5, pause: 'pod/db-0', for: '4s' }],
+  ['redis-failover', undefined],
+] as const)('the trace of %s shows the cause, with the step %j', async ([name, step]) => {
+  await expectCause(name, 100, step && { steps: [step] });
+});
 
 test('a request that is delayed beyond its timeout shows its source line, and when it was made', async () => {
   const { buggy } = await loadUserBug('wallet');

@@ -20,13 +20,14 @@ import { termsOf, vaguenessOf } from './terms.ts';
 /** How many exchanges are shown for each reason. */
 const shownMax = {
   named: 8,
+  laterWrites: 2,
   triggers: 4,
   interrupted: 2,
-
   disturbed: 5,
   processes: 8,
   losses: 6,
   logs: 6,
+  news: 8,
   changes: 8,
   subscriptions: 3,
 };
@@ -65,6 +66,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
   const changes = unnamed.flatMap((same) => changesIn(same, firstFault)).filter((each) => !isImplied(each, named));
   const triggers = nearest(triggersIn(record, all), shownMax.triggers);
+  const logs = bounds(([{ type }]) => type === 'logs');
   const chosen = new Set([
     ...named,
     ...triggers,
@@ -84,10 +86,8 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       all.filter(([{ type }]) => losses.has(type)),
       shownMax.losses,
     ).flatMap((loss) => [loss, ...lostChanges(loss[0], all)]),
-    ...nearest(
-      bounds(([{ type }]) => type === 'logs'),
-      shownMax.logs,
-    ),
+    ...nearest(logs, shownMax.logs),
+    ...newsIn(nearest(logs, Infinity), firstFault).slice(0, shownMax.news),
     ...changes.toSorted(([one], [other]) => one.number - other.number).slice(0, shownMax.changes),
   ]);
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
@@ -130,6 +130,12 @@ function withSessions(
   for (const [number, text] of context.suffixes) suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
   const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
+}
+
+/** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
+function newsIn(logs: readonly Exchange[], firstFault: number): readonly Exchange[] {
+  const later = logs.filter(([{ number }]) => number > firstFault);
+  return [...groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** A statement that the violation names stands for those of other replicas, and brings its own transaction along. */
@@ -196,7 +202,8 @@ function trafficUntil(record: RunRecord, violation: RunViolation, end: number): 
 /** Returns the number of the last message before any fault. The death of a pod is no event of the cluster. */
 function beforeFirstFault({ events }: RunRecord, traffic: readonly RunMessage[]): number {
   const event = events.find(({ text }) => /begins|^killed|^paused/.test(text));
-  const exit = traffic.find(({ type }) => type === 'exits');
+  // Init containers and Jobs exit with 0.
+  const exit = traffic.find(({ type, parts }) => type === 'exits' && parts[0]?.text !== 'with code 0');
   return exit === undefined ? (event?.after ?? 0) : Math.min(exit.number - 1, event?.after ?? Infinity);
 }
 
@@ -242,8 +249,18 @@ function namedIn(
     .map((term) => ({ term, found: about(term) }))
     .filter(({ term, found }) => vaguenessOf(term) === 0 && !stackFrame.test(term) && found.length < commonFrom)
     .sort((one, other) => one.found.length - other.found.length);
-  const named = [...new Set(groups.slice(0, 2).flatMap(({ found }) => found))].slice(0, shownMax.named);
+  const found = [...new Set(groups.slice(0, 2).flatMap((group) => group.found))];
+  // The bookkeeping of a library can fill the first places. A write that says little else is likely the user's own.
+  const laterWrites = found
+    .slice(shownMax.named)
+    .filter(([{ type }]) => !isRead(type))
+    .sort((one, other) => lengthOf(one) - lengthOf(other));
+  const named = [...found.slice(0, shownMax.named), ...laterWrites.slice(0, shownMax.laterWrites)];
   return { named, term: groups[0]?.term };
+}
+
+function lengthOf(exchange: Exchange): number {
+  return exchange.reduce((sum, message) => sum + (message?.parts[0]?.content?.length ?? 0), 0);
 }
 
 /** Equal for exchanges of the same parties with the same kind of request and the same outcome. */
