@@ -210,7 +210,9 @@ export class PodCrashes {
     if (listed.type !== 'done') return awaited;
     const early = this.#earlyCrashes();
     return awaited.filter((end) => {
-      const own = listed.value.find(({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace);
+      const own = listed.value.find(
+        ({ metadata }) => metadata.name === end.pod && metadata.namespace === end.namespace,
+      );
       if (own === undefined) return false;
       const { status, spec } = own;
       const state = statusesOf(own).find(({ name }) => name === end.container)?.state;

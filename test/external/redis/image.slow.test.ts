@@ -114,7 +114,11 @@ describe.runIf(installedRedis !== null).for(modes)('Redis %s', ([, run]) => {
     run(
       async (cluster) => {
         const pinger = (value: string) => ({ name: 'pinger', image: 'pinger', env: [{ name: 'HOST', value }] });
-        const readinessProbe = { exec: { command: ['redis-cli', '-e', 'dbsize'] }, periodSeconds: 1, timeoutSeconds: 30 };
+        const readinessProbe = {
+          exec: { command: ['redis-cli', '-e', 'dbsize'] },
+          periodSeconds: 1,
+          timeoutSeconds: 30,
+        };
         const objects = store({ args: ['--protected-mode', 'yes'], readinessProbe });
         objects.at(-1).spec.template.spec.containers.push(pinger('localhost'));
         const spec = { containers: [pinger('redis')] };

@@ -15,7 +15,10 @@ function traceText(violation: string, script: readonly string[]): string {
     const [pod, type, ...words] = line.split(' ');
     const from = `pod/${pod}`;
     const isNote = /^[a-z]/.test(type);
-    const answers = add({ from, to: isNote ? from : 'pod/db', traffic: isNote ? 'note' : 'request', type }, words.join(' '));
+    const answers = add(
+      { from, to: isNote ? from : 'pod/db', traffic: isNote ? 'note' : 'request', type },
+      words.join(' '),
+    );
     if (!isNote) add({ from: 'pod/db', to: from, traffic: 'response', type: 'answer', answers }, 'OK');
   }
   return traceOf({ messages, events: [] }, { claim: 'check: it holds', text: violation, atMs: null, names: [] }).text;

@@ -29,7 +29,8 @@ interface ServerSettings {
 export function serverSettings(input: Input): ServerSettings {
   const { args, isSimulated } = input;
   // The server only prints something for these, and takes them only in the first place.
-  if (/^(?:-[vh]|--(?:version|help|test-memory|check-system))$/.test(args[0] ?? '')) return { args, isProtected: false };
+  if (/^(?:-[vh]|--(?:version|help|test-memory|check-system))$/.test(args[0] ?? ''))
+    return { args, isProtected: false };
   const file = args[0] === undefined || args[0].startsWith('-') ? [] : [['include', args[0]]];
   const given = args
     .join('\0')

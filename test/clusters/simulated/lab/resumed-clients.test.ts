@@ -11,7 +11,8 @@ test('a workload that recovers passes', async () => {
 
 test('a client that hangs is reported, although another has recovered', async () => {
   const { outcome, text } = await withResumedClients(
-    ({ cluster, client }) => (client === 0 ? new Promise(() => {}) : cluster.sleep(500).then(() => cluster.store.get('key'))),
+    ({ cluster, client }) =>
+      client === 0 ? new Promise(() => {}) : cluster.sleep(500).then(() => cluster.store.get('key')),
     { simulated },
   );
   expect(outcome, text).toBe('unknown');

@@ -34,7 +34,9 @@ test.for([
   ['safe.conf --protected-mode no', false],
   ['safe.conf --requirepass sesame', false],
   ['safe.conf --requirepass ""', true],
-] as const)('"%s" accepts only localhost: %s', ([line, expected]) => expect(settingsOf(line).isProtected).toBe(expected));
+] as const)('"%s" accepts only localhost: %s', ([line, expected]) =>
+  expect(settingsOf(line).isProtected).toBe(expected),
+);
 
 test('refuses modules, and TLS in simulation', () => {
   for (const line of ['--loadmodule /json.so', '/etc/outer.conf', '--include /etc/inner.conf'])

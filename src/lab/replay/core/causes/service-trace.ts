@@ -135,7 +135,9 @@ function withSessions(
 /** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
 function newsIn(logs: readonly Exchange[], firstFault: number): readonly Exchange[] {
   const later = logs.filter(([{ number }]) => number > firstFault);
-  return [...groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) => same.slice(0, 1));
+  return [...groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) =>
+    same.slice(0, 1),
+  );
 }
 
 /** A statement that the violation names stands for those of other replicas, and brings its own transaction along. */

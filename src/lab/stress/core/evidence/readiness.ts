@@ -64,7 +64,8 @@ function troubleOf(pod: Pod, wallMs: number): string {
     statuses.find(({ ready }) => !ready) ?? statuses.find((status) => isLooping(status, wallMs)) ?? {};
   const exitCode = (state?.terminated ?? lastState?.terminated)?.exitCode;
   const isInitialized = isConditionTrue(pod.status?.conditions, 'Initialized');
-  if (state?.running !== undefined && isInitialized && !isReady(pod)) return `fails the readiness probe of container ${name}`;
+  if (state?.running !== undefined && isInitialized && !isReady(pod))
+    return `fails the readiness probe of container ${name}`;
   return exitCode === undefined
     ? 'does not start'
     : `keeps restarting container ${name}, which exits with code ${exitCode}`;
