@@ -38,6 +38,8 @@ export async function benchRedis(): Promise<Figure[]> {
       for (const [name, all] of Object.entries(samples)) {
         const before = childrenCpuMs();
         const ownMs = await processorMsOf(() => run(module, seed, name === 'with'));
+        // The time of a process counts once its parent has waited for it.
+        while (childProcesses().some(({ name }) => /-(?:server|cli)$/.test(name))) await sleep(1);
         if (seed > rounds.warming) all.push(ownMs + childrenCpuMs() - before);
       }
   } finally {
@@ -69,6 +71,4 @@ async function run(module: string, seed: number, hasRedis: boolean): Promise<voi
     workloads: [{ rate: 5, run: async () => (await fetch('http://counter')).text() }],
   });
   assert(verdict.ok && (verdict.workloads[0]?.outcomes.done?.count ?? 0) >= 0.95 * requests, verdict.text);
-  // The time of a process counts once its parent has waited for it.
-  while (childProcesses().some(({ name }) => /-(?:server|cli)$/.test(name))) await sleep(1);
 }

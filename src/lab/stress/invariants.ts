@@ -51,7 +51,8 @@ export async function judgeInvariants(invariants: Invariants, watch: InvariantWa
 
 export function invariantFinding(name: string, violations: readonly Violation[], invariants: Invariants): Finding {
   const texts = violations.map(({ text }) => text);
-  const source = sourceOf(invariants[name]);
+  // This reads a file, which can be a large bundle.
+  const source = violations.length === 0 ? undefined : sourceOf(invariants[name]);
   const seen = violations.map(({ atMs, item }) => ({ atMs, names: namesIn(item), source }));
   return { ...findingOf('cluster', name, texts), ...(seen.length === 0 ? {} : { seen }) };
 }
