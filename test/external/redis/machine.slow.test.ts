@@ -69,13 +69,16 @@ describe.runIf(installedRedis !== null)('with a server', () => {
     onThreads(async (cluster) => {
       const readinessProbe = { tcpSocket: { port: 6_379 }, periodSeconds: 1 };
       const [host] = await deploy(cluster, { args: ['--requirepass', 'sesame'], readinessProbe });
+      // Those of other tests stay zombies if their cluster has stopped while they ran.
+      const clients = () => descendantsOf(process.pid).filter(({ name }) => name.endsWith('-cli'));
+      const earlier = clients();
       // Only the real client knows the option -n.
       const script = `cli() { redis-cli -h ${host} "$@"; }
         for login in '-a sesame' '--user default --pass sesame --no-auth-warning --raw' '-a wrong' '-p 1'; do
         test "$(cli $login ping 2>&1; echo $?)" = "$(cli -n 0 $login ping 2>&1; echo $?)" || echo "differs: $login"
         done; echo 'echo piped' | cli -a sesame 2> /dev/null; cli -a sesame ping 2> /dev/null`;
       expect(await runJob(cluster, 'compare', ['sh', '-c', script])).toBe('piped\nPONG\n');
-      expect(descendantsOf(process.pid).filter(({ name }) => name.endsWith('-cli'))).toEqual([]);
+      expect(clients()).toEqual(earlier);
     }));
 
   test('on a thread, a script takes real time, so that SCRIPT KILL can end it', () =>

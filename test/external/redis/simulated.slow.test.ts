@@ -80,8 +80,11 @@ describe.runIf(installedRedis !== null)('a simulated Redis', () => {
       ];
       values.push(await Promise.all(calls.map((words) => send(...words))));
     };
+    // The servers of earlier tests on threads stay zombies.
+    const servers = () => childProcesses().filter(({ name }) => name.endsWith('-server'));
+    const earlier = new Set(servers().map(({ pid }) => pid));
     const first = await inSimulation(work);
-    await expect.poll(() => childProcesses().filter(({ name }) => name.endsWith('-server'))).toEqual([]);
+    await expect.poll(() => servers().filter(({ pid }) => !earlier.has(pid))).toEqual([]);
     const descriptors = readdirSync('/proc/self/fd').length;
     expect(await inSimulation(work)).toEqual(first);
     await inSimulation(work, { simulated: { seed: 2 } });
