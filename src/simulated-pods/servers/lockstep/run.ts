@@ -79,20 +79,23 @@ function refusalReporter({ tool, output, simulation }: ToolCall): (what: string)
   };
 }
 
-/** A timer that is only moved to an earlier time, because that is rare, and a needless tick does no harm. */
+/** Its timer is only moved to an earlier time, because that is rare. One that is early does not wake the program. */
 class Alarm {
   readonly #ring: () => void;
   #timer: NodeJS.Timeout | undefined;
   #atMs = Infinity;
+  #wantedMs = Infinity;
 
   constructor(ring: () => void) {
     this.#ring = () => {
       this.#atMs = Infinity;
-      ring();
+      if (this.#wantedMs > performance.now()) this.set(this.#wantedMs);
+      else ring();
     };
   }
 
   set(atMs: number): void {
+    this.#wantedMs = atMs;
     if (atMs >= this.#atMs) return;
     this.clear();
     this.#atMs = atMs;
