@@ -2,7 +2,7 @@
 import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { builtInPod, type Manifests, templateOf } from './evidence/containers.ts';
+import { builtInPod, type Manifests, templateOf, titleOf } from './evidence/containers.ts';
 import { startClaim, withWarning } from './leaks.ts';
 import { type Finding, type StressVerdict, unknownFinding, withAdvice } from './verdict.ts';
 
@@ -47,18 +47,24 @@ export interface Survey {
   readonly warnings: readonly string[];
 }
 
+/** With the pods that existed at that time. */
+export interface PodSurvey extends Survey {
+  readonly pods: readonly Pod[];
+}
+
 export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
   const all = [...owners, ...pods.map((object) => ({ kind: 'pod', object }))];
+  const byUid = new Map(all.map(({ object }) => [object.metadata.uid, object]));
   const topOf = (object: KubeObject): KubeObject => {
-    const owner = all.find((each) => each.object.metadata.uid === controllerOf(object)?.uid);
-    return owner === undefined ? object : topOf(owner.object);
+    const owner = byUid.get(controllerOf(object)?.uid);
+    return owner === undefined ? object : topOf(owner);
   };
   const withPods = new Set(pods.map(topOf));
   return all.flatMap(({ kind, object }) => {
     const spec = kind === 'pod' ? (object as Pod).spec : templateOf(object as never)?.spec;
     if (spec === undefined || topOf(object) !== object || builtInPod.test(nameOf(object))) return [];
     const namespace = namespaceOf(object);
-    const title = `${kind}/${nameOf(object)}${namespace === 'default' ? '' : ` in ${namespace}`}`;
+    const title = titleOf(kind, object);
     const { volumeClaimTemplates = [] } = object.spec as { readonly volumeClaimTemplates?: readonly KubeObject[] };
     return { title, namespace, spec, hasPods: withPods.has(object), ownClaims: volumeClaimTemplates.map(nameOf) };
   });

@@ -35,8 +35,10 @@ export type Outcome =
   | { readonly type: 'failed'; readonly error: unknown };
 
 export interface LockstepOptions extends Command, Pick<ToolCall, 'seed' | 'input'> {
-  /** True if time also passes while the program computes, and its random bytes are the machine's. */
+  /** True if time also passes while the program computes. */
   readonly hasRealTime: boolean;
+  /** True if its random bytes are the machine's. */
+  readonly hasRealChance: boolean;
   readonly now: () => ServerClock;
   readonly network: Network;
   /** Null if the program has no container. */
@@ -62,6 +64,8 @@ export class LockstepProcess implements SocketHost {
   readonly #channel: Channel;
   /** Pairs of a subject and a value, for the next reply. */
   readonly #changes: number[] = [];
+  /** The last call of each task that ends later. A killed task can leave one behind, and its number is used again. */
+  readonly #awaited = new Map<number, Call>();
   /** The results of the calls that have ended later, by task. */
   readonly #results = new Map<number, Answer>();
   #state: 'running' | 'idle' | 'ended' = 'running';
@@ -157,10 +161,12 @@ export class LockstepProcess implements SocketHost {
     }
     if (postedCalls.has(call.name)) return;
     if (!(answer instanceof Promise)) return this.#reply(answer);
+    this.#awaited.set(call.task, call);
     this.#reply(later);
     answer
       .catch((error: unknown) => -errorNumberOf(error))
       .then((result) => {
+        if (this.#awaited.get(call.task) !== call) return;
         this.#results.set(call.task, result);
         this.#changes.push(-1 - call.task, 0);
         this.#wake();
@@ -174,7 +180,7 @@ export class LockstepProcess implements SocketHost {
     const options = this.#options;
     switch (name) {
       case 'hello':
-        return doubles([options.seed, Number(options.hasRealTime)]);
+        return doubles([options.seed, Number(options.hasRealTime), Number(options.hasRealChance)]);
       case 'collect':
         return this.#results.get(call.task) ?? 0;
       case 'refresh':

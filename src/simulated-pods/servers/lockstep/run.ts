@@ -7,7 +7,7 @@ import { LockstepProcess, type Outcome, type ServerClock } from './lockstep-proc
 import { PodFiles } from './pod-files.ts';
 import { RelayedSocket, type RelayOptions, relayOf } from './relay.ts';
 
-export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade'> {
+export interface Program extends Command, Pick<RelayOptions, 'screen' | 'upgrade' | 'hidesClients'> {
   /** The path in the container that the program sees in place of its `folder`. */
   readonly folderInPod?: string;
   /** Null for a client, which ends at once when it is asked to stop. */
@@ -25,7 +25,7 @@ const strangerWarning =
 /** Resolves with the exit code. Rejects with ServerError if the program cannot start, or had to be stopped. */
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
   const { simulation, output } = call;
-  const { stopSignal, tracedLog, onRemark, screen, upgrade } = program;
+  const { stopSignal, tracedLog, onRemark, screen, upgrade, hidesClients } = program;
   let end: (outcome: Outcome) => void = () => {};
   const ended = new Promise<Outcome>((resolve) => (end = resolve));
   const alarm = new Alarm(() => process.tick());
@@ -37,8 +37,9 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     seed: call.seed,
     input: call.input,
     hasRealTime: simulation === null,
+    hasRealChance: simulation === null,
     now: processClock(),
-    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, onStranger }),
+    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, hidesClients, onStranger }),
     files: new PodFiles(call, program.folderInPod),
     output(stream, bytes) {
       output(stream, bytes);
@@ -78,20 +79,23 @@ function refusalReporter({ tool, output, simulation }: ToolCall): (what: string)
   };
 }
 
-/** A timer that is only moved to an earlier time, because that is rare, and a needless tick does no harm. */
+/** Its timer is only moved to an earlier time, because that is rare. One that is early does not wake the program. */
 class Alarm {
   readonly #ring: () => void;
   #timer: NodeJS.Timeout | undefined;
   #atMs = Infinity;
+  #wantedMs = Infinity;
 
   constructor(ring: () => void) {
     this.#ring = () => {
       this.#atMs = Infinity;
-      ring();
+      if (this.#wantedMs > performance.now()) this.set(this.#wantedMs);
+      else ring();
     };
   }
 
   set(atMs: number): void {
+    this.#wantedMs = atMs;
     if (atMs >= this.#atMs) return;
     this.clear();
     this.#atMs = atMs;

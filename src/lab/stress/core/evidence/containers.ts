@@ -1,14 +1,16 @@
 /** Finds the containers of the user's manifests that have not run, and the options that name none of them. */
+import { groupBy } from '../../../../base/group-by.ts';
+import { keysOfImage } from '../../../../base/image-keys.ts';
 import {
   controllerOf,
   isBeingDeleted,
-  isControlledBy,
   type KubeObject,
   nameOf,
   namespaceOf,
+  uidOf,
 } from '../../../../kubernetes/api/object-meta.ts';
 import type { LabelSelectorSpec } from '../../../../kubernetes/api/selectors/label-selector.ts';
-import { containersOf } from '../../../../kubernetes/kinds/pod/references.ts';
+import { containersOf, statusesOf } from '../../../../kubernetes/kinds/pod/references.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 
 type Template = Pick<Pod, 'spec'>;
@@ -56,16 +58,18 @@ const passingReasons: ReadonlySet<unknown> = new Set([undefined, 'ContainerCreat
 
 /** Of the replicas of a container, one must have started. `exempt` has the names of those that may be fake. */
 export function idleContainers({ pods, owners }: Manifests, exempt: readonly string[]): readonly IdleContainer[] {
+  const ownerUids = new Set<string | undefined>(owners.map(({ object }) => uidOf(object)));
+  const podsByOwner = groupBy(pods, (pod) => controllerOf(pod)?.uid);
   const groups = [
     ...owners.flatMap(({ kind, object }) =>
       needsPods(kind, object) ? { kind, object, template: templateOf(object) } : [],
     ),
     ...pods.flatMap((pod) =>
-      owners.some(({ object }) => isControlledBy(pod, object)) ? [] : { kind: 'pod', object: pod, template: pod },
+      ownerUids.has(controllerOf(pod)?.uid) ? [] : { kind: 'pod', object: pod, template: pod },
     ),
   ].filter(({ object }) => !builtInPod.test(nameOf(object)) && !isBeingDeleted(object));
   return groups.flatMap(({ kind, object, template }) => {
-    const own = pods.filter((pod) => pod === object || isControlledBy(pod, object));
+    const own = kind === 'pod' ? [object as Pod] : (podsByOwner.get(uidOf(object)) ?? []);
     const failure = (object as PodOwner).status?.conditions?.find(
       ({ type, status }) => type === 'Failed' && status === 'True',
     );
@@ -91,10 +95,9 @@ export function declaredContainers({ pods, owners }: Manifests): readonly NamedC
 
 export function unusedImages(keys: readonly string[], containers: readonly NamedContainer[]): readonly string[] {
   const images = containers.map(({ image = '' }) => image);
-  const isUsed = (key: string): boolean =>
-    images.some((image) => image.startsWith(key) && /^($|[:@])/.test(image.slice(key.length)));
+  const used = new Set(images.flatMap(keysOfImage));
   return keys
-    .filter((key) => !isUsed(key))
+    .filter((key) => !used.has(key))
     .map((key) => `no container has the image "${key}". Correct or remove that key; ${choices('images', images)}`);
 }
 
@@ -123,9 +126,8 @@ function containersIn(template: Template | undefined): readonly Container[] {
   return template === undefined ? [] : containersOf({ spec: template.spec } as Pod);
 }
 
-function statusOf({ status }: Pod, container: string): ContainerStatus | undefined {
-  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  return statuses.find(({ name }) => name === container);
+function statusOf(pod: Pod, container: string): ContainerStatus | undefined {
+  return statusesOf(pod).find(({ name }) => name === container);
 }
 
 function hasStarted(status: ContainerStatus | undefined): boolean {
