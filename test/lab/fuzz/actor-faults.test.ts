@@ -17,12 +17,12 @@ function tell(from: string, to: string) {
 }
 
 /** Returns the plans of a search, one per line, with `x` for each actor. */
-function plansOf(actors: readonly string[], options = {}): string {
+function plansOf(actors: readonly string[], options = {}, runs = 300): string {
   const own = { kubernetes: false, workloads: [async () => {}], ...options };
   const generator = generatorOf(own, { module: null, options: {} }, new Random(1));
   const seen = { places: [tell(actors[0], actors.at(-1))], ttlsMs: [] };
   const feedback = { messages: 1, newPoints: 0, hasFailed: false, injectionPoints: [], clients: [] };
-  const plans = Array.from({ length: 300 }, () => {
+  const plans = Array.from({ length: runs }, () => {
     const trial = generator.next();
     generator.learn(trial, { ...feedback, actors, seen });
     if (trial.steps.length > 0) parseFaultPlan({ steps: trial.steps });
@@ -45,7 +45,8 @@ test('five actors get each standard partition, in sequences and with other fault
 });
 
 test('a share of the messages is duplicated only among store replicas', () => {
-  const shares = plansOf(['n0', 'n1'], { masters: 3 }).match(/duplicate [^,\n]* messages [^,\n]*/g) ?? [];
+  // Only one run in twenty has random faults of the cluster.
+  const shares = plansOf(['n0', 'n1'], { masters: 3 }, 2_000).match(/duplicate [^,\n]* messages [^,\n]*/g) ?? [];
   expect(shares).not.toEqual([]);
   for (const step of shares) expect(step).toMatch(/(and|to) every master\/store/);
 });

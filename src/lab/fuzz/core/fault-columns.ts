@@ -29,8 +29,8 @@ export interface Column {
    * lose. Default: both once and several times in a row, and its first try shares a run.
    */
   readonly pattern?: 'once' | 'series' | 'scattered';
-  /** It also outlasts a lease that the code measures without a timer. */
-  readonly outlastsUnseen?: true;
+  /** It takes a holder away, so its first long rows outlast the TTLs, also one that is measured without a timer. */
+  readonly endsLeases?: true;
   /** If it lasts long, the pods of a node are replaced. */
   readonly evicts?: true;
   /** Its share of the random runs, and of the others while rows are equally tried. Default: 1. */
@@ -65,7 +65,10 @@ const ofRequests: readonly Column[] = [
     name: 'kill the receiver',
     at: messages,
     fits: hasReceivers,
-    actions: (aim) => [killReceiver(aim)],
+    actions: (aim) => {
+      const kill = aim.random.chance(0.7) ? aim.place.members : [aim.random.pick(aim.place.members)];
+      return [{ laterMs: handledMs(aim), overlap: false, kill, ...restart(aim) }];
+    },
   },
   {
     name: 'kill the sender',
@@ -79,7 +82,7 @@ const ofRequests: readonly Column[] = [
     at: messages,
     fits: (place) => !isFromOutside(place),
     outlasts: 'each timeout',
-    outlastsUnseen: true,
+    endsLeases: true,
     weight: 2,
     actions: (aim) => [pauseSender(aim)],
   },
@@ -89,8 +92,11 @@ const ofRequests: readonly Column[] = [
     fits: (place) => hasReceivers(place) && !isOfClients(place) && !isToCluster(place),
     pattern: 'series',
     weight: 2,
-    // Its rivals are paused too, so that their requests arrive in any order.
-    actions: (aim) => [{ ...pauseSender(aim), overlap: true }, killReceiver(aim)],
+    // All receivers have replied by then. The rivals are paused too, so that their next requests come in any order.
+    actions: (aim) => [
+      { ...pauseSender(aim), overlap: true },
+      { laterMs: repliedMs(aim.place), overlap: false, kill: aim.place.members, ...lasting(killMs) },
+    ],
   },
   {
     name: 'lose the reply',
@@ -110,7 +116,7 @@ const ofRequests: readonly Column[] = [
     at: [...messages, 'file'],
     fits: canKillSender,
     pattern: 'series',
-    weight: 2,
+    weight: 3,
     actions: (aim) => [hold(aim.place.type === 'file' ? fileHoldMs : aim.forMs), { kill: sender, ...restart(aim) }],
   },
   {
@@ -140,14 +146,14 @@ const ofMembers: readonly Column[] = [
     name: 'pause',
     at: members,
     outlasts: 'all timeouts',
-    outlastsUnseen: true,
+    endsLeases: true,
     actions: ({ place, forMs }) => [{ pause: place.members, ...lasting(forMs) }],
   },
   {
     name: 'isolate',
     at: members,
     outlasts: 'all timeouts',
-    outlastsUnseen: true,
+    endsLeases: true,
     actions: ({ place, forMs }) => [{ isolate: place.members, ...lasting(forMs) }],
   },
   {
@@ -155,7 +161,7 @@ const ofMembers: readonly Column[] = [
     at: ['pod'],
     fits: ({ others }) => others.length > 0,
     outlasts: 'all timeouts',
-    outlastsUnseen: true,
+    endsLeases: true,
     actions: ({ place, forMs }) => [{ partition: [place.members, place.others], ...lasting(forMs) }],
   },
   {
@@ -253,13 +259,6 @@ export function logUniform(min: number, max: number, random: Random): number {
 /** A killed member is mostly back at once, so that the messages of its last incarnation are still under way. */
 function restart({ forMs, random }: Aim): { readonly for: string } {
   return lasting(logUniform(5, random.chance(0.75) ? 30 : forMs, random));
-}
-
-/** Kills all replicas, or one of them. */
-function killReceiver(aim: Aim): Action {
-  const { place, random } = aim;
-  const kill = isToCluster(place) || random.chance(0.7) ? place.members : [random.pick(place.members)];
-  return { laterMs: handledMs(aim), overlap: false, kill, ...restart(aim) };
 }
 
 /** The first kill closes the connections. Otherwise the clients would wait for the rest of the run. */

@@ -14,6 +14,8 @@ export interface Row {
   readonly column: Column;
   /** The timeout or TTL that the fault outlasts, or 0 if it is brief. */
   readonly timeoutMs: number;
+  /** Its position among the durations of this fault. */
+  readonly rank: number;
   /** The run with the fewest faults that has shown the place. If it has none, the row is a single fault. */
   readonly shownBy: Trial;
   /** How many runs were meant to have the fault, and how many had it alone. */
@@ -72,12 +74,14 @@ export class FaultTable {
     return [...this.#places.values()].flatMap(({ place, shownBy }) =>
       columns
         .filter((column) => this.#isPossible(column, place))
-        .flatMap((column) => this.#timeoutsOf(column, place, hasPods).map((timeoutMs) => ({ column, timeoutMs })))
-        .map(({ column, timeoutMs }) => {
+        .flatMap((column) =>
+          this.#timeoutsOf(column, place, hasPods).map((timeoutMs, rank) => ({ column, timeoutMs, rank })),
+        )
+        .map(({ column, timeoutMs, rank }) => {
           const key = [place.type, place.name, column.name, timeoutMs].join('\n');
           const tally = this.#tallies.get(key) ?? { tries: 0, runs: 0 };
           this.#tallies.set(key, tally);
-          return { place, column, timeoutMs, shownBy, tally };
+          return { place, column, timeoutMs, rank, shownBy, tally };
         }),
     );
   }
@@ -113,20 +117,19 @@ export class FaultTable {
     return zeroDowntime ? !isServer : !excluded.includes('deletePods');
   }
 
-  /** A test that has chosen its length has room for a fault of half that length. */
-  #timeoutsOf({ outlasts, outlastsUnseen, evicts }: Column, place: Place, hasPods: boolean): readonly number[] {
+  /** Returns 0, and the timeouts in the order of their tries. A test of a chosen length has room for half of it. */
+  #timeoutsOf({ outlasts, endsLeases, evicts }: Column, place: Place, hasPods: boolean): readonly number[] {
     const { mayLastLonger, excluded = [] } = this.#setup;
     if (outlasts === undefined || (evicts && excluded.includes('deletePods'))) return [0];
-    const { ofProgramMs, ofClientsMs } = this.timeouts;
-    const ofProgram = [...ofProgramMs, ...this.#ttlsMs, ...(hasPods ? [] : ofClientsMs)];
-    const seen = [
-      ...(isFromOutside(place) ? ofClientsMs : ofProgram),
-      ...(hasPods && outlastsUnseen ? [unseenTimeoutMs] : []),
-    ];
     const halfMs = this.usualMs / 2;
-    const fitting = mayLastLonger ? seen.filter((ms) => ms <= lengthMaxMs) : seen.map((ms) => Math.min(ms, halfMs));
-    const timeoutsMs = distinctTimeouts(fitting.length > 0 ? fitting : [halfMs]);
-    return [0, ...(outlasts === 'each timeout' ? timeoutsMs : timeoutsMs.slice(0, 1))];
+    const fitting = (all: readonly number[]): readonly number[] =>
+      distinctTimeouts(mayLastLonger ? all.filter((ms) => ms <= lengthMaxMs) : all.map((ms) => Math.min(ms, halfMs)));
+    const { ofProgramMs, ofClientsMs } = this.timeouts;
+    const seen = isFromOutside(place) ? [...ofClientsMs] : [...ofProgramMs, ...(hasPods ? [] : ofClientsMs)];
+    const ttlsMs = endsLeases ? fitting([...this.#ttlsMs]) : [];
+    const others = endsLeases ? (hasPods ? [unseenTimeoutMs] : []) : this.#ttlsMs;
+    const [longestMs = halfMs, ...shorterMs] = fitting([...seen, ...others]);
+    return [...new Set([0, ...ttlsMs, longestMs, ...(outlasts === 'each timeout' ? shorterMs : [])])];
   }
 }
 

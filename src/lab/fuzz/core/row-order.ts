@@ -16,7 +16,7 @@ export class RowOrder {
 
   /**
    * Takes the least-tried of these rows, and the untried ones that can share its run. Among equals, the groups take
-   * turns by their weights. Writes within the service come before other places, and long faults before shorter ones.
+   * turns by their weights. Writes within the service come before other places.
    */
   take(rows: readonly Row[], random: Random): readonly Row[] {
     const turnsOf = (key: string): number => this.#turns.get(key) ?? 0;
@@ -27,7 +27,7 @@ export class RowOrder {
     const [first = due, ...rest] = sortedBy(random.shuffle(equals), (row) => [
       ...keysOf(row).map(turnsOf),
       Number(isFromOutside(row.place)) + Number(row.place.isRead),
-      -row.timeoutMs,
+      row.rank,
     ]);
     const sharing = canShare(first) ? rest.filter((row) => canShare(row) && row.timeoutMs === first.timeoutMs) : [];
     const taken = [first, ...sharing].slice(0, sharedMax);

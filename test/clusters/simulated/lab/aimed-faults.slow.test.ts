@@ -69,7 +69,7 @@ function lateRenewal(): LabTest {
 
 test('a leader is made to lose its leadership and regain it, also after an edit', async () => {
   const [failure] = (await search(staleCounter, 40)).failures;
-  expect(failure?.text).toMatch(/issued twice[^]*(when|after) client-\d sends [^]*this run had one master/);
+  expect(failure?.text).toMatch(/issued twice[^]*(when|after) (any client|client-\d) sends [^]*For speed, this run had/);
   const edited = () => staleCounter(true);
   const { result } = await searchAgain(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
   expect(result.outcome).toBe('violated');
@@ -130,7 +130,8 @@ test.each([
 test('a run shows its kinds of requests, its members and the TTLs of its leases', async () => {
   async function run({ cluster, signal, client }) {
     const spec = { holderIdentity: 'a', leaseDurationSeconds: 7 };
-    await cluster.api.create('leases', { metadata: { name: `lease-${client}` }, spec });
+    const metadata = { name: `lease-${client}` };
+    await cluster.api.create({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec });
     const lock = await cluster.acquireLock('a', { ttlSeconds: 2, signal });
     await cluster.store.get('guarded');
     await cluster.sleep(1_500).then(() => lock.release());
@@ -153,9 +154,11 @@ const writing = (): LabTest => {
 
 test('a report counts the runs with less than the whole cluster, and names only gaps that the test has', async () => {
   const { runsByCluster, neverTried, text } = await search(writing, 2);
-  expect(runsByCluster).toEqual({ wholeCluster: 1, storeOnly: 1, singleReplica: 0 });
-  expect(text).toContain('1 of 2 runs left out Kubernetes, which they did not use, and 0 of these had one master');
-  expect(neverTried).toEqual(expect.arrayContaining(['any fault of client-0', 'any fault of client-1']));
+  expect(runsByCluster).toEqual({ wholeCluster: 0, storeOnly: 0, singleReplica: 2 });
+  expect(text).toContain('2 of 2 runs left out Kubernetes, which they did not use, and 2 of these had one master');
+  expect(text).toMatch(/Tried 1 of \d+ single faults at 4 places[^]*Never tried:\n {2}any fault: .*random client/);
+  expect(neverTried).toContain('lose the reply (brief) at any client sends put a');
+  expect(neverTried).not.toContain('hold (brief) at any client sends put a');
   expect(neverTried.join()).not.toMatch(/node|deletePods|refuseWrites/);
   expect(text).not.toMatch(/tornWriteCut|leaseExpired/);
 });
@@ -168,5 +171,6 @@ test.each([
   const makeTest = () => ({ ...writing(), wholeCluster });
   const options = { name: 'a', makeTest, runs: 4, seed: 1, folder: newFolder(), signal: new AbortController().signal };
   expect(await searchInline({ ...options, onNote: (note) => notes.push(note) })).toBeNull();
-  expect(notes).toEqual([...expected, expect.stringContaining('No fault has outlasted your timeouts of 5 s')]);
+  const untried = expect.stringContaining('No fault has outlasted your timeouts of 5 s');
+  expect(notes).toEqual([expect.stringMatching(/^a: Tried \d+ of \d+ single faults/), ...expected, untried]);
 });

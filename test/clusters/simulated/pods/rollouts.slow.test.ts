@@ -133,7 +133,7 @@ test('fuzz finds the dropped request, shrinks the plan, and replays it with its 
       workloads: [{ rate: 20, run: ${get} }] };`,
   });
   const report = await fuzz(join(folder, 'test.mjs'), { seed: 1, runs: 2, threads: 1, folder });
-  expect(report.text).toMatch(/rollout \w+ pod at .*gets SIGTERM.*refuses the connection/s);
+  expect(report.text).toMatch(/rollout deployment\/web at .*gets SIGTERM.*refuses the connection/s);
   using again = await replay(report.failures[0].file);
   expect(again.isSame).toBe(true);
 });
