@@ -239,10 +239,10 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
     const hashes: string[] = [];
     for (const seed of [1, 2, 3, 1]) hashes.push(await inSimulation(work, { simulated: { seed } }));
     expect(hashes[3]).toBe(hashes[0]);
-    expect(
-      counts.some((count) => count !== '10'),
-      String(counts),
-    ).toBe(canLose);
+    const hasLost = (): boolean => counts.some((count) => count !== '10');
+    // The commits fit into a page of the WAL, which the kernel has written in more than half of all power failures.
+    for (let seed = 4; canLose && !hasLost() && seed <= 20; seed++) await inSimulation(work, { simulated: { seed } });
+    expect(hasLost(), String(counts)).toBe(canLose);
   });
 
   test('meets a full disk, and recovers from it', () =>
