@@ -241,7 +241,8 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
     expect(hashes[3]).toBe(hashes[0]);
     const hasLost = (): boolean => counts.some((count) => count !== '10');
     // The commits fit into a page of the WAL, which the kernel has written in more than half of all power failures.
-    for (let seed = 4; canLose && !hasLost() && seed <= 20; seed++) await inSimulation(work, { simulated: { seed } });
+    const seedMax = canLose ? 20 : 3;
+    for (let seed = 4; !hasLost() && seed <= seedMax; seed++) await inSimulation(work, { simulated: { seed } });
     expect(hasLost(), String(counts)).toBe(canLose);
   });
 
