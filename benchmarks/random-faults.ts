@@ -22,7 +22,7 @@ export async function runsWithRandomFaults(file: string, seed: number, runsMax: 
   // This run does not count, because a user knows whether the test has actors.
   const first = await pool.run({ trial: quiet, record: 'coverage' });
   const actors = first.coverage?.actors.length ?? 0;
-  const hasPods = (first.coverage?.services?.pods.length ?? 0) > 0;
+  const hasPods = first.coverage?.seen?.places.some(({ type }) => type === 'pod') === true;
   for (let run = 1; run <= runsMax; run += 1) {
     const steps = Array.from({ length: random.integer(1, 6) }, (): FaultStep => {
       const forMs = random.integer(100, seconds * 400);

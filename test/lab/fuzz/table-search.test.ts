@@ -51,10 +51,9 @@ function search(
 
 const untriedOf = ({ singleFaults }) => singleFaults.filter(({ runs }) => runs === 0);
 
-test('the first run has no faults, and no later one is without', () => {
-  const [first, ...rest] = search({ excludeFaults: ['pause', 'kill'] }).trials;
-  expect(first.steps).toEqual([]);
-  expect(rest.filter(({ steps }) => steps.length === 0)).toEqual([]);
+test('the first run has no faults, and so has one in 32, even if faults are excluded', () => {
+  const { trials } = search({ excludeFaults: ['pause', 'kill'] });
+  expect(trials.flatMap(({ steps }, index) => (steps.length === 0 ? [index] : []))).toEqual([0, 32, 64, 96]);
 });
 
 test('a request is held briefly, and beyond the longest of each group of similar timeouts', () => {

@@ -302,7 +302,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     draw: () => ({ deletePods: 'random pod' }),
     exemptions: { deletedPods: ['pod'] },
   }),
-  // A search aims these two only at services: see service-faults.ts in src/lab/fuzz/core.
+  // A search aims these two only at services: see fault-columns.ts in src/lab/fuzz/core.
   rollout: kind({
     help: 'replaces the pods of a Deployment, StatefulSet or DaemonSet like kubectl rollout restart',
     subject: forms.controllers,

@@ -61,9 +61,18 @@ const restartsMax = 24;
 export function peerGroups(spawned: readonly string[], places: readonly Place[]): readonly Peers[] {
   const parentOf = (actor: string): string => actor.slice(0, actor.lastIndexOf('/') + 1);
   const talking = places.flatMap(({ senders, members }) => {
-    const hasSibling = (one: string, all: readonly string[]): boolean =>
-      isActor(one) && all.some((other) => other !== one && isActor(other) && parentOf(other) === parentOf(one));
-    return [...senders.filter((one) => hasSibling(one, members)), ...members.filter((one) => hasSibling(one, senders))];
+    const sending = new Set(senders.filter(isActor).map(parentOf));
+    const shared = new Set(
+      members
+        .filter(isActor)
+        .map(parentOf)
+        .filter((parent) => sending.has(parent)),
+    );
+    const families = groupBy(
+      [...new Set([...senders, ...members])].filter((one) => isActor(one) && shared.has(parentOf(one))),
+      parentOf,
+    ).values();
+    return [...families].filter(({ length }) => length > 1).flat();
   });
   const actors = new Set([...spawned.map((name) => `actor ${name}`), ...talking]);
   const groups = [...groupBy([...actors], parentOf).values()];

@@ -3,10 +3,10 @@
 import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultTiming } from '../../../cluster/faults/core/plan.ts';
 import { isFromOutside, isOfClients, isToCluster, type Place, type PlaceType } from './places.ts';
-import { msText } from './timeouts.ts';
+import { msText, takeoverMs } from './timeouts.ts';
 
 /** One use of a fault. */
-export interface Aim {
+interface Aim {
   readonly place: Place;
   /** The duration of its row. */
   readonly forMs: number;
@@ -16,14 +16,14 @@ export interface Aim {
 }
 
 /** A fault that begins `laterMs` after its request, or after the time that was chosen for its member. */
-export type Action = FaultAction & Pick<FaultTiming, 'overlap'> & { readonly laterMs?: number };
+type Action = FaultAction & Pick<FaultTiming, 'overlap'> & { readonly laterMs?: number };
 
 export interface Column {
   readonly name: string;
   readonly at: readonly PlaceType[];
   readonly fits?: (place: Place) => boolean;
-  /** Besides its brief row, it has one for `each timeout` and TTL of the sender, or one beyond `all timeouts`. */
-  readonly outlasts?: 'each timeout' | 'all timeouts';
+  /** Besides a brief row, it has one for `each timeout` of the sender, or one beyond `all timeouts`. */
+  readonly outlasts?: 'each timeout' | 'all timeouts' | 'only TTLs';
   /**
    * It comes `once`, at a `series` of consecutive requests, or `scattered`, with time for work that the next one can
    * lose. Default: both once and several times in a row, and its first try shares a run.
@@ -46,6 +46,8 @@ const fileHoldMs = 50;
 const handlingMs = { unknown: 5, max: 500 };
 /** A watcher is cut off for at least this long, so that the store can elect a leader and accept further writes. */
 const unwatchedMs = 2_500;
+/** Three of these outages in a row are shorter than the silence after which the default profile evicts pods. */
+const unevictedMs = 1_600;
 const skew = '30s';
 /** A plan that names the Deployment still applies after a change of the manifest. Generated names have no vowels. */
 const podOfDeployment = /^pod\/(\S+)-[^\Waeiou]{6,10}-[^\Waeiou]{5}(?= |$)/;
@@ -59,8 +61,23 @@ const isOne = ({ members }: Place): boolean => members.length === 1;
 const lasting = (forMs: number): { readonly for: string } => ({ for: msText(forMs) });
 const hold = (forMs: number): Action => ({ delay: 'that request', by: msText(forMs) });
 
+export const holding: Column = {
+  name: 'hold',
+  at: messages,
+  outlasts: 'each timeout',
+  weight: 3,
+  actions: ({ forMs }) => [hold(forMs)],
+};
+
+export const duplicating: Column = {
+  name: 'duplicate',
+  at: ['tell'],
+  fits: canKillSender,
+  actions: () => [{ duplicate: 'that request' }],
+};
+
 const ofRequests: readonly Column[] = [
-  { name: 'hold', at: messages, outlasts: 'each timeout', weight: 3, actions: ({ forMs }) => [hold(forMs)] },
+  holding,
   {
     name: 'kill the receiver',
     at: messages,
@@ -99,7 +116,7 @@ const ofRequests: readonly Column[] = [
     ],
   },
   {
-    name: 'lose the reply',
+    name: 'cut off the sender',
     at: messages,
     outlasts: 'each timeout',
     // The messages of an isolated client are only held. A sender goes on sending, which must not prolong the fault.
@@ -128,11 +145,12 @@ const ofRequests: readonly Column[] = [
   {
     name: 'hold, and cut the power',
     at: ['file'],
+    fits: hasNodes,
     pattern: 'scattered',
     weight: 2,
     actions: (aim) => [hold(fileHoldMs), ...cutPower(aim, 0)],
   },
-  { name: 'duplicate', at: ['tell'], fits: canKillSender, actions: () => [{ duplicate: 'that request' }] },
+  duplicating,
 ];
 
 const ofMembers: readonly Column[] = [
@@ -152,6 +170,7 @@ const ofMembers: readonly Column[] = [
   {
     name: 'isolate',
     at: members,
+    fits: ({ name, others }) => name !== 'every master' || others.length > 0,
     outlasts: 'all timeouts',
     endsLeases: true,
     actions: ({ place, forMs }) => [{ isolate: place.members, ...lasting(forMs) }],
@@ -163,6 +182,27 @@ const ofMembers: readonly Column[] = [
     outlasts: 'all timeouts',
     endsLeases: true,
     actions: ({ place, forMs }) => [{ partition: [place.members, place.others], ...lasting(forMs) }],
+  },
+  {
+    name: 'cut off from the masters',
+    at: ['holder'],
+    fits: hasNodes,
+    outlasts: 'only TTLs',
+    endsLeases: true,
+    actions: ({ place, forMs }) => [{ partition: [place.members, 'every master'], ...lasting(forMs) }],
+  },
+  {
+    name: 'pause, and then its rivals',
+    at: ['holder'],
+    fits: ({ others }) => others.length > 0,
+    outlasts: 'only TTLs',
+    endsLeases: true,
+    weight: 2,
+    // It gets back what it has lost, with the state of its earlier term.
+    actions: ({ place, forMs }) => [
+      { pause: place.members, ...lasting(forMs) },
+      { laterMs: forMs + takeoverMs, pause: place.others, ...lasting(forMs) },
+    ],
   },
   {
     name: 'cut the power',
@@ -249,7 +289,19 @@ export const maintenance: readonly Column[] = [
   },
 ];
 
-export const columns: readonly Column[] = [...ofRequests, ...ofMembers, ...maintenance];
+/** A test that cannot lose pods must not lose them to an eviction either. */
+export function columnsFor(mayEvict: boolean): readonly Column[] {
+  const shortened = ({ outlasts: _, actions, ...column }: Column): Column => ({
+    ...column,
+    pattern: 'once',
+    actions: (aim) => actions({ ...aim, forMs: Math.min(aim.forMs, unevictedMs) }),
+  });
+  return [
+    ...ofRequests,
+    ...ofMembers.map((each) => (each.evicts && !mayEvict ? shortened(each) : each)),
+    ...maintenance,
+  ];
+}
 
 /** Gives each order of magnitude the same chance. */
 export function logUniform(min: number, max: number, random: Random): number {

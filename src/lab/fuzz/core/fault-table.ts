@@ -2,7 +2,7 @@
 
 import { Random } from '../../../base/random.ts';
 import { type Trial, withoutFaults } from '../../engine/core/trial.ts';
-import { type Column, columns, maintenance } from './fault-columns.ts';
+import { type Column, columnsFor, maintenance } from './fault-columns.ts';
 import { kindsMax, type SeenPlaces } from './place-log.ts';
 import { isFromOutside, isRequest, type Place } from './places.ts';
 import type { SingleFault } from './single-faults.ts';
@@ -33,6 +33,7 @@ const placesMax = 2_000;
 export class FaultTable {
   readonly timeouts = new Timeouts();
   readonly #setup: Setup;
+  readonly #columns: readonly Column[];
   readonly #places = new Map<string, Pick<Row, 'place' | 'shownBy'>>();
   readonly #tallies = new Map<string, Row['tally']>();
   readonly #ttlsMs = new Set<number>();
@@ -40,6 +41,7 @@ export class FaultTable {
 
   constructor(setup: Setup) {
     this.#setup = setup;
+    this.#columns = columnsFor(!setup.excluded?.includes('deletePods'));
   }
 
   get places(): readonly Place[] {
@@ -72,7 +74,7 @@ export class FaultTable {
   rows(): readonly Row[] {
     const hasPods = this.places.some(({ type }) => type === 'pod');
     return [...this.#places.values()].flatMap(({ place, shownBy }) =>
-      columns
+      this.#columns
         .filter((column) => this.#isPossible(column, place))
         .flatMap((column) =>
           this.#timeoutsOf(column, place, hasPods).map((timeoutMs, rank) => ({ column, timeoutMs, rank })),
@@ -100,7 +102,7 @@ export class FaultTable {
     const { excluded = [], replicatedOptions } = this.#setup;
     if (!column.at.includes(place.type) || column.fits?.(place) === false) return false;
     if (place.name === 'leader' && replicatedOptions === undefined) return false;
-    if (maintenance.includes(column) && !this.#allowsMaintenance(column, place)) return false;
+    if (maintenance.includes(column) && !this.#allowsMaintenance(place)) return false;
     if (excluded.length === 0) return true;
     const steps = column.actions({ place, forMs: 1, usualMs: 1, random: new Random(1) });
     const machines = place.type === 'master' ? place.members : place.nodes;
@@ -111,22 +113,23 @@ export class FaultTable {
    * A test that cannot lose pods gets none, unless it asks for it. No service can hide the replacement of its database,
    * or the drain of its only node.
    */
-  #allowsMaintenance({ name }: Column, { isServer }: Place): boolean {
+  #allowsMaintenance({ type, isServer }: Place): boolean {
     const { excluded = [], zeroDowntime = false, nodes } = this.#setup;
-    if (name !== 'rollout' && nodes === 1) return false;
+    if (type === 'node' && nodes === 1) return false;
     return zeroDowntime ? !isServer : !excluded.includes('deletePods');
   }
 
   /** Returns 0, and the timeouts in the order of their tries. A test of a chosen length has room for half of it. */
-  #timeoutsOf({ outlasts, endsLeases, evicts }: Column, place: Place, hasPods: boolean): readonly number[] {
-    const { mayLastLonger, excluded = [] } = this.#setup;
-    if (outlasts === undefined || (evicts && excluded.includes('deletePods'))) return [0];
+  #timeoutsOf({ outlasts, endsLeases }: Column, place: Place, hasPods: boolean): readonly number[] {
+    const { mayLastLonger } = this.#setup;
+    if (outlasts === undefined) return [0];
     const halfMs = this.usualMs / 2;
     const fitting = (all: readonly number[]): readonly number[] =>
       distinctTimeouts(mayLastLonger ? all.filter((ms) => ms <= lengthMaxMs) : all.map((ms) => Math.min(ms, halfMs)));
     const { ofProgramMs, ofClientsMs } = this.timeouts;
     const seen = isFromOutside(place) ? [...ofClientsMs] : [...ofProgramMs, ...(hasPods ? [] : ofClientsMs)];
     const ttlsMs = endsLeases ? fitting([...this.#ttlsMs]) : [];
+    if (outlasts === 'only TTLs') return ttlsMs;
     const others = endsLeases ? (hasPods ? [unseenTimeoutMs] : []) : this.#ttlsMs;
     const [longestMs = halfMs, ...shorterMs] = fitting([...seen, ...others]);
     return [...new Set([0, ...ttlsMs, longestMs, ...(outlasts === 'each timeout' ? shorterMs : [])])];

@@ -144,7 +144,7 @@ function fewer(known: readonly Finding[] | undefined, gaps: readonly Finding[]):
 /** A fault that outlasts the load counts for the length of the load. */
 function happenedIn({ faults, seconds }: StressVerdict): readonly Happened[] {
   return ((faults as FaultReport | undefined)?.faults ?? [])
-    .filter(({ prevented }) => prevented === null)
+    .filter(({ prevented, missed }) => prevented === null && missed === undefined)
     .map(({ step, fromMs, untilMs }) => ({ step, fromMs, lastedMs: Math.min(seconds * 1_000, untilMs - fromMs) }));
 }
 

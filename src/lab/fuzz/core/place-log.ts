@@ -20,7 +20,7 @@ import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
 import { isServerRead } from '../../../simulated-pods/servers/catalog.ts';
 import { isSpawned } from '../../replay/core/participants.ts';
-import { isActor, isToCluster, isWrite, type Place, type PlaceType, placeOf, roleOf } from './places.ts';
+import { isActor, isOfClients, isToCluster, isWrite, type Place, type PlaceType, placeOf, roleOf } from './places.ts';
 
 export interface SeenPlaces {
   readonly places: readonly Place[];
@@ -37,7 +37,7 @@ export interface SentRequest {
 }
 
 interface Kind {
-  readonly type: PlaceType;
+  type: PlaceType;
   readonly atMs: number;
   readonly isRead: boolean;
   count: number;
@@ -53,6 +53,7 @@ interface LeaseTerms {
 
 export const kindsMax = 200;
 const repliesMax = 20;
+const rivalsMax = 10;
 const readRequest = /^(?:GET|etcd Range|etcd Watch|get|list|watch)\b/;
 const watchRequest = /^(?:etcd Watch|watch)\b|^GET \S*[?&]watch=(?:true|1)\b/;
 /** A crash before these shows a file that is half rewritten, or not yet durable. */
@@ -65,10 +66,13 @@ export class PlaceLog {
   readonly #noteTimeout: (timeoutMs: number) => void;
   readonly #kinds = new Map<string, Kind>();
   readonly #pods = new Map<string, Pick<Place, 'nodes' | 'isServer'>>();
-  /** The last start of each pod's containers in the time for faults. */
+  /** The number of running containers of each pod. */
+  readonly #running = new Map<string, number>();
+  /** The first start of each pod's containers in the time for faults. */
   readonly #startsMs = new Map<string, number>();
   readonly #watchers = new Map<string, string>();
-  readonly #ttlsMs = new Set<number>();
+  /** The TTLs that each member has asked for. */
+  readonly #ttlsMs = new Map<string, Set<number>>();
   /** What to do with the reply to a request, by the ID of the request. */
   readonly #awaited = new Map<string, (reply: unknown, atMs: number) => void>();
   readonly #servers = new Set<string>();
@@ -92,18 +96,18 @@ export class PlaceLog {
     if (envelope[0] === operation.reply) return this.#replied(`${peer} ${envelope[1]}`, envelope[2], message);
     const sent = client !== undefined || isSpawned(from) ? sentBody(envelope) : null;
     const name = sent && (isSpawned(to) ? nameOfMessage(sent.way, sent.body) : nameOfRequest(sent.body));
-    if (sent === null || name === null || this.#isOver) return null;
+    if (sent === null || name === null || from === to || this.#isOver) return null;
     const sender = client ?? `actor ${from}`;
     const receiver = isSpawned(to) ? `actor ${to}` : to.replace(/^[^/]+/, 'every master');
     const id = envelope[0] === operation.ask ? `${thread} ${envelope[4]}` : null;
     const request = (isSpawned(to) ? {} : sent.body.request) as Partial<ResourceRequest>;
-    if (name === 'grant lease') this.#noteLease(request);
+    if (name === 'grant lease') this.#noteLease(sender, request);
     if (envelope[0] === operation.ask && isWrite(name) && this.#beganMs !== null) this.#noteTimeout(envelope[5]);
     if (!isSpawned(to)) this.#noteClusterRequest(sender, name, receiver);
     // An actor and its children can rely on at-most-once delivery among themselves.
     const isDatagram = sent.way === 'tell' && memberOf(from) !== memberOf(to);
     this.#count(isDatagram ? 'tell' : 'ask', { sender, name }, receiver, id, message);
-    if (id !== null && request.resource === 'leases') this.#awaitLease(id);
+    if (id !== null && request.resource === 'leases') this.#awaitLease(sender, id);
     return { sender, name };
   }
 
@@ -120,7 +124,7 @@ export class PlaceLog {
     const server = name.startsWith('etcd ') ? 'store' : to.endsWith('/gateway') ? 'apiserver' : null;
     const receiver = server === null || this.#pods.has(to) ? to : `every master/${server}`;
     if (receiver !== to) this.#noteClusterRequest(sender, traffic.head, receiver);
-    if (receiver !== to && /^etcd LeaseGrant|\/leases/.test(name)) this.#noteLease(traffic.payload?.());
+    if (receiver !== to && /^etcd LeaseGrant|\/leases/.test(name)) this.#noteLease(sender, traffic.payload?.());
     const id = envelope[0] === operation.ask ? String(envelope[4]) : null;
     const isMember = receiver !== to || this.#pods.has(to);
     this.#count(isOfFile ? 'file' : 'socket', { sender, name }, isMember ? receiver : null, id, message);
@@ -129,7 +133,6 @@ export class PlaceLog {
   /** `paths` are those of the actors that the test has spawned, and of their descendants. */
   seen(paths: readonly string[]): SeenPlaces {
     const actors = paths.map((path) => `actor ${path}`);
-    // Some threads of the cluster have names like those of actors. A fault of them would never begin.
     const exists = (member: string): boolean => !isActor(member) || actors.includes(member);
     const requests = [...this.#kinds].flatMap(([name, { senders, receivers, ...kind }]) => {
       const roles = new Set([...receivers].filter(isActor).map(roleOf));
@@ -138,8 +141,9 @@ export class PlaceLog {
       return [...senders].some(exists) ? [placeOf(kind.type, name, details)] : [];
     });
     const spawned = paths.filter((path) => memberOf(path) === path).map((path) => `actor ${path}`);
-    const hasClients = requests.some((place) => place.name.startsWith('any client') && isToCluster(place));
+    const hasClients = requests.some((place) => isOfClients(place) && isToCluster(place));
     const watchers = [...this.#watchers].filter(([member]) => exists(member));
+    const holders = [...this.#ttlsMs.keys()].filter(exists);
     const servers = [...this.#servers];
     const places = [
       ...requests,
@@ -148,16 +152,25 @@ export class PlaceLog {
         placeOf('actor', name),
       ),
       ...(hasClients ? [placeOf('client', 'random client')] : []),
-      ...watchers.map(([member, server]) =>
-        placeOf('watcher', this.#nameOf(member), {
-          members: [member],
-          nodes: this.#nodesOf([member]),
-          servers: [server],
+      ...watchers.map(([member, server]) => this.#memberPlace('watcher', member, { servers: [server] })),
+      ...holders.map((member) =>
+        this.#memberPlace('holder', member, {
+          others: holders.filter((other) => other !== member).slice(0, rivalsMax),
         }),
       ),
-      ...(servers.length > 0 ? ['leader', 'every master'].map((name) => placeOf('master', name, { servers })) : []),
+      ...(servers.length > 0
+        ? ['leader', 'every master'].map((name) => placeOf('master', name, { servers, others: [...this.#pods.keys()] }))
+        : []),
     ];
-    return { places, ttlsMs: [...this.#ttlsMs], isTruncated: this.#isTruncated };
+    return {
+      places,
+      ttlsMs: [...new Set([...this.#ttlsMs.values()].flatMap((all) => [...all]))],
+      isTruncated: this.#isTruncated,
+    };
+  }
+
+  #memberPlace(type: PlaceType, member: string, details: Partial<Place>): Place {
+    return placeOf(type, this.#nameOf(member), { members: [member], nodes: this.#nodesOf([member]), ...details });
   }
 
   #podPlaces(): readonly Place[] {
@@ -165,7 +178,7 @@ export class PlaceLog {
     const members = pods.map(([pod]) => pod);
     const places = pods.flatMap(([pod, details]) => {
       const others = members.filter((other) => other !== pod);
-      const place = placeOf('pod', this.#nameOf(pod), { members: [pod], others, ...details });
+      const place = this.#memberPlace('pod', pod, { others, ...details });
       const atMs = this.#startsMs.get(pod);
       if (atMs === undefined) return [place];
       return [{ ...place, atMs }, { ...place, type: 'start', name: `start of ${place.name}`, atMs } as const];
@@ -213,6 +226,7 @@ export class PlaceLog {
     }
     const { senders, receivers, repliesMs } = kind;
     kind.count += 1;
+    if (type === 'ask' && kind.type === 'tell') kind.type = type;
     senders.add(request.sender);
     if (receiver !== null) receivers.add(receiver);
     if (id !== null && kind.count <= repliesMax) this.#awaited.set(id, (_, atMs) => repliesMs.push(atMs - sent.atMs));
@@ -226,8 +240,11 @@ export class PlaceLog {
 
   /** A pod that has ended before the faults could begin, like that of a migration, is no place for them. */
   #noteContainer({ from, atMs }: SentMessage, { head, payload, isServer = false }: Traffic): void {
-    if (head === 'exit' && this.#beganMs === null && payload?.() === 'with code 0') this.#pods.delete(from);
-    if (head !== 'start') return;
+    if (head !== 'start' && head !== 'exit') return;
+    const running = (this.#running.get(from) ?? 0) + (head === 'start' ? 1 : -1);
+    this.#running.set(from, running);
+    if (running === 0 && this.#beganMs === null && payload?.() === 'with code 0') this.#pods.delete(from);
+    if (head === 'exit') return;
     const nodes = [String(payload?.()).replace('on ', '')];
     this.#pods.set(from, { nodes, isServer: isServer || this.#pods.get(from)?.isServer === true });
     if (this.#beganMs !== null && !this.#startsMs.has(from)) this.#startsMs.set(from, atMs - this.#beganMs);
@@ -239,18 +256,18 @@ export class PlaceLog {
   }
 
   /** A patch need not have the duration of its Lease, but the reply has. */
-  #awaitLease(id: string): void {
+  #awaitLease(sender: string, id: string): void {
     const other = this.#awaited.get(id);
     this.#awaited.set(id, (reply, atMs) => {
       other?.(reply, atMs);
       const text = utf8Text((reply as ApiResponse).bytes);
-      if (text.startsWith('{')) this.#noteLease(JSON.parse(text));
+      if (text.startsWith('{')) this.#noteLease(sender, JSON.parse(text));
     });
   }
 
-  #noteLease(terms: unknown): void {
+  #noteLease(sender: string, terms: unknown): void {
     const { ttlSeconds, spec } = (terms ?? {}) as LeaseTerms;
     const seconds = Number(ttlSeconds ?? spec?.leaseDurationSeconds);
-    if (seconds > 0) this.#ttlsMs.add(1_000 * seconds);
+    if (seconds > 0) this.#ttlsMs.set(sender, (this.#ttlsMs.get(sender) ?? new Set<number>()).add(1_000 * seconds));
   }
 }

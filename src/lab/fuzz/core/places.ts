@@ -1,10 +1,10 @@
 /** The places at which a fault can hit the user's code. A run shows them, and the table has rows for each. */
 
-/** A kind of request, by the way in which it travels. A `file` operation is a request of a pod to its volume. */
-export const requestTypes = ['ask', 'tell', 'socket', 'file'] as const;
+/** A kind of request, by the way in which it travels. A `tell` can be duplicated, so one that cannot is an `ask`. */
+const requestTypes = ['ask', 'tell', 'socket', 'file'] as const;
 
-/** A `workload` is the pods of one controller, and a `watcher` any member that watches. A container has a `start`. */
-type MemberType = 'pod' | 'workload' | 'node' | 'actor' | 'client' | 'master' | 'start' | 'watcher';
+/** A `workload` is the pods of one controller. Any member can be a `watcher`, or the `holder` of a lease. */
+type MemberType = 'pod' | 'workload' | 'node' | 'actor' | 'client' | 'master' | 'start' | 'watcher' | 'holder';
 
 export type PlaceType = (typeof requestTypes)[number] | MemberType;
 
@@ -17,7 +17,7 @@ export interface Place {
   /** The nodes of those members that are pods. */
   readonly nodes: readonly string[];
   readonly senders: readonly string[];
-  /** For a pod, all other pods. */
+  /** For a pod and for masters, the other pods. For a holder, its rivals. */
   readonly others: readonly string[];
   /** For a watcher and for masters, the parts of the masters that the user's code talks to. */
   readonly servers: readonly string[];

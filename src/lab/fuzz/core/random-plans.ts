@@ -3,6 +3,7 @@
 import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
 import { drawActorFaults, drawBridges, drawRounds } from './actor-faults.ts';
+import { duplicating } from './fault-columns.ts';
 import type { Row } from './fault-table.ts';
 import { isActor, type Place, roleOf } from './places.ts';
 import { type Plan, planTogether } from './row-plans.ts';
@@ -30,9 +31,10 @@ export function randomPlans(sources: RandomSources): readonly (() => Plan)[] {
   const places = [...new Set(singles.map(({ place }) => place))];
   const plan = (steps: Plan['steps'], rows: readonly Row[] = []): Plan => ({ steps, rows, neededMs: usualMs });
   const rounds = (): Plan => {
-    const duplicated = random.shuffle(singles.filter(({ column }) => column.name === 'duplicate')).slice(0, 1);
+    const duplicated = random.shuffle(singles.filter(({ column }) => column === duplicating)).slice(0, 1);
     return plan(drawActorFaults(random.pick(peers), usualMs, planTogether(duplicated, usualMs, random).steps, random));
   };
+  const large = peers.filter(({ length }) => length > 2);
   const ofPods = singles.filter(({ place }) => place.type === 'pod');
   const replicas = [...groupBy(ofPods, ({ place }) => roleOf(place.name)).values()]
     .map((rows) => ({ rows, pods: [...new Set(rows.flatMap(({ place }) => place.members))] }))
@@ -40,8 +42,11 @@ export function randomPlans(sources: RandomSources): readonly (() => Plan)[] {
   return [
     ...(singles.length > 0 ? [() => combination(sources)] : []),
     ...Array.from({ length: peers.length === 0 ? 0 : doActorsTalk(places) ? protocolWeight : 1 }, () => rounds),
-    ...peers.filter(({ length }) => length > 2).map((group) => () => plan(drawBridges(group, places, usualMs, random))),
-    ...replicas.map((group) => () => plan(drawRounds(group.pods, usualMs, random), group.rows)),
+    ...(large.length > 0 ? [() => plan(drawBridges(random.pick(large), places, usualMs, random))] : []),
+    ...random
+      .shuffle(replicas)
+      .slice(0, 1)
+      .map((group) => () => plan(drawRounds(group.pods, usualMs, random), group.rows)),
   ];
 }
 
@@ -52,8 +57,9 @@ function combination({ singles, usualMs, random }: RandomSources): Plan {
     return random.pick(byColumn.flatMap(([{ weight = 1 }, own]) => Array<Row>(4 * weight).fill(random.pick(own))));
   };
   const brief = singles.filter(({ timeoutMs }) => timeoutMs === 0);
-  const first = draw(random.chance(longChance) ? singles : brief);
-  const near = brief.filter(({ place }) => place === first.place);
-  const others = Array.from({ length: random.integer(1, 2) }, () => draw(random.chance(0.5) ? near : brief));
+  const first = draw(brief.length === 0 || random.chance(longChance) ? singles : brief);
+  const any = [first, ...brief.filter(({ shownBy }) => shownBy === first.shownBy)];
+  const near = any.filter(({ place }) => place === first.place);
+  const others = Array.from({ length: random.integer(1, 2) }, () => draw(random.chance(0.5) ? near : any));
   return planTogether([...new Set([first, ...others])], usualMs, random);
 }

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
+import { holding } from './fault-columns.ts';
 import { isSingle, type Row } from './fault-table.ts';
 import { isFromOutside, isRequest, roleOf } from './places.ts';
 
@@ -29,7 +30,8 @@ export class RowOrder {
       Number(isFromOutside(row.place)) + Number(row.place.isRead),
       row.rank,
     ]);
-    const sharing = canShare(first) ? rest.filter((row) => canShare(row) && row.timeoutMs === first.timeoutMs) : [];
+    const isLike = ({ timeoutMs, shownBy }: Row): boolean => timeoutMs === first.timeoutMs && shownBy === first.shownBy;
+    const sharing = canShare(first) ? rest.filter((row) => canShare(row) && isLike(row)) : [];
     const taken = [first, ...sharing].slice(0, sharedMax);
     for (const key of [groupOf(first), ...taken.flatMap(keysOf)]) this.#turns.set(key, turnsOf(key) + 1);
     for (const { tally } of taken) tally.tries += 1;
@@ -56,7 +58,7 @@ function levelOf(row: Row): number {
 /** Brief faults can follow each other in one run, and a request that is held on its connection stops no other. */
 function canShare(row: Row): boolean {
   const { place, column, timeoutMs, tally } = row;
-  const isIndependent = timeoutMs === 0 || (column.name === 'hold' && place.type === 'socket');
+  const isIndependent = timeoutMs === 0 || (column === holding && place.type === 'socket');
   return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent;
 }
 

@@ -2,16 +2,17 @@
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
-import { logUniform } from './fault-columns.ts';
+import { holding, logUniform } from './fault-columns.ts';
 import { isSingle, type Row } from './fault-table.ts';
 import type { Happened } from './feedback.ts';
 import { isRequest } from './places.ts';
+import { takeoverMs } from './timeouts.ts';
 
 export interface Plan {
   readonly steps: readonly FaultStep[];
   readonly rows: readonly Row[];
-  /** For each step, the row that has happened if the step has. Of a fault with several steps, that is the last. */
-  readonly completes?: readonly (Row | undefined)[];
+  /** Each time that the plan has the fault of a row: the indexes of its steps. */
+  readonly uses?: readonly { readonly row: Row; readonly steps: readonly number[] }[];
   /** The length of a run in which each long fault ends, and its effects can show. */
   readonly neededMs: number;
 }
@@ -22,15 +23,11 @@ interface Burst {
   readonly times: number;
 }
 
-/** The time in which an expired timeout or lease is noticed, and a rival takes over. */
-const takeoverMs = 300;
 const aftermathMs = 2_000;
 /** A retransmission or a retry with backoff comes this much later than the end of an outage, as a share of it. */
 const backoffShare = 0.3;
 /** A brief fault lasts for a share of the run. It must make a request out of date without a timeout. */
 const briefShare = { min: 0.1, max: 0.2 };
-/** The default profile evicts the pods of a node that is silent for longer. */
-const unevictedMs = 5_000;
 /** The part of a run in which faults begin. A second try also has some that last until the run ends. */
 const widths = { early: 0.35, usual: 0.7, again: 0.95 };
 const burstsMax = 6;
@@ -51,17 +48,18 @@ export function planTogether(rows: readonly Row[], usualMs: number, random: Rand
   return planOf(rows, bursts, usualMs, random);
 }
 
-/** Returns the rows whose fault has happened for its whole duration, while that of no other row was in effect. */
-export function triedRows(completes: Plan['completes'], happened: readonly Happened[]): ReadonlySet<Row> {
-  const faults = happened.flatMap(({ step, fromMs, lastedMs }) => {
-    const row = completes?.[step];
-    return row === undefined ? [] : [{ row, fromMs, untilMs: fromMs + lastedMs }];
-  });
-  const tried = faults.filter(
-    ({ row, fromMs, untilMs }) =>
-      untilMs - fromMs >= row.timeoutMs &&
-      faults.every((other) => other.row === row || other.fromMs > untilMs || fromMs > other.untilMs),
+/** Returns the rows whose steps have all happened, for long enough, while no fault of another row was in effect. */
+export function triedRows({ uses = [] }: Pick<Plan, 'uses'>, happened: readonly Happened[]): ReadonlySet<Row> {
+  const faults = uses.flatMap(({ row, steps }) =>
+    happened.flatMap((fault) => (steps.includes(fault.step) ? [{ row, ...fault }] : [])),
   );
+  const overlap = (one: Happened, other: Happened): boolean =>
+    one.fromMs <= other.fromMs + other.lastedMs && other.fromMs <= one.fromMs + one.lastedMs;
+  const counted = faults.filter(
+    (one) =>
+      one.lastedMs >= one.row.timeoutMs && faults.every((other) => other.row === one.row || !overlap(one, other)),
+  );
+  const tried = uses.filter(({ steps }) => steps.every((index) => counted.some(({ step }) => step === index)));
   return new Set(tried.map(({ row }) => row));
 }
 
@@ -78,7 +76,7 @@ function burstsOf(row: Row, slot: number, slots: number, random: Random): readon
   const once = { share: shareOf(0, 1), times: column.pattern === 'series' ? inRow.max : inRow.usual };
   // A server closes a kept connection that seems idle, and so loses its held request. The first one has a new one.
   const first = { share: 0, times: 1 };
-  if (timeoutMs > 0 && column.name === 'hold') return [first, { ...once, share: once.share + width / 2 }];
+  if (timeoutMs > 0 && column === holding) return [first, { share: once.share + width / 2, times: 2 * inRow.usual }];
   if ((isEarly && column.pattern !== 'scattered') || place.type === 'start') return [once];
   const count = column.pattern === 'scattered' ? burstsMax : slots === 1 ? random.integer(1, burstsMax) : 2;
   const lastTimes = slots === 1 ? Math.ceil(logUniform(inRow.usual, inRow.max, random)) : inRow.usual;
@@ -90,11 +88,13 @@ function burstsOf(row: Row, slot: number, slots: number, random: Random): readon
 
 function planOf(rows: readonly Row[], bursts: readonly (readonly Burst[])[], usualMs: number, random: Random): Plan {
   const steps: FaultStep[] = [];
-  const completes: (Row | undefined)[] = [];
+  const uses: NonNullable<Plan['uses']>[number][] = [];
   let neededMs = usualMs;
   for (const [index, row] of rows.entries()) {
     const { place, column, timeoutMs } = row;
     const skips = new Set<number>();
+    // Without a connection of its own, a request waits behind the held one, and is only then held itself.
+    const waits = column === holding && place.type === 'ask' ? 2 : 1;
     // The run that has shown the place can have had another length.
     const count = place.count * (isSingle(row) ? usualMs / 1_000 / Number(row.shownBy.options['seconds']) : 1);
     for (const { share, times } of bursts[index] ?? []) {
@@ -106,20 +106,20 @@ function planOf(rows: readonly Row[], bursts: readonly (readonly Burst[])[], usu
       const beginMs = place.atMs + afterMs;
       const actions = column.actions({ place, forMs, usualMs, random });
       const trigger = { when: place.name as FaultTrigger, ...(skip > 0 && { skip }), times };
-      for (const [number, { laterMs = 0, ...action }] of actions.entries()) {
+      uses.push({ row, steps: actions.map((_, number) => steps.length + number) });
+      for (const { laterMs = 0, ...action } of actions) {
         const atMs = isRequest(place) ? laterMs : beginMs + laterMs;
         // Times are not round, because those of requests are.
         steps.push({ ...(isRequest(place) && trigger), ...(atMs > 0 && { at: `${atMs.toFixed(1)}ms` }), ...action });
-        completes.push(number === actions.length - 1 ? row : undefined);
+        if (timeoutMs > 0 || place.atMs > usualMs / 2)
+          neededMs = Math.max(neededMs, beginMs + laterMs + (1 + backoffShare) * waits * forMs + aftermathMs);
       }
-      if (timeoutMs > 0 || place.atMs > usualMs / 2)
-        neededMs = Math.max(neededMs, beginMs + (1 + backoffShare) * forMs + aftermathMs);
     }
   }
-  return { steps, rows, completes, neededMs };
+  return { steps, rows, uses, neededMs };
 }
 
 function durationMs({ timeoutMs }: Row, usualMs: number, random: Random): number {
   if (timeoutMs > 0) return takeoverMs + timeoutMs * (1.1 + 0.2 * random.fraction());
-  return Math.min(unevictedMs, usualMs * logUniform(briefShare.min, briefShare.max, random));
+  return usualMs * logUniform(briefShare.min, briefShare.max, random);
 }

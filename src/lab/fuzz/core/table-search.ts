@@ -8,7 +8,7 @@ import type { Random } from '../../../base/random.ts';
 import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { type Trial, type TrialStep, withNeededLayers, withoutFaults } from '../../engine/core/trial.ts';
 import { peerGroups } from './actor-faults.ts';
-import { maintenance } from './fault-columns.ts';
+import { holding, maintenance } from './fault-columns.ts';
 import { FaultTable, isSingle, type Row } from './fault-table.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { isActor } from './places.ts';
@@ -23,6 +23,8 @@ import type { Setup } from './workload-generator.ts';
 const randomEvery = { usual: 4, amongActors: 2 };
 /** Each duplicate of a message that gets a reply starts another exchange, so their number would grow exponentially. */
 const duplicatesMax = 8;
+/** One of this many runs has no faults, because another seed can show other places. It replaces a random run. */
+const quietEvery = 32;
 const seedMax = 2 ** 31;
 
 export class TableSearch implements FuzzGenerator {
@@ -32,13 +34,14 @@ export class TableSearch implements FuzzGenerator {
   readonly #random: Random;
   readonly #table: FaultTable;
   readonly #order = new RowOrder();
-  /** For each running trial: the rows of its steps, or the trial as `ofCluster` has drawn it. */
-  readonly #completes = new Map<Trial, Plan['completes']>();
+  /** For each running trial: the rows in its plan, or the trial as `ofCluster` has drawn it. */
+  readonly #plans = new Map<Trial, Pick<Plan, 'uses'>>();
   readonly #drawn = new Map<Trial, Trial>();
   #peers: readonly (readonly string[])[] = [];
-  #hasQuietRun = false;
+  /** The length of the longest run without faults. */
+  #quietMs = 0;
   #needsAllLayers = false;
-  #isMaintenance = false;
+  #wasMaintenance = false;
   #runs = 0;
 
   /** `ofCluster` draws random faults of the cluster. All other trials begin with `setup`. */
@@ -76,13 +79,16 @@ export class TableSearch implements FuzzGenerator {
   }
 
   next(): Trial {
-    if (!this.#hasQuietRun) return this.#trialOf({ steps: [], rows: [], neededMs: this.#table.usualMs });
+    const quiet = { steps: [], rows: [], neededMs: this.#table.usualMs };
+    // The TTLs of the first run can make the usual one longer, and that has more places.
+    if (this.#quietMs < quiet.neededMs) return this.#trialOf(quiet);
     const rows = this.#table.rows();
     // `zeroDowntime` judges only these, so they get every second run.
     const ofMaintenance = this.#setup.zeroDowntime ? rows.filter(({ column }) => maintenance.includes(column)) : [];
-    this.#isMaintenance = !this.#isMaintenance && ofMaintenance.length > 0;
-    if (this.#isMaintenance) return this.#leastTried(ofMaintenance);
+    this.#wasMaintenance = !this.#wasMaintenance && ofMaintenance.length > 0;
+    if (this.#wasMaintenance) return this.#leastTried(ofMaintenance);
     this.#runs += 1;
+    if (this.#runs % quietEvery === 0) return this.#trialOf(quiet);
     const isRandom = rows.length === 0 || this.#runs % this.#randomEvery() === 0;
     return isRandom ? this.#randomTrial(rows) : this.#leastTried(rows);
   }
@@ -91,13 +97,14 @@ export class TableSearch implements FuzzGenerator {
     const { seen, happened = [], hasFailed, needsAllLayers = false } = feedback;
     const drawn = this.#drawn.get(trial);
     if (drawn !== undefined) this.#ofCluster.learn(drawn, feedback);
-    for (const { tally } of triedRows(this.#completes.get(trial), happened)) tally.runs += 1;
-    for (const running of [this.#drawn, this.#completes]) running.delete(trial);
+    for (const { tally } of triedRows(this.#plans.get(trial) ?? {}, happened)) tally.runs += 1;
+    for (const running of [this.#drawn, this.#plans]) running.delete(trial);
     this.#needsAllLayers ||= needsAllLayers;
-    this.#table.timeouts.learn(feedback.timeouts);
-    this.#hasQuietRun ||= seen !== undefined;
+    const isQuiet = trial.steps.length === 0;
+    this.#table.timeouts.learn(feedback.timeouts, !isQuiet);
     // More faults would only hide the failure.
-    if (seen === undefined || (hasFailed && trial.steps.length > 0)) return;
+    if (seen === undefined || (hasFailed && !isQuiet)) return;
+    if (isQuiet) this.#quietMs = Math.max(this.#quietMs, 1_000 * Number(trial.options['seconds']));
     this.#table.learn(withNeededLayers(trial, { needsAllLayers }), seen);
     const peers = peerGroups(feedback.actors, seen.places);
     if (peers.flat().length >= this.#peers.flat().length) this.#peers = peers;
@@ -118,7 +125,7 @@ export class TableSearch implements FuzzGenerator {
     const revealed = rows.filter((row) => !isSingle(row));
     const plans = randomPlans({ singles, peers: this.#peers, usualMs: this.#table.usualMs, random: this.#random });
     return this.#random.pick([
-      ...plans.map((draw) => () => this.#trialOf({ ...draw(), completes: [] })),
+      ...plans.map((draw) => () => this.#trialOf({ ...draw(), uses: [] })),
       ...(revealed.length > 0 ? [() => this.#leastTried(revealed)] : []),
       ...(plans.length === 0 || testsCluster || !hasSockets ? [() => this.#clusterTrial()] : []),
     ])();
@@ -132,10 +139,9 @@ export class TableSearch implements FuzzGenerator {
     return trial;
   }
 
-  /** A trial gets a new seed, unless it repeats the run that has shown its place, or names the pods of that run. */
-  #trialOf({ steps, rows, completes = [], neededMs }: Plan): Trial {
+  #trialOf({ steps, rows, uses = [], neededMs }: Plan): Trial {
     const { module, options, replicatedOptions = options, mayLastLonger, seconds: chosen } = this.#setup;
-    const shown = rows.find((row) => !isSingle(row) || steps.some((step) => namesPodOf(row, step)))?.shownBy;
+    const shown = rows.find((row) => needsItsSeed(row, steps))?.shownBy;
     const prefix = shown?.steps ?? [];
     const repeated = prefix.length > 0 ? shown?.options : undefined;
     const base = repeated ?? (rows.some(needsReplicas) ? replicatedOptions : options);
@@ -148,7 +154,9 @@ export class TableSearch implements FuzzGenerator {
       steps: withFewDuplicates([...prefix, ...steps]),
     });
     const trial = withNeededLayers(drawn, { needsAllLayers: this.#needsAllLayers });
-    this.#completes.set(trial, [...prefix.map(() => undefined), ...completes]);
+    this.#plans.set(trial, {
+      uses: uses.map((use) => ({ ...use, steps: use.steps.map((step) => prefix.length + step) })),
+    });
     return trial;
   }
 
@@ -160,12 +168,18 @@ export class TableSearch implements FuzzGenerator {
 
 /** The later requests of an actor wait behind a held one, unless it has timed out and they go to another replica. */
 function needsReplicas({ place, column, timeoutMs }: Row): boolean {
-  return place.name === 'leader' || (column.name === 'hold' && timeoutMs > 0 && place.senders.some(isActor));
+  return place.name === 'leader' || (column === holding && timeoutMs > 0 && place.senders.some(isActor));
 }
 
-function namesPodOf({ place: { members, nodes } }: Row, step: FaultStep): boolean {
-  const targets = Object.values(step).flat(2);
-  return nodes.length > 0 && [...members, ...nodes].some((name) => targets.includes(name));
+/**
+ * Most trials get a new seed. But the names of pods and the holder of a lease depend on it, and so may a request that
+ * has not come in the first try.
+ */
+function needsItsSeed(row: Row, steps: readonly FaultStep[]): boolean {
+  const { type, members, nodes } = row.place;
+  const targets = steps.flatMap((step) => Object.values(step).flat(2));
+  const namesPods = nodes.length > 0 && [...members, ...nodes].some((name) => targets.includes(name));
+  return namesPods || type === 'holder' || !isSingle(row) || (row.tally.tries > 1 && row.tally.runs === 0);
 }
 
 /** Actors can live on a master. Only the table duplicates their messages, because it bounds the number. */

@@ -6,6 +6,9 @@ import type { SeenTimeouts } from '../../../runtime/host/timeout-log.ts';
 /** A fault that outlasts a timeout also stands for those that are shorter by up to this factor. */
 const similarBy = 2;
 
+/** The time in which an expired timeout or lease is noticed, and a rival takes over. */
+export const takeoverMs = 300;
+
 /** The faults during which somebody waits in vain. */
 const outages = ['kill', 'pause', 'isolate', 'partition', 'drop', 'delay'] as const;
 
@@ -13,9 +16,13 @@ export class Timeouts {
   readonly ofProgramMs = new Set<number>();
   readonly ofClientsMs = new Set<number>();
 
-  learn(seen: SeenTimeouts | undefined): void {
-    for (const timeoutMs of seen?.ofProgramMs ?? []) this.ofProgramMs.add(timeoutMs);
-    for (const timeoutMs of seen?.ofClientsMs ?? []) this.ofClientsMs.add(timeoutMs);
+  /** With `ignoresSimilar`, the jitter of a backoff adds no timeouts. */
+  learn(seen: SeenTimeouts | undefined, ignoresSimilar = false): void {
+    for (const key of ['ofProgramMs', 'ofClientsMs'] as const)
+      for (const timeoutMs of seen?.[key] ?? []) {
+        const isSimilar = (knownMs: number): boolean => Math.max(knownMs / timeoutMs, timeoutMs / knownMs) < similarBy;
+        if (!ignoresSimilar || ![...this[key]].some(isSimilar)) this[key].add(timeoutMs);
+      }
   }
 
   /** The longest comes first. */

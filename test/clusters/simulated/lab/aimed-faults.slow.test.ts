@@ -157,7 +157,7 @@ test('a report counts the runs with less than the whole cluster, and names only 
   expect(runsByCluster).toEqual({ wholeCluster: 0, storeOnly: 0, singleReplica: 2 });
   expect(text).toContain('2 of 2 runs left out Kubernetes, which they did not use, and 2 of these had one master');
   expect(text).toMatch(/Tried 1 of \d+ single faults at 4 places[^]*Never tried:\n {2}any fault: .*random client/);
-  expect(neverTried).toContain('lose the reply (brief) at any client sends put a');
+  expect(neverTried).toContain('cut off the sender (brief) at any client sends put a');
   expect(neverTried).not.toContain('hold (brief) at any client sends put a');
   expect(neverTried.join()).not.toMatch(/node|deletePods|refuseWrites/);
   expect(text).not.toMatch(/tornWriteCut|leaseExpired/);
