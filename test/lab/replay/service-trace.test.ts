@@ -1,10 +1,10 @@
 /** What the trace of a service keeps when it has more candidates than places. */
 import { expect, test } from 'vitest';
-import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
+import { mention, type RunEvent, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
 import { traceOf } from '../../../src/lab/replay/core/trace.ts';
 
 /** Each line is `POD logs TEXT`, `POD exits TEXT`, `POD starts TEXT`, or a request of a pod to `db`, which succeeds. */
-function traceText(violation: string, script: readonly string[]): string {
+function traceText(violation: string, script: readonly string[], events: readonly RunEvent[] = []): string {
   const messages: RunMessage[] = [];
   const add = (message: Partial<RunMessage>, text: string): number => {
     const number = messages.length + 1;
@@ -21,7 +21,7 @@ function traceText(violation: string, script: readonly string[]): string {
     );
     if (!isNote) add({ from: 'pod/db', to: from, traffic: 'response', type: 'answer', answers }, 'OK');
   }
-  return traceOf({ messages, events: [] }, { claim: 'check: it holds', text: violation, atMs: null, names: [] }).text;
+  return traceOf({ messages, events }, { claim: 'check: it holds', text: violation, atMs: null, names: [] }).text;
 }
 
 const eachOf = (letters: string, line: (letter: string) => string): readonly string[] => Array.from(letters, line);
@@ -51,4 +51,10 @@ test('the exit of an init container is no fault, so the later starts are left ou
   const text = traceText('lost id-7', script);
   expect(text).toContain('code 137');
   expect(text).not.toMatch(/code 0|starts/);
+});
+
+test('the kill of a pod is shown before its exit, although it is reported after the restart', () => {
+  const script = ['app ADD id-7', 'db exits with code 137', 'db starts on node-0', 'app ADD id-8'];
+  const kill = { after: 4, atMs: 4.5, about: 'pod/db', text: 'kill begins' };
+  expect(traceText('lost id-7', script, [kill])).toMatch(/id-7.*pod\/db +kill begins.*code 137.*starts/s);
 });

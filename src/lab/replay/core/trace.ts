@@ -40,6 +40,8 @@ const eventsMax = 10;
 const detailMax = 160;
 /** Faults shortly before the first message belong to the trace. */
 const lookBackMs = 500;
+/** The time in which a node confirms that it has killed a pod. */
+const killReportMs = 20;
 const legend = 'Trace (message number, time, sender > receiver).';
 
 /** Events of fault plans that other events or the messages tell more clearly. */
@@ -165,18 +167,19 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   // A contender that waits has a lease without a key.
   const isIdle = (text: string): boolean =>
     /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
-  // No message shows by how much it was delayed on the link of a client.
+  // No message shows that a fault has killed or paused a pod, or by how much one has delayed the link of a client.
   const isTold = ({ about, text }: RunEvent): boolean =>
     repeatedEvent.test(text) &&
-    !(about.startsWith('pod/') && text.startsWith('pause')) &&
+    !(/^(kill|pause)/.test(text) && about.split(', ').some((path) => path.startsWith('pod/'))) &&
     !(text.startsWith('delay') && about.split(', ').some(isProgram));
   // The drop of a single request ends when it begins.
   const isMomentary = ({ atMs, about, text }: RunEvent): boolean =>
     text === 'drop ends' &&
     events.some((each) => each.atMs === atMs && each.about === about && each.text === 'drop begins');
-  const past = events.filter(
-    (each) => each.atMs <= untilMs && !isTold(each) && !isIdle(each.text) && !isMomentary(each),
-  );
+  const past = events
+    .map((each) => beforeItsExits(each, all))
+    .filter((each) => each.atMs <= untilMs && !isTold(each) && !isIdle(each.text) && !isMomentary(each))
+    .sort((one, other) => one.after - other.after);
   if (hasAllFaults && past.length <= 2 * eventsMax) return past;
   const shown = past.filter(({ atMs, about, text }) => {
     if (about === controllerPath || (isSpawned(about) && members.has(about) && !/ (begins|ends)$/.test(text)))
@@ -187,6 +190,16 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   const leader = events.findLast(({ atMs, text }) => atMs < fromMs && leading.test(text));
   const major = shown.filter(({ about, text }) => isUser(about) || !/ (begins|ends)$/.test(text));
   return [...(leader === undefined ? [] : [leader]), ...(shown.length > eventsMax ? major : shown)];
+}
+
+/** The kill of a pod is only reported when it is done, which can be after the restart. */
+function beforeItsExits(event: RunEvent, messages: readonly RunMessage[]): RunEvent {
+  if (event.text !== 'kill begins') return event;
+  const targets = event.about.split(', ');
+  const exit = messages
+    .slice(0, event.after)
+    .find(({ type, from, atMs }) => type === 'exits' && event.atMs - atMs < killReportMs && targets.includes(from));
+  return exit === undefined ? event : { ...event, after: exit.number - 1, atMs: exit.atMs };
 }
 
 /** Adds the requests that a member or an actor had not answered when it was killed, unless they had failed. */

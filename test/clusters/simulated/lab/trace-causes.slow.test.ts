@@ -33,7 +33,7 @@ async function expectCause(name: string, linesMax: number, plan?: object): Promi
   throw new Error('no seed shows the bug');
 }
 
-test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak'])(
+test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak', 'recharge'])(
   'the trace of %s shows the cause',
   (name) => expectCause(name, 60),
 );
