@@ -1,6 +1,7 @@
 /** Says what keeps a pod from being ready, from its status, its events, and the objects that it needs. */
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
+import { statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { ContainerStatus, Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { Evidence, KnownObject, ObjectEvent } from './evidence.ts';
 import { duration, sentence, trimmed, withoutAsides } from './wording.ts';
@@ -79,7 +80,7 @@ function unboundClaim(evidence: Evidence, pod: Pod): KnownObject | string | null
 function containerProblem(evidence: Evidence, known: KnownObject, pod: Pod): PodProblem | null {
   const { status = {} } = pod;
   const events = evidence.eventsAbout(known);
-  const all = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const all = statusesOf(pod);
   for (const container of all) {
     const waiting = container.state?.waiting;
     const waitingReason = waiting?.reason ?? '';
