@@ -19,6 +19,7 @@ import { interruptedExitCode } from '../../base/line-discipline.ts';
 import type { ContainerStartup, FromContainer, ToContainer } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 import { system } from '../../platform/system/system.ts';
+import { exitThread } from '../../platform/system/thread-exit.ts';
 import { exitCodeAfter, ignoredByNode } from '../shell/process.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
@@ -165,7 +166,7 @@ export class Container {
   #signal(signal: string): void {
     if (this.#handle(signal) || this.#isInit || ignoredByNode.test(signal)) return;
     process.removeAllListeners('exit');
-    this.exit(exitCodeAfter(signal));
+    exitThread(exitCodeAfter(signal));
   }
 
   /** Returns false if the program has no handler. One that was written for its own process uses `process.on`. */
@@ -185,7 +186,7 @@ export class Container {
       case 'signal':
         if (message.signal === 'SIGKILL') {
           process.removeAllListeners('exit');
-          return this.exit();
+          return exitThread();
         }
         return this.#signal(message.signal);
       case 'interrupt':

@@ -9,6 +9,7 @@ import { exceptionText } from '../../platform/nodejs/exception-text.ts';
 import { mainFunctionOf } from '../../platform/nodejs/pod-process.ts';
 import { becomePod } from '../../platform/nodejs/worker-pods/pod-thread.ts';
 import { system } from '../../platform/system/system.ts';
+import { exitThread } from '../../platform/system/thread-exit.ts';
 import { Container, type ContainerMain } from '../container/container.ts';
 import { ContainerFaults } from '../container/container-faults.ts';
 import { builtIns } from './built-ins.ts';
@@ -65,7 +66,7 @@ async function start(
             : builtIns[how.name];
     setImmediate(() => port.postMessage({ type: 'initialized' } satisfies FromContainer));
     const code = await main?.(container);
-    if (typeof code === 'number') process.exit(code);
+    if (typeof code === 'number') exitThread(code);
   } catch (error) {
     if (how.type === 'module')
       port.postMessage({

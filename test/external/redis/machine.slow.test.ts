@@ -9,6 +9,8 @@ import { linkPackages, temporaryProject } from '../../platform/io/user-modules/p
 import { installedRedis } from '../../support/installed-redis.ts';
 import { has } from '../../support/needs.ts';
 import { descendantsOf, isAlive, networkSocketsOf } from '../../support/server-leftovers.ts';
+import { kubectlBinaries } from '../kubectl/binaries.ts';
+import { Kubectl, printed } from '../kubectl/kubectl.ts';
 import { oneNode, onThreads } from './modes.ts';
 import { command, deploy, runJob, session, store, until } from './store.mjs';
 
@@ -69,7 +71,7 @@ describe.runIf(installedRedis !== null)('with a server', () => {
     onThreads(async (cluster) => {
       const readinessProbe = { tcpSocket: { port: 6_379 }, periodSeconds: 1 };
       const [host] = await deploy(cluster, { args: ['--requirepass', 'sesame'], readinessProbe });
-      // Those of other tests stay zombies if their cluster has stopped while they ran.
+      // Those of other tests stay zombies if their threads had no time to wait for them.
       const clients = () => descendantsOf(process.pid).filter(({ name }) => name.endsWith('-cli'));
       const earlier = clients();
       // Only the real client knows the option -n.
@@ -80,6 +82,19 @@ describe.runIf(installedRedis !== null)('with a server', () => {
       expect(await runJob(cluster, 'compare', ['sh', '-c', script])).toBe('piped\nPONG\n');
       expect(clients()).toEqual(earlier);
     }));
+
+  test.for(kubectlBinaries().slice(-1))('in protected mode on a thread, serves kubectl port-forward', (binary) =>
+    onThreads(async (cluster) => {
+      const [host] = await deploy(cluster, { args: ['--protected-mode', 'yes'] });
+      using kubectl = new Kubectl(binary, cluster.kubeconfigPath);
+      const child = kubectl.start('port-forward pod/redis-0 :6379');
+      onTestFinished(() => void child.kill());
+      const port = Number(/127\.0\.0\.1:(\d+)/.exec(await printed(child, 'Forwarding from 127'))?.[1]);
+      const send = session('127.0.0.1', port);
+      expect(await send('CLIENT', 'INFO').finally(send.close)).toContain(' addr=127.0.0.1:');
+      await expect(command(host, 'PING')).rejects.toThrow(/DENIED|ECONNRESET/);
+    }),
+  );
 
   test('on a thread, a script takes real time, so that SCRIPT KILL can end it', () =>
     onThreads(async (cluster) => {
@@ -120,6 +135,19 @@ describe.runIf(installedRedis !== null)('with a server', () => {
       await expect.poll(() => servers.filter(isAlive), { timeout: 8_000 }).toEqual([]);
     },
   );
+
+  test('on a thread, a killed server is no zombie', () =>
+    onThreads(async (cluster) => {
+      const servers = () => descendantsOf(process.pid).filter(({ name }) => name.endsWith('-server'));
+      const pods = { replicas: 3, readinessProbe: { tcpSocket: { port: 6_379 }, periodSeconds: 1 } };
+      await deploy(cluster, pods);
+      const killed = servers().flatMap(({ pid, isZombie }) => (isZombie ? [] : pid));
+      expect(killed).toHaveLength(pods.replicas);
+      for (const index of killed.keys()) await cluster.faults.run({ steps: [{ kill: `pod/redis-${index}` }] });
+      await expect.poll(() => killed.filter(isAlive)).toEqual([]);
+      // On a busy machine, a thread can be terminated before it has waited for its server.
+      await expect.poll(() => servers().filter(({ pid }) => killed.includes(pid)).length).toBeLessThan(killed.length);
+    }));
 
   test('ends with its cluster on threads', async () => {
     const servers = () =>

@@ -80,7 +80,7 @@ describe.runIf(installedRedis !== null)('a simulated Redis', () => {
       ];
       values.push(await Promise.all(calls.map((words) => send(...words))));
     };
-    // The servers of earlier tests on threads stay zombies.
+    // The servers of earlier tests on threads can stay zombies.
     const servers = () => childProcesses().filter(({ name }) => name.endsWith('-server'));
     const earlier = new Set(servers().map(({ pid }) => pid));
     const first = await inSimulation(work);

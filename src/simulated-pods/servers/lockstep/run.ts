@@ -1,5 +1,6 @@
 /** Runs a program in lockstep with the sockets, files and timers of its container, which are simulated or real. */
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
+import { childEnders } from '../../../platform/system/thread-exit.ts';
 import type { EndlessWorkError } from '../errors.ts';
 import type { ToolCall } from '../server.ts';
 import type { Command } from './channel.ts';
@@ -54,11 +55,15 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     alarm.clear();
     process.handles.closeAll();
   };
-  call.atEnd(() => {
+  const endOnThread = async (): Promise<void> => {
     process.kill();
     // The thread of a shell goes on after one of its commands.
-    if (simulation === null) close();
-  });
+    close();
+    await process.gone();
+    childEnders.delete(endOnThread);
+  };
+  if (simulation === null) childEnders.add(endOnThread);
+  call.atEnd(() => (simulation === null ? void endOnThread() : process.kill()));
   if (stopSignal !== null) void call.stopping().then(() => process.signal(stopSignal));
   process.start();
   const outcome = await ended;
