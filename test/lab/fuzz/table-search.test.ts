@@ -26,13 +26,15 @@ const service = [
   placeOf('node', 'worker-a', { nodes: ['worker-a'] }),
   placeOf('node', 'worker-b', { nodes: ['worker-b'], isServer: true }),
 ];
-const withEtcd = ['leader', 'every master'].map((name) => placeOf('master', name, { servers: ['every master/store'] }));
+const withEtcd = ['leader', 'every master'].map((name) =>
+  placeOf('master', name, { servers: ['every master/store'], others: ['pod/app'] }),
+);
 const everyFaultHappens = ({ steps }) =>
   steps.map((step, index) => ({ step: index, fromMs: index * 100_000, lastedMs: outageMsOf(step) }));
 
 function search(
   options = {},
-  { runs = 100, placesOf = (_) => service, happenedIn = everyFaultHappens, seed = 1 } = {},
+  { runs = 100, placesOf = (_) => service, happenedIn = everyFaultHappens, seed = 1, ttlsMs = [] } = {},
 ) {
   const labTest = { runtime: 'worker', nodes: 2, workloads: [{ run() {} }], ...options };
   const generator = generatorOf(labTest as never, { module: null, options: {} }, new Random(seed));
@@ -40,7 +42,7 @@ function search(
   const trials = Array.from({ length: runs }, () => {
     const trial = generator.next();
     if (trial.steps.length > 0) parseFaultPlan({ steps: trial.steps });
-    const seen = { places: placesOf(trial), ttlsMs: [], isTruncated: false };
+    const seen = { places: placesOf(trial), ttlsMs, isTruncated: false };
     const ofCluster = { messages: 1, injectionPoints: [], clients: [], actors: [], newPoints: 0, hasFailed: false };
     generator.learn(trial, { ...ofCluster, seen, timeouts, happened: happenedIn(trial) });
     return trial;
@@ -92,6 +94,33 @@ test('faults that overlap in a shared run are tried again, each alone', () => {
   expect(holdsOf(search({}, { placesOf, happenedIn }))).not.toContain(0);
 });
 
+test('a fault of two steps does not count if only one has happened', () => {
+  const happenedIn = (trial) => everyFaultHappens(trial).filter(({ step }) => !('delay' in trial.steps[step]));
+  const { singleFaults } = search({}, { runs: 150, happenedIn });
+  const runsOf = (name: string) =>
+    singleFaults.find(({ place, fault }) => place === charge.name && fault === name).runs;
+  expect(runsOf('hold, and kill the sender')).toBe(0);
+  expect(runsOf('kill the sender')).toBeGreaterThan(0);
+});
+
+test('a request that has not come under a new seed is tried under the seed that has shown it', () => {
+  const [first, ...rest] = search({}, { happenedIn: () => [] }).trials;
+  const resets = rest.filter(({ steps }) => steps.length > 0 && steps.every(({ drop }) => drop === 'that request'));
+  expect(resets.slice(0, 2).map(({ seed }) => seed === first.seed)).toEqual([false, true]);
+});
+
+test('with a lease, the run without faults is repeated at full length, and each holder is paused before its rivals', () => {
+  const holder = placeOf('holder', 'pod/app', { ...onApp, others: ['pod/db'] });
+  const { trials } = search({}, { placesOf: () => [holder], ttlsMs: [15_000] });
+  expect(trials.slice(0, 2).map(({ steps, options }) => [steps.length, options.seconds])).toEqual([
+    [0, 8],
+    [0, 55],
+  ]);
+  const [first, second] = trials.find(({ steps }) => `${steps[1]?.pause}` === 'pod/db').steps;
+  expect(msOf(first.for)).toBeGreaterThan(15_000);
+  expect(msOf(second.at)).toBeGreaterThan(msOf(first.at) + msOf(first.for));
+});
+
 test('a run outlasts its long fault, unless the test has chosen its length', () => {
   for (const { steps, options } of search().trials)
     expect(options.seconds * 1_000).toBeGreaterThan(Math.max(0, ...steps.map((step) => outageMsOf(step))));
@@ -135,7 +164,7 @@ test('a test that cannot lose pods gets no outage of a node that would evict the
     return Math.max(...steps.filter((step) => /worker-/.test(JSON.stringify(step))).map((step) => outageMsOf(step)));
   };
   expect(longestOfNode({})).toBeGreaterThan(15_000);
-  expect(longestOfNode({ excludeFaults: ['deletePods'] })).toBeLessThan(6_000);
+  expect(longestOfNode({ excludeFaults: ['deletePods'], seconds: 20 })).toBeLessThan(5_000);
 });
 
 test('without power failures, only processes are killed', () => {

@@ -34,6 +34,7 @@ export class TableSearch implements FuzzGenerator {
   readonly #random: Random;
   readonly #table: FaultTable;
   readonly #order = new RowOrder();
+  readonly #orderOfRevealed = new RowOrder();
   /** For each running trial: the rows in its plan, or the trial as `ofCluster` has drawn it. */
   readonly #plans = new Map<Trial, Pick<Plan, 'uses'>>();
   readonly #drawn = new Map<Trial, Trial>();
@@ -114,8 +115,8 @@ export class TableSearch implements FuzzGenerator {
     return doActorsTalk(this.#table.places) ? randomEvery.amongActors : randomEvery.usual;
   }
 
-  #leastTried(rows: readonly Row[]): Trial {
-    return this.#trialOf(planInTurn(this.#order.take(rows, this.#random), this.#table.usualMs, this.#random));
+  #leastTried(rows: readonly Row[], order = this.#order): Trial {
+    return this.#trialOf(planInTurn(order.take(rows, this.#random), this.#table.usualMs, this.#random));
   }
 
   /** Some of these runs follow a fault that has revealed a place, because a large table would keep it waiting. */
@@ -124,9 +125,10 @@ export class TableSearch implements FuzzGenerator {
     const singles = rows.filter(isSingle);
     const revealed = rows.filter((row) => !isSingle(row));
     const plans = randomPlans({ singles, peers: this.#peers, usualMs: this.#table.usualMs, random: this.#random });
+    const followUp = (): Trial => this.#leastTried(revealed, this.#orderOfRevealed);
     return this.#random.pick([
       ...plans.map((draw) => () => this.#trialOf({ ...draw(), uses: [] })),
-      ...(revealed.length > 0 ? [() => this.#leastTried(revealed)] : []),
+      ...(revealed.length > 0 ? [followUp, followUp] : []),
       ...(plans.length === 0 || testsCluster || !hasSockets ? [() => this.#clusterTrial()] : []),
     ])();
   }
