@@ -179,8 +179,8 @@ function needsReplicas({ place, column, timeoutMs }: Row): boolean {
  */
 function needsItsSeed(row: Row, steps: readonly FaultStep[]): boolean {
   const { type, members, nodes } = row.place;
-  const targets = steps.flatMap((step) => Object.values(step).flat(2));
-  const namesPods = nodes.length > 0 && [...members, ...nodes].some((name) => targets.includes(name));
+  const targets = new Set(steps.flatMap((step) => Object.values(step).flat(2)));
+  const namesPods = nodes.length > 0 && [...members, ...nodes].some((name) => targets.has(name));
   return namesPods || type === 'holder' || !isSingle(row) || (row.tally.tries > 1 && row.tally.runs === 0);
 }
 

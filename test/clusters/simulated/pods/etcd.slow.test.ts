@@ -6,7 +6,6 @@ import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Random } from '../../../../src/base/random.ts';
 import { Cluster } from '../../../../src/index.ts';
 import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
 import { Client } from '../../../external/etcd/differential/client.ts';
