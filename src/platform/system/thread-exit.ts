@@ -1,4 +1,4 @@
-/** Node.js never waits for the child of a thread that has ended, so that child stays a zombie as long as the process. */
+/** Node.js never waits for the child of a thread that has ended, so it stays a zombie until the process ends. */
 
 /** Each function ends a child of this thread, and resolves when it is gone. */
 export const childEnders = new Set<() => Promise<void>>();
