@@ -31,7 +31,8 @@ const briefShare = { min: 0.1, max: 0.2 };
 /** The part of a run in which faults begin. A second try also has some that last until the run ends. */
 const widths = { early: 0.35, usual: 0.7, again: 0.95 };
 const burstsMax = 6;
-const inRow = { usual: 3, max: 40 };
+/** Held requests on that many connections exhaust a pool. As many on one link would only stall their sender. */
+const inRow = { usual: 3, connections: 6, max: 40 };
 /** The time after a start in which a fault comes: during the recovery, or when work has followed it. */
 const afterStartMs = { min: 20, max: 4_000 };
 
@@ -76,7 +77,8 @@ function burstsOf(row: Row, slot: number, slots: number, random: Random): readon
   const once = { share: shareOf(0, 1), times: column.pattern === 'series' ? inRow.max : inRow.usual };
   // A server closes a kept connection that seems idle, and so loses its held request. The first one has a new one.
   const first = { share: 0, times: 1 };
-  if (timeoutMs > 0 && column === holding) return [first, { share: once.share + width / 2, times: 2 * inRow.usual }];
+  if (timeoutMs > 0 && column === holding)
+    return [first, { share: once.share + width / 2, times: place.type === 'socket' ? inRow.connections : inRow.usual }];
   if ((isEarly && column.pattern !== 'scattered') || place.type === 'start') return [once];
   const count = column.pattern === 'scattered' ? burstsMax : slots === 1 ? random.integer(1, burstsMax) : 2;
   const lastTimes = slots === 1 ? Math.ceil(logUniform(inRow.usual, inRow.max, random)) : inRow.usual;
