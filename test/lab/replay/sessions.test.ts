@@ -9,7 +9,8 @@ function traceText(violation: string, script: string): string {
   const messages: RunMessage[] = [];
   const add = (message: Partial<RunMessage>, text = '', content = `${message.type} ${text}`): number => {
     const number = messages.length + 1;
-    const parts = [{ ...mention('', text), content }];
+    const related = Array.from(content.matchAll(/'(.*?)'/g), ([, value]) => value);
+    const parts = [{ ...mention('', text), content, related }];
     return messages.push({ number, atMs: number, names: [], cause: 0, parts, ...message } as RunMessage);
   };
   const connectionOf = (text: string) => ({ client: `pod/${text.split(' ')[0]}`, number: Number(text.split(' ')[1]) });
@@ -87,4 +88,51 @@ test('a subscription that has ended with its connection is named, unless it was 
   expect(traceText('the cache is stale', script).match(/.* has not repeated .*/g)).toEqual([
     'pod/one has not repeated SQL LISTEN settings since its connection 1 ended at 0.0250 s.',
   ]);
+});
+
+/** Returns the lines of a deposit that reads the balance, and writes it back with 10 more. */
+function deposit(pod: string, account: string, balance: number): readonly string[] {
+  return [
+    'BEGIN -> BEGIN',
+    `SELECT balance FROM accounts WHERE id = '${account}' -> SELECT 1 ${balance}`,
+    `UPDATE accounts SET balance = ${balance + 10} WHERE id = '${account}' -> UPDATE 1`,
+    'COMMIT -> COMMIT',
+  ].map((line) => `${pod} 1: ${line}`);
+}
+
+const interleaved = (one: readonly string[], other: readonly string[]) => one.flatMap((line, at) => [line, other[at]]);
+const inTurn = (account: string, from: number) =>
+  Array.from({ length: 15 }, (_, index) => deposit(index % 2 ? 'one' : 'two', account, from + 10 * index)).flat();
+const race = (account: string, balance: number) =>
+  interleaved(deposit('one', account, balance), deposit('two', account, balance));
+
+test.for([
+  ['alice has 31, but deposited 32', 'alice'],
+  ['account-7 has 31, but deposited 32', 'account-7'],
+])('a lost update is shown, although most statements have the name in "%s"', ([violation, account]) => {
+  const script = [...race('bob', 0), ...inTurn(account, 0), ...race(account, 150), ...inTurn(account, 160)];
+  const text = traceText(violation, script.join('\n'));
+  expect(text).toMatch(/SELECT 1 150.*SELECT 1 150.*balance = 160.*balance = 160/s);
+  expect(text).toMatch(/pod\/two .* = 160 .*\(follows the read 163, which has not seen the write 165\)/);
+  expect(text).toContain(`--about ${account}`);
+});
+
+test('a lost update is shown if the violation has only a total', () => {
+  const script = [...inTurn('alice', 0), ...race('alice', 150), ...inTurn('alice', 160)];
+  expect(traceText('31 !== 32', script.join('\n'))).toMatch(/ = 160 .*has not seen the write/);
+});
+
+test.for([
+  ['of other rows', interleaved(deposit('one', 'alice', 0), deposit('two', 'bob', 0))],
+  ['one after the other', [...deposit('one', 'alice', 0), ...deposit('two', 'alice', 0)]],
+  ['of which one is rolled back', race('alice', 0).with(-1, 'two 1: COMMIT -> ROLLBACK')],
+  ['of which one loses its connection', race('alice', 0).with(-1, 'two 1: end')],
+  ['of which one finds no row', race('alice', 0).map((line) => line.replace(/^(two.*UPDATE) 1/, '$1 0'))],
+] as const)('two updates %s are no lost update', ([, script]) => {
+  expect(traceText('alice has too little', script.join('\n'))).not.toContain('has not seen');
+});
+
+test('a plain word of the violation is a name if a statement has it as a value', () => {
+  const script = ['bob', 'alice', 'carol'].map((name) => `app 1: INSERT INTO bans VALUES ('${name}') -> INSERT 0 1`);
+  expect(traceText('alice is banned', script.join('\n'))).toContain("VALUES ('alice')");
 });

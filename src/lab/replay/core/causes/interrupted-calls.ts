@@ -20,6 +20,11 @@ export function isAbout(exchange: Exchange, term: string): boolean {
   return exchange.some((each) => each?.parts.some((part) => mentions(part, term)));
 }
 
+/** Returns the first values in a payload, without the names of its fields and the text of its statement. */
+export function valuesOf({ parts }: RunMessage): readonly string[] {
+  return parts.flatMap(({ name, related }) => [name, ...related]).filter((value) => value !== '');
+}
+
 /** `triggers` are the exchanges at which faults have begun. */
 export function isInterrupted(exchange: Exchange, triggers: readonly Exchange[]): boolean {
   return isCallOfPod(exchange) && (triggers.includes(exchange) || isDisturbed(exchange) || exchange[1] === undefined);

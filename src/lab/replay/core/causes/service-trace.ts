@@ -4,18 +4,36 @@
  */
 
 import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
-import { isServerRead } from '../../../../simulated-pods/servers/catalog.ts';
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
+import { isNumber } from '../../../stress/core/names.ts';
 import { seconds } from '../lines.ts';
 import { lossBeyondExt4 } from '../messages/pod-messages.ts';
 import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
-import { contextOf, type Exchange, isAbout, isDisturbed, isInterrupted, silenceRemarks } from './interrupted-calls.ts';
+import {
+  contextOf,
+  type Exchange,
+  isAbout,
+  isDisturbed,
+  isInterrupted,
+  silenceRemarks,
+  valuesOf,
+} from './interrupted-calls.ts';
+import { isRead, lostUpdateIn } from './lost-updates.ts';
 import { isRoutine, isSame, Sessions } from './sessions.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
+
+/** What a violation names. */
+interface Named {
+  readonly named: readonly Exchange[];
+  /** The name that has found them. */
+  readonly term: string | undefined;
+  /** Also the names that are too common to identify an exchange, the best first. */
+  readonly terms: readonly string[];
+}
 
 /** How many exchanges are shown for each reason. */
 const shownMax = {
@@ -56,7 +74,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   });
   const firstFault = beforeFirstFault(record, traffic);
   const series = [...groupBy(all, seriesOf).values()];
-  const { named, term } = namedIn(all, violation);
+  const { named, term, terms } = namedIn(all, violation);
   const focus = named[0]?.[0].number ?? end;
   const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
@@ -93,8 +111,8 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
   for (const each of nearest(interrupted, shownMax.interrupted).flatMap((call) => contextOf(call, all, term)))
     chosen.add(each);
-  const { messages, suffixes, remarks } = withSessions(traffic, series, named, chosen);
-  const advice = `To list all about a name or a pod, replay with --about ${term ?? 'NAME'}`;
+  const { messages, suffixes, remarks } = withSessions(traffic, series, { named, terms }, chosen);
+  const advice = `To list all about a name or a pod, replay with --about ${terms[0] ?? 'NAME'}`;
   return {
     selection: {
       messages: messages.sort((one, other) => one.number - other.number),
@@ -119,15 +137,18 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
 function withSessions(
   traffic: readonly RunMessage[],
   series: readonly (readonly Exchange[])[],
-  named: readonly Exchange[],
+  { named, terms }: Omit<Named, 'term'>,
   chosen: ReadonlySet<Exchange>,
 ): { readonly messages: RunMessage[]; readonly suffixes: Map<number, string>; readonly remarks: readonly string[] } {
-  const sessions = new Sessions(series.flat().sort(([one], [other]) => one.number - other.number));
+  const all = series.flat().sort(([one], [other]) => one.number - other.number);
+  const sessions = new Sessions(all);
+  const race = lostUpdateIn(all, sessions, { terms, needsTerm: named.length > 0 });
   const context = sessions.contextOf(named, [...chosen]);
   const lost = sessions.lostSubscriptions().slice(0, shownMax.subscriptions);
-  const shown = new Set([...chosen, ...context.exchanges, ...lost.flatMap(({ exchanges }) => exchanges)]);
+  const shown = new Set([...chosen, ...[context, race, ...lost].flatMap(({ exchanges }) => exchanges)]);
   const suffixes = new Map(series.flatMap((same) => suffixesOf(same, shown)));
-  for (const [number, text] of context.suffixes) suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
+  for (const [number, text] of [...context.suffixes, ...race.suffixes])
+    suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
   const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
 }
@@ -238,19 +259,21 @@ function lostChanges({ number, from, parts }: RunMessage, all: readonly Exchange
 }
 
 /** Returns the exchanges with the rarest words of the violation. Of those that repeat, two are enough. */
-function namedIn(
-  all: readonly Exchange[],
-  violation: RunViolation,
-): { readonly named: readonly Exchange[]; readonly term: string | undefined } {
+function namedIn(all: readonly Exchange[], violation: RunViolation): Named {
   const about = (term: string): readonly Exchange[] => {
     const found = all.filter((exchange) => isAbout(exchange, term));
     const repeated = groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
     return [...repeated.values()].flatMap((same) => same.slice(0, isRead(same[0]?.[0].type ?? '') ? 1 : 2));
   };
-  const groups = termsOf(violation, (term) => about(term).length > 0)
+  // A plain word, such as `alice`, is a name if a request has it as a value.
+  const values = new Set(all.flatMap(([request]) => (request.traffic === 'request' ? valuesOf(request) : [])));
+  const isId = (term: string): boolean => vaguenessOf(term) === 0;
+  const names = termsOf(violation, (term) => about(term).length > 0)
+    .filter((term) => (isId(term) ? !stackFrame.test(term) : !isNumber(term) && values.has(term)))
     .map((term) => ({ term, found: about(term) }))
-    .filter(({ term, found }) => vaguenessOf(term) === 0 && !stackFrame.test(term) && found.length < commonFrom)
-    .sort((one, other) => one.found.length - other.found.length);
+    .sort((one, other) => vaguenessOf(one.term) - vaguenessOf(other.term) || one.found.length - other.found.length);
+  const rare = names.filter(({ found }) => found.length < commonFrom);
+  const groups = rare.some(({ term }) => isId(term)) ? rare.filter(({ term }) => isId(term)) : rare;
   const found = [...new Set(groups.slice(0, 2).flatMap((group) => group.found))];
   // The bookkeeping of a library can fill the first places. A write that says little else is likely the user's own.
   const laterWrites = found
@@ -258,7 +281,7 @@ function namedIn(
     .filter(([{ type }]) => !isRead(type))
     .sort((one, other) => lengthOf(one) - lengthOf(other));
   const named = [...found.slice(0, shownMax.named), ...laterWrites.slice(0, shownMax.laterWrites)];
-  return { named, term: groups[0]?.term };
+  return { named, term: groups[0]?.term, terms: [...new Set([...groups, ...names].map(({ term }) => term))] };
 }
 
 function lengthOf(exchange: Exchange): number {
@@ -314,8 +337,4 @@ function suffixesOf(same: readonly Exchange[], chosen: ReadonlySet<Exchange>): r
             : '';
       return [message.number, unanswered + (same.length > 2 ? position : '')];
     });
-}
-
-function isRead(request: string): boolean {
-  return request.startsWith('GET') || isServerRead(request);
 }

@@ -84,6 +84,11 @@ export class Sessions {
     });
   }
 
+  /** Returns what has ended the transaction of a request, or the request itself if it is in none. */
+  lastOfTransaction(request: Exchange): Exchange {
+    return this.#transactions.get(request)?.at(-1) ?? request;
+  }
+
   #transactionOf(statement: Exchange): readonly Exchange[] {
     const whole = this.#transactions.get(statement) ?? [];
     const half = statementsMax / 2;
@@ -109,7 +114,7 @@ export class Sessions {
    * that pod has written next, and its first such read after the commit.
    */
   #readersAround(write: Exchange): SessionContext {
-    const [last, reply] = this.#transactions.get(write)?.at(-1) ?? write;
+    const [last, reply] = this.lastOfTransaction(write);
     const endNumber = (reply ?? last).number;
     const table = tableOf(write, writes);
     const later = this.#statements.filter(([{ number, from }]) => number > write[0].number && from !== write[0].from);
