@@ -54,7 +54,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .option('--late <number:ms>', 'delay this message by this many milliseconds', each(lateMessage))
     .option('--first <number>', 'deliver this message without delay', each(number))
     .option('--kill <member:number>', 'kill a member when this message has been sent', each(killedMember))
-    .option('--about <name>', 'list all messages about a key or an object')
+    .option('--about <name>', 'list all messages about a key or an object, or those up to --until')
     .option('--until <moment>', "show the trace up to a moment: '3.040 s', 'message 4711' or 'pod/web-1 deleted'")
     .option('--report, --html <file>', 'write the trace viewer for this run, as one HTML file')
     .option('--runs <count>', 'if the saved run now passes, try this many variations (default: 200)', number)

@@ -39,6 +39,15 @@ test('about finds an id in keys and in values, and says if nothing has it', () =
   );
 });
 
+test('about lists all messages, however many they are', () => {
+  const long = new Script();
+  for (let value = 0; value < 300; value += 1) long.put(ann, 'alice', String(value));
+  const { messages, text } = traceAbout(long.record, 'alice');
+  expect(messages).toHaveLength(600);
+  expect(text).not.toContain('omitted');
+  expect(traceAbout(long.record, 'alice', 450).messages).toHaveLength(450);
+});
+
 test('a moment can name a part of a name, but prefers the whole name', () => {
   expect(findMoment(run.record, 't123 created')).toMatchObject({ names: ['order-t123'] });
   expect(findMoment(run.record, 'pod/x7k2p created')).toMatchObject({ names: ['pods/default/web-x7k2p'] });

@@ -105,7 +105,7 @@ export function remarkRow({ text }: Remark): Row {
 
 /** Numbers and times are aligned to the right. */
 export function aligned(rows: readonly Row[]): readonly string[] {
-  const widths = [0, 1, 2, 3].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)));
+  const widths = [0, 1, 2, 3].map((column) => rows.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0));
   const padded = (cell: string, column: number): string =>
     column < 2 ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0);
   return rows.map((row) => ` ${row.map(padded).join('  ')}`.trimEnd());

@@ -35,7 +35,6 @@ export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
   readonly text: string;
 }
 
-const listedMax = 200;
 const eventsMax = 10;
 const detailMax = 160;
 /** Faults shortly before the first message belong to the trace. */
@@ -130,9 +129,8 @@ export function traceAbout(record: RunRecord, name: string, end = record.message
   const about = withUnsent(record, end).filter((message) => subject.isIn(message));
   const nothing = `No message is about ${name}: no key, object, value or actor has this name, or has it as a part.`;
   const head = about.length === 0 ? nothing : `${about.length} messages are about ${name}.`;
-  const { messages, ...context } = inServiceContext(record, about) ?? { messages: about };
-  const leftOut = Math.max(0, messages.length - listedMax);
-  return tell(record, { ...context, messages: messages.slice(-listedMax), remarks: [], end, leftOut }, subject, [head]);
+  const listed = inServiceContext(record, about) ?? { messages: about };
+  return tell(record, { ...listed, remarks: [], end, leftOut: 0 }, subject, [head]);
 }
 
 function tell(
