@@ -90,8 +90,7 @@ test('a verdict shows what was not applied, with a reason and a count', () => {
   expect(verdict.notApplied.map(({ count }) => count)).toEqual([3, 1]);
   expect(verdict.text.split('\n').slice(1)).toEqual([
     'holds     web: it answers',
-    'skipped   web: it answers',
-    '            not applied in 3 cases: kill of node-0 ends containers',
+    '            3 cases exempted: kill of node-0 ends containers',
     'skipped   web: it recovers',
     '            not applied at all: it needs a node',
   ]);
@@ -112,13 +111,18 @@ test('a search counts the runs in which each check was applied', () => {
   ])
     tally.take(bareVerdict(results, 1, 0));
   expect(checkLines(tally.checks())).toEqual([
-    '3 checks (invariants and final checks): 1 never skipped, 1 partly skipped, 1 always skipped',
+    '3 checks (invariants and final checks): 1 evaluated in every run, 1 skipped in some, 1 skipped in all',
     '  skipped in 1 of 1 run: web: it recovers (1 case: it needs a node)',
     '  skipped in 2 of 4 runs: web: it answers (6 cases: kill of a node ends containers)',
   ]);
 });
 
 test('a check that every run has evaluated is not listed as skipped', () => {
-  const [, line] = checkLines([{ claim: 'web: it replies', runs: 300, applied: 300, notApplied: { 'a kill': 45 } }]);
+  const exempted = { claim: 'web: it replies', runs: 300, applied: 300, notApplied: { 'a kill': 45 } };
+  const [head, line] = checkLines([exempted]);
+  expect(head).toBe('1 check (invariants and final checks): none was skipped');
+  const many = checkLines([{ ...exempted, applied: 299 }, ...Array.from({ length: 9 }, () => exempted)]);
+  expect(many[0]).toContain(': 9 evaluated in every run, 1 skipped in some, 0 skipped in all');
+  expect(many.at(-1)).toBe('  and 2 more checks, in the field checks of the report');
   expect(line).toBe('  evaluated in every run, but with exemptions: web: it replies (45 cases: a kill)');
 });

@@ -62,7 +62,7 @@ test('the text stays short and plain with many places that have odd names', () =
   const lines = reportWith({ singleFaults: singleFaultsAt(places), runsLeft: 300 }).text.split('\n');
   expect(lines).toHaveLength(10);
   expect(lines[4]).toMatch(/^ {2}\w.*: .*\.\.\.; and \d+ more places$/);
-  expect(lines[8]).toMatch(/^ {2}and \d+ more, which/);
+  expect(lines[8]).toMatch(/^ {2}and \d+ more single faults, which/);
   expect(lines.filter((line) => line.length > 190 || /\p{Cc}/u.test(line))).toEqual([]);
 });
 

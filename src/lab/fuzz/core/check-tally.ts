@@ -54,9 +54,10 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
   const partial = checks.filter(
     ({ runs, applied, notApplied }) => applied < runs || Object.keys(notApplied).length > 0,
   );
+  const always = checks.filter(({ runs, applied }) => applied === runs).length;
   const never = checks.filter(({ applied }) => applied === 0).length;
-  const skipped = `${checks.length - partial.length} never skipped, ${partial.length - never} partly skipped, ${never} always skipped`;
-  const head = `${countText(checks.length, 'check')} (invariants and final checks): ${partial.length === 0 ? 'none was skipped' : skipped}`;
+  const skipped = `${always} evaluated in every run, ${checks.length - always - never} skipped in some, ${never} skipped in all`;
+  const head = `${countText(checks.length, 'check')} (invariants and final checks): ${always === checks.length ? 'none was skipped' : skipped}`;
   // Crashes and parts that did not run are always shown.
   const ordered = partial.toSorted((one, other) => Number(isAboutPods(other)) - Number(isAboutPods(one)));
   const lines = ordered.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
@@ -66,7 +67,11 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
     return `  skipped in ${(runs - applied).toLocaleString('en')} of ${countText(runs, 'run')}: ${claim} (${cases}: ${reason})`;
   });
   const rest = partial.length - checksShown;
-  return [head, ...lines, ...(rest > 0 ? [`  and ${rest} more, in the field checks of the report`] : [])];
+  return [
+    head,
+    ...lines,
+    ...(rest > 0 ? [`  and ${countText(rest, 'more check')}, in the field checks of the report`] : []),
+  ];
 }
 
 function isAboutPods({ claim }: AppliedCheck): boolean {

@@ -48,7 +48,7 @@ export function untriedLines({ singleFaults = [] }: Covered): readonly string[] 
   return [
     'Never tried:',
     ...groups.slice(0, groupsShown).map(({ faults, places }) => `  ${faults}: ${placesText(places)}`),
-    ...(rest === 0 ? [] : [`  and ${rest} more, which lab fuzz --html FILE shows`]),
+    ...(rest === 0 ? [] : [`  and ${countText(rest, 'more single fault')}, which lab fuzz --html FILE shows`]),
   ];
 }
 

@@ -161,6 +161,7 @@ function textOf(run: Run, outcome: StressVerdict['outcome']): string {
       .flatMap((text) => text.split('\n'))
       .map((line) => `            ${line}`.trimEnd()),
     ...(details.length > detailsShown ? [`            and ${details.length - detailsShown} more`] : []),
+    ...exemptionLines(run.notApplied.filter((skip) => skip.about === about && skip.claim === claim)),
   ]);
   return [
     ...withFirstError(head, run.findings),
@@ -168,24 +169,36 @@ function textOf(run: Run, outcome: StressVerdict['outcome']): string {
     ...faultLines(run.faults),
     ...run.slowMasters.map((master) => `${'slow'.padEnd(10)}${slowText(master)}`),
     ...findings,
-    ...notAppliedLines(run),
+    ...skippedLines(run),
     ...(run.profile === undefined ? [] : [profileNote([run.profile])]),
   ].join('\n');
 }
 
+/** Lists the cases that a check with a finding has left out. */
+function exemptionLines(exemptions: readonly NotApplied[]): readonly string[] {
+  return Array.from(
+    groupBy(exemptions, ({ reason }) => reason),
+    ([reason, same]) => `            ${countText(casesOf(same), 'case')} exempted: ${reason}`,
+  );
+}
+
+function casesOf(some: readonly NotApplied[]): number {
+  return some.reduce((sum, { count }) => sum + count, 0);
+}
+
 /** Checks of one workload that were not applied at all, and for the same reason, share their lines. */
-function notAppliedLines({ findings, notApplied: all }: Run): readonly string[] {
-  const wasApplied = ({ about, claim }: NotApplied): boolean =>
-    findings.some((finding) => finding.about === about && finding.claim === claim);
-  const groups = groupBy(all, (each) => [each.about, each.reason, wasApplied(each) ? each.claim : ''].join('\n'));
-  return [...groups.values()].flatMap((group) => {
+function skippedLines({ findings, notApplied: all }: Run): readonly string[] {
+  const skipped = all.filter(
+    ({ about, claim }) => !findings.some((each) => each.about === about && each.claim === claim),
+  );
+  return [...groupBy(skipped, ({ about, reason }) => `${about}\n${reason}`).values()].flatMap((group) => {
     const [first] = group as [NotApplied];
-    const count = group.reduce((sum, each) => sum + each.count, 0);
+    const count = casesOf(group);
     const claims = group.slice(0, claimsShown).map(({ claim }) => claim);
     const rest = group.length > claimsShown ? [`and ${group.length - claimsShown} more`] : [];
     return [
       `${'skipped'.padEnd(10)}${first.about}: ${[...claims, ...rest].join('; ')}`,
-      `            not applied ${count === 1 && !wasApplied(first) ? 'at all' : `in ${countText(count, 'case')}`}: ${first.reason}`,
+      `            not applied ${count === 1 ? 'at all' : `in ${countText(count, 'case')}`}: ${first.reason}`,
     ];
   });
 }
