@@ -125,6 +125,13 @@ test('a lost update is shown if the violation has only a total', () => {
 test.for([
   ['of other rows', interleaved(deposit('one', 'alice', 0), deposit('two', 'bob', 0))],
   ['one after the other', [...deposit('one', 'alice', 0), ...deposit('two', 'alice', 0)]],
+  [
+    'that add rows after polls',
+    ['SELECT FROM log -> SELECT 0', 'INSERT INTO log -> INSERT 0 1'].flatMap((sql) => [
+      `one 1: ${sql}`,
+      `two 1: ${sql}`,
+    ]),
+  ],
   ['of which one is rolled back', race('alice', 0).with(-1, 'two 1: COMMIT -> ROLLBACK')],
   ['of which one loses its connection', race('alice', 0).with(-1, 'two 1: end')],
   ['of which one finds no row', race('alice', 0).map((line) => line.replace(/^(two.*UPDATE) 1/, '$1 0'))],

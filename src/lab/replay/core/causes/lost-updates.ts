@@ -74,10 +74,13 @@ function updatesAmong(ofTarget: readonly Exchange[], sessions: Sessions): readon
   return updates.sort((one, other) => endOf(one) - endOf(other));
 }
 
-/** The parameters of a read identify its row, so the write repeats one of them. */
+/** A write repeats a parameter of its read. A read without any is of all rows, of which an insert overwrites none. */
 function isReadFor([read, result]: Exchange, [write]: Exchange): boolean {
   const values = valuesOf(read);
-  const isOfRow = values.length === 0 || valuesOf(write).some((value) => values.includes(value));
+  const isOfRow =
+    values.length === 0
+      ? !write.requestName?.includes(' INSERT ')
+      : valuesOf(write).some((value) => values.includes(value));
   return isOfRow && result !== undefined && result.number < write.number;
 }
 
