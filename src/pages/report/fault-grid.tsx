@@ -4,7 +4,20 @@ import { countText } from '../../lab/reports/core/format.ts';
 import type { FaultGrid, GridMark } from '../../lab/reports/core/report-page.ts';
 import { DataTable } from '../components/data-table.tsx';
 
-export function FaultGridView({ faults, places }: FaultGrid): VNode {
+export function FaultGrids({ grids }: { readonly grids: readonly FaultGrid[] }): VNode {
+  return (
+    <>
+      <ul class="legend">
+        <li class="mark tried">tried</li>
+        <li class="mark untried">never tried</li>
+        <li>Each mark is one duration. A fault without a mark does not apply to that place.</li>
+      </ul>
+      {grids.map(gridView)}
+    </>
+  );
+}
+
+function gridView({ faults, places }: FaultGrid, index: number): VNode {
   const rows = places.map(({ name, cells }) => {
     const marks = cells.flat();
     return [
@@ -16,16 +29,9 @@ export function FaultGridView({ faults, places }: FaultGrid): VNode {
     ];
   });
   return (
-    <>
-      <ul class="legend">
-        <li class="mark tried">tried</li>
-        <li class="mark untried">never tried</li>
-        <li>Each mark is one duration. A fault without a mark does not apply to that place.</li>
-      </ul>
-      <div class="fault-grid">
-        <DataTable label="Faults by place" columns={['place', 'tried', ...faults]} rows={rows} />
-      </div>
-    </>
+    <div class="fault-grid">
+      <DataTable label={`Faults by place, grid ${index + 1}`} columns={['place', 'tried', ...faults]} rows={rows} />
+    </div>
   );
 }
 

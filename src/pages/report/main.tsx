@@ -6,7 +6,7 @@ import { DataTable } from '../components/data-table.tsx';
 import { Page, Section } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
 import { ConflictChart } from './conflict.tsx';
-import { FaultGridView } from './fault-grid.tsx';
+import { FaultGrids } from './fault-grid.tsx';
 import { Intervals } from './intervals.tsx';
 import { Latencies } from './latencies.tsx';
 import { Runs } from './runs.tsx';
@@ -86,8 +86,8 @@ function blockView(block: Block): VNode {
       return <p class="prose note soft">{block.text}</p>;
     case 'text':
       return <pre class="card">{block.text}</pre>;
-    case 'grid':
-      return <FaultGridView {...block.grid} />;
+    case 'grids':
+      return <FaultGrids grids={block.grids} />;
     case 'checks':
       return <ul class="checks">{block.checks.map(checkView)}</ul>;
     case 'table':

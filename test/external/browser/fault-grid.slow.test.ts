@@ -19,14 +19,23 @@ for (const count of [10, 100])
       `Tried ${singleFaults.length - untried} of ${singleFaults.length} single faults at ${count} places.`,
     );
     const grid = page.getByRole('region', { name: 'Faults by place' });
-    expect(await grid.getByRole('row').count()).toBe(count + 1);
+    expect(await grid.getByRole('row').count()).toBe(count + (await grid.count()));
     expect(await grid.getByRole('img').count()).toBe(singleFaults.length);
     expect(await grid.getByRole('img', { name: 'never tried' }).count()).toBe(untried);
-    const column = (await grid.getByRole('columnheader').allTextContents()).indexOf('hold');
+    const column = (await grid.first().getByRole('columnheader').allTextContents()).indexOf('hold');
     const cell = grid.getByRole('row').filter({ hasText: hostile }).getByRole('cell').nth(column);
     expect(await cell.getByRole('img').getAttribute('aria-label')).toBe('brief: never tried');
     expect(await page.locator('img').count()).toBe(0);
     await lookAtDrawings(page, `grid-${count}`);
     await grid.getByRole('row').last().scrollIntoViewIfNeeded();
-    expect((await grid.getByRole('columnheader').first().boundingBox())?.y).toBeGreaterThanOrEqual(0);
+    expect((await grid.last().getByRole('columnheader').first().boundingBox())?.y).toBeGreaterThanOrEqual(0);
   });
+
+browserTest('the faults of requests, pods and nodes fit the screen together', async () => {
+  const singleFaults = ['request', 'pod', 'node'].flatMap((place) =>
+    Array.from({ length: 7 }, (_, index) => ({ place, fault: `${place} ${index}`, duration: 'beyond 30s', runs: 0 })),
+  );
+  const page = await openHtml(reportHtml(fuzzPage(reportWith({ singleFaults }), 60)));
+  expect(await page.getByRole('img').count()).toBe(singleFaults.length);
+  await lookAtDrawings(page, 'grids');
+});

@@ -69,12 +69,22 @@ test('the text stays short and plain with many places that have odd names', () =
 test('the page has a cell for each place and fault, with its durations', () => {
   const page = fuzzPage(reportWith({ singleFaults, runsLeft: 80 }), 60);
   expect(page.result).toMatch(/^No failure found in 40 runs\. Tried 3 of 10 .* 2 min\.$/);
-  const [{ grid }] = blocksOf(page, 'grid');
+  const [grid] = blocksOf(page, 'grids')[0].grids;
   expect(grid.faults).toEqual(['hold', 'pause', 'lose']);
   expect(grid.places.map(({ name, cells }) => [name, cells.map((cell) => cell.map(({ runs }) => runs))])).toEqual([
     ['POST /a', [[2, 0, 0], [0, 0], [1]]],
     ['POST /b', [[], [1, 0], [0]]],
     ['pod/db-0', [[], [0], []]],
+  ]);
+});
+
+test('places without a common fault have separate grids', () => {
+  const rows = ['a hold', 'node drain', 'b lose', 'c hold', 'c lose'].map((each) => each.split(' '));
+  const page = fuzzPage(reportWith({ singleFaults: rows.map(([place, fault]) => row(place, fault, '', 0)) }), 60);
+  const [{ grids }] = blocksOf(page, 'grids');
+  expect(grids.map(({ faults, places }) => `${places.map(({ name }) => name)}: ${faults}`)).toEqual([
+    'a,b,c: hold,lose',
+    'node: drain',
   ]);
 });
 

@@ -21,13 +21,25 @@ export function fuzzPage(report: FuzzReport, seconds: number): ReportPage {
   const grids: readonly ReportSection[] =
     singleFaults.length === 0
       ? []
-      : [{ title: 'Single faults', blocks: [{ type: 'grid', grid: gridOf(singleFaults) }] }];
+      : [{ title: 'Single faults', blocks: [{ type: 'grids', grids: familiesOf(singleFaults).map(gridOf) }] }];
   return {
     title: `Fuzz test: ${outcome}`,
     result: result.join(' '),
     warnings: [...new Set([...doubts, ...undecided.map(({ claim }) => `Undecided: ${claim}`), ...warnings])],
     sections: hasFailed ? [printed, ...grids] : [...grids, printed],
   };
+}
+
+/** Separates places that have no fault in common, such as requests and nodes, so that each grid has few columns. */
+function familiesOf(singleFaults: readonly SingleFault[]): readonly (readonly SingleFault[])[] {
+  let families: readonly ReadonlySet<string>[] = [];
+  for (const rows of groupBy(singleFaults, ({ place }) => place).values()) {
+    const own = rows.map(({ fault }) => fault);
+    const related = families.filter((family) => own.some((fault) => family.has(fault)));
+    const merged = new Set([...own, ...related.flatMap((family) => [...family])]);
+    families = [...families.filter((family) => !related.includes(family)), merged];
+  }
+  return [...groupBy(singleFaults, ({ fault }) => families.find((family) => family.has(fault))).values()];
 }
 
 function gridOf(singleFaults: readonly SingleFault[]): FaultGrid {

@@ -29,7 +29,7 @@ export type Block =
   | { readonly type: 'sentence' | 'note'; readonly text: string }
   /** Preformatted. */
   | { readonly type: 'text'; readonly text: string }
-  | { readonly type: 'grid'; readonly grid: FaultGrid }
+  | { readonly type: 'grids'; readonly grids: readonly FaultGrid[] }
   | { readonly type: 'checks'; readonly checks: readonly CheckRow[] }
   | { readonly type: 'table'; readonly label: string; readonly table: Table }
   | { readonly type: 'intervals'; readonly charts: readonly IntervalChart[] }
@@ -45,7 +45,7 @@ export interface CheckRow {
   readonly details: readonly string[];
 }
 
-/** The single faults of a search. Each place has a cell for each of `faults`, which is empty if that does not apply. */
+/** Single faults of a search. Each place has a cell for each of `faults`, which is empty if that does not apply. */
 export interface FaultGrid {
   readonly faults: readonly string[];
   readonly places: readonly { readonly name: string; readonly cells: readonly (readonly GridMark[])[] }[];
