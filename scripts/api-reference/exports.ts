@@ -11,6 +11,8 @@ export interface Documented {
   /** The source. That of a class or an interface ends before its body. */
   readonly source: string;
   readonly members: readonly Documented[];
+  /** The types of the package that it extends. */
+  readonly bases?: () => readonly Base[];
 }
 
 export interface Export {
@@ -21,6 +23,12 @@ export interface Export {
   readonly comment: string;
   /** Several for overloads, and for a type and a value of one name. */
   readonly declarations: readonly Documented[];
+}
+
+interface Base {
+  readonly type: Export;
+  /** Whether a member is inherited, which `Pick` and `Omit` can prevent. */
+  readonly has: (member: string) => boolean;
 }
 
 class DeclarationFile {
@@ -65,6 +73,13 @@ class DeclarationFile {
 
   /** Follows imports and re-exports to the declarations of a name. */
   #resolve(name: string): Export {
+    const found = this.#find(name);
+    if (found === undefined) throw new Error(`${this.#file} does not declare ${name}`);
+    return found;
+  }
+
+  /** Returns undefined for a global, a type parameter, and a name from another package. */
+  #find(name: string): Export | undefined {
     const declarations = this.#statements.flatMap((each) => this.#declared(each)).filter((each) => each.name === name);
     if (declarations.length > 0) return { name, file: this.#file, comment: '', declarations };
     for (const statement of this.#statements) {
@@ -74,11 +89,19 @@ class DeclarationFile {
         const names = this.#source(specifier)
           .replace(/^type /, '')
           .split(' as ');
-        if (names.at(-1) !== name || statement.source === null) continue;
-        return this.#imported(statement.source.value).#resolve(names[0] ?? name);
+        if (names.at(-1) !== name || !statement.source?.value.startsWith('.')) continue;
+        return this.#imported(statement.source.value).#find(names[0] ?? name);
       }
     }
-    throw new Error(`${this.#file} does not declare ${name}`);
+    return undefined;
+  }
+
+  #baseOf(clause: string): readonly Base[] {
+    const [, filter, name = ''] = /^(?:(Pick|Omit)<)?(\w+)/.exec(clause) ?? [];
+    const type = this.#find(name);
+    const has = (member: string): boolean =>
+      filter === undefined || clause.includes(`'${member}'`) === (filter === 'Pick');
+    return type === undefined ? [] : [{ type, has }];
   }
 
   #declared(statement: Statement): readonly Documented[] {
@@ -97,7 +120,10 @@ class DeclarationFile {
         members: [],
       }))
       .filter(({ source }) => !/^(#|private |protected |constructor\b)/.test(source));
-    return [{ ...head, source: this.#source({ start: node.start, end: node.body.start }).trim(), members }];
+    const source = this.#source({ start: node.start, end: node.body.start }).trim();
+    const clauses = node.type === 'ClassDeclaration' ? [node.superClass ?? []].flat() : node.extends;
+    const bases = (): readonly Base[] => clauses.flatMap((clause) => this.#baseOf(this.#source(clause)));
+    return [{ ...head, source, members, bases }];
   }
 
   #source({ start, end }: Span): string {

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { entryPoints } from '../entry-points.ts';
 import { type Export, exportsOf } from './exports.ts';
+import { withInherited } from './inherited.ts';
 import { isDeprecated, type LinkOf, prose, section } from './markdown.ts';
 
 interface Page {
@@ -36,7 +37,7 @@ const pages: readonly Page[] = [
     name: 'actors',
     title: 'Actors',
     entry: 'threemaster',
-    files: /\/actor-api\/|src\/runtime\/(actor|spawned)\/|spawned-actor|host-world/,
+    files: /\/actor-api\/|src\/runtime\/(actor|spawned)\/|spawned-actor|host-world|actor-locks/,
     first: ['defineActor', 'ActorBehaviour', 'ActorContext'],
   },
   { name: 'faults', title: 'Faults', entry: 'threemaster', files: /\/faults[/.]/, first: ['FaultPlans', 'FaultPlan'] },
@@ -110,9 +111,13 @@ export function apiPages(types: string): ReadonlyMap<string, string> {
     const page = pages.find((each) => sections.get(each)?.some((exported) => exported.name === name));
     return page && `${page.name}.md#${name.toLowerCase().replace('$', '')}`;
   };
+  const documented = [...sections.values()].flat();
   const texts = [...sections].map(([{ name, title, entry }, exported]) => {
     const head = `# ${title}\n\nImport these from \`${entry}\`. The [index](README.md) lists all names.`;
-    return [name, [head, ...exported.map((each) => section(each, linkOf))].join('\n\n')] as const;
+    return [
+      name,
+      [head, ...exported.map((each) => section(withInherited(each, documented), linkOf))].join('\n\n'),
+    ] as const;
   });
   const all = [['README', indexPage(sections, linkOf, types)] as const, ...texts];
   return new Map(all.map(([name, text]) => [`${folder}/${name}.md`, `${notice}\n\n${text}\n`]));
