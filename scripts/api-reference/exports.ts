@@ -121,7 +121,7 @@ class DeclarationFile {
       }))
       .filter(({ source }) => !/^(#|private |protected |constructor\b)/.test(source));
     const source = this.#source({ start: node.start, end: node.body.start }).trim();
-    const clauses = node.type === 'ClassDeclaration' ? [node.superClass ?? []].flat() : node.extends;
+    const clauses = 'extends' in node ? node.extends : [node.superClass ?? []].flat();
     const bases = (): readonly Base[] => clauses.flatMap((clause) => this.#baseOf(this.#source(clause)));
     return [{ ...head, source, members, bases }];
   }

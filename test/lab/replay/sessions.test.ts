@@ -132,8 +132,8 @@ test.for([
       `two 1: ${sql}`,
     ]),
   ],
-  ['of which one is rolled back', race('alice', 0).with(-1, 'two 1: COMMIT -> ROLLBACK')],
-  ['of which one loses its connection', race('alice', 0).with(-1, 'two 1: end')],
+  ['of which one is rolled back', race('alice', 0).with(7, 'two 1: COMMIT -> ROLLBACK')],
+  ['of which one loses its connection', race('alice', 0).with(7, 'two 1: end')],
   ['of which one finds no row', race('alice', 0).map((line) => line.replace(/^(two.*UPDATE) 1/, '$1 0'))],
 ] as const)('two updates %s are no lost update', ([, script]) => {
   expect(traceText('alice has too little', script.join('\n'))).not.toContain('has not seen');
