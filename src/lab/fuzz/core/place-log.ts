@@ -56,8 +56,8 @@ const repliesMax = 20;
 const rivalsMax = 10;
 const readRequest = /^(?:GET|etcd Range|etcd Watch|get|list|watch)\b/;
 const watchRequest = /^(?:etcd Watch|watch)\b|^GET \S*[?&]watch=(?:true|1)\b/;
-/** A crash before these shows a file that is half rewritten, or not yet durable. */
-const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync']);
+/** A crash before these shows a file that is half rewritten, not yet durable, or replaced but still there. */
+const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync', 'truncate', 'delete']);
 /** The suffixes that controllers give to the names of their pods have no vowels. */
 const generatedSuffix = /(?:-[^\Waeiou]{6,10})?-[^\Waeiou]{5}(?= |$)/;
 const ordinal = /-\d+(?= |$)/;
