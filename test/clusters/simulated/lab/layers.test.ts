@@ -55,14 +55,16 @@ function layersDrawn(options: object, needsAllFrom = Infinity): readonly unknown
   const generator = generatorOf(given, { module: null, options: {} }, new Random(1));
   return Array.from({ length: 60 }, (_, run) => {
     const next = generator.next();
-    generator.learn(next, { ...coverage, newPoints: 0, hasFailed: false, needsAllLayers: run === needsAllFrom });
+    const shown = { seen: { places: [], ttlsMs: [] }, needsAllLayers: run === needsAllFrom };
+    generator.learn(next, { ...coverage, ...shown, newPoints: 0, hasFailed: false });
     return next.options['layers'];
   });
 }
 
 test('most runs have few layers, until one has needed all', () => {
   const layers = layersDrawn({});
-  expect(layers[0]).toBe('all');
+  // The first run has no faults.
+  expect(layers.slice(0, 2)).toEqual(['replica', 'all']);
   expect(new Set(layers.slice(20))).toEqual(new Set(['all', 'store', 'replica']));
   expect(layers.filter((each) => each === 'replica').length).toBeGreaterThan(30);
   expect(new Set(layersDrawn({}, 9).slice(10))).toEqual(new Set(['all']));
