@@ -69,9 +69,7 @@ function lateRenewal(): LabTest {
 
 test('a leader is made to lose its leadership and regain it, also after an edit', async () => {
   const [failure] = (await search(staleCounter, 40)).failures;
-  expect(failure?.text).toMatch(
-    /issued twice[^]*(when|after) (any client|client-\d) sends [^]*For speed, this run had/,
-  );
+  expect(failure?.text).toMatch(/issued twice[^]*(when|after) any client sends [^]*this run had one master/);
   const edited = () => staleCounter(true);
   const { result } = await searchAgain(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
   expect(result.outcome).toBe('violated');

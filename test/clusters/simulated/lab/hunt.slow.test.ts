@@ -20,8 +20,8 @@ test('fuzz finds a write without a reply, and its file repeats the failure', asy
     const report = await hunt(module, { minutes: 5, runsMax: 20, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: it throws no error');
-    // A lost reply, or a kill and perhaps faults that move a write into its way. None of them can be left out.
-    expect(failure?.placed?.steps.length).toBeLessThanOrEqual(4);
+    // A lost reply, or a kill and perhaps faults that delay the reply until then.
+    expect.soft(failure?.placed?.steps.length).toBeLessThanOrEqual(3);
     expect(report.text).not.toContain('Shrinking stopped');
     // This cluster has no nodes, and some run has a kill during a request.
     expect(report.neverTried).not.toContain('kill of a node');
