@@ -15,7 +15,6 @@ import { bridgePath } from '../topology/names.ts';
 import { composeCluster } from './compose-cluster.ts';
 import { ForkError } from './fork-error.ts';
 import type { RunningCluster } from './running-cluster.ts';
-import { podsFor, simulatedFabric } from './simulated-backend.ts';
 
 export interface ForkOptions {
   /**
@@ -78,6 +77,7 @@ async function copy(
     onEvent: (thread, event) => cluster?.onThreadEvent(thread, event),
     onCrash: (thread, reason) => cluster?.onThreadCrash(thread, reason),
   };
+  const { podsFor, simulatedFabric } = await import('./simulated-backend.ts');
   const bridge = new Bridge(bridgePath);
   const fabric = simulatedFabric(
     platform,

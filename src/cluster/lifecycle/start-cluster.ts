@@ -30,7 +30,6 @@ import { laterNodes, startLaterNodes } from './node-waves.ts';
 import type { Platform, StartVariant } from './platform.ts';
 import { OtherSize, restoreNodes, type Sizing } from './restore-nodes.ts';
 import type { RunningCluster } from './running-cluster.ts';
-import { simulatedBackend } from './simulated-backend.ts';
 import { applyStartManifests, readStartManifests } from './start-manifests.ts';
 
 export type { StartVariant };
@@ -115,7 +114,10 @@ async function withConfigFile(platform: Platform, given: StartOptions): Promise<
 
 async function openBackend(platform: Platform, options: CheckedOptions, variant: StartVariant): Promise<Backend> {
   const { simulatedSeed } = options;
-  if (simulatedSeed !== null) return simulatedBackend(platform, simulatedSeed, options, variant.inspector);
+  if (simulatedSeed !== null) {
+    const { simulatedBackend } = await import('./simulated-backend.ts');
+    return simulatedBackend(platform, simulatedSeed, options, variant.inspector);
+  }
   const services = needed(platform.services, 'a cluster without the option simulated');
   return variant.openThreadBackend?.(options) ?? services.openThreadBackend(options);
 }

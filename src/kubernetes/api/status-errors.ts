@@ -3,7 +3,13 @@
  * Models apimachinery pkg/api/errors/errors.go and apiserver pkg/endpoints/handlers/negotiation/errors.go.
  */
 import { type FieldError, formatFieldErrors } from './field-error.ts';
-import { formatGroupKind, formatGroupResource, type GroupKind, type GroupResource } from './group-version.ts';
+import {
+  formatGroupKind,
+  formatGroupResource,
+  type GroupKind,
+  type GroupResource,
+  type GroupVersionKind,
+} from './group-version.ts';
 import { quoted } from './json/json.ts';
 import {
   reasonOf,
@@ -67,6 +73,11 @@ export function unprocessablePatch(cause: string): StatusError {
 
 export function badRequest(message: string): StatusError {
   return new StatusError(400, 'BadRequest', message);
+}
+
+/** Returns the error for a body that is not an object of the kind. */
+export function unusable(kind: GroupVersionKind, problem: string): StatusError {
+  return badRequest(`${kind.kind} in version ${quoted(kind.version)} cannot be handled as a ${kind.kind}: ${problem}`);
 }
 
 export function unauthorized(message = 'Unauthorized'): StatusError {

@@ -22,8 +22,7 @@ import {
 import type { AnyObject } from '../../api/object-meta.ts';
 import { objectOf } from '../../api/object-tree.ts';
 import type { FieldValidationMode } from '../../api/request.ts';
-import type { StatusError } from '../../api/status.ts';
-import { badRequest } from '../../api/status-errors.ts';
+import { badRequest, unusable } from '../../api/status-errors.ts';
 import { decodeScalar, type ScalarProblem } from './decode-scalar.ts';
 import type { FieldSchema, FieldType, Schemas, StructSchema } from './schema.ts';
 
@@ -121,11 +120,6 @@ export function checkType(tree: JsonObject, kind: GroupVersionKind): void {
       `the API version in the data (${actualVersion}) does not match the expected API version (${wantedVersion})`,
     );
   }
-}
-
-/** Returns the error for a body that is not an object of the kind. */
-export function unusable(kind: GroupVersionKind, problem: string): StatusError {
-  return badRequest(`${kind.kind} in version ${quoted(kind.version)} cannot be handled as a ${kind.kind}: ${problem}`);
 }
 
 /**

@@ -17,11 +17,16 @@ import type {
   PatchType,
 } from '../../../../kubernetes/api/request.ts';
 import { everyField } from '../../../../kubernetes/api/selectors/field-selector.ts';
-import { badRequest, requestEntityTooLarge, unsupportedMediaType } from '../../../../kubernetes/api/status-errors.ts';
+import {
+  badRequest,
+  requestEntityTooLarge,
+  unsupportedMediaType,
+  unusable,
+} from '../../../../kubernetes/api/status-errors.ts';
 import { deleteOptions } from '../../../../kubernetes/http/options.ts';
 import { hasParameter } from '../../../../kubernetes/http/query.ts';
 import { decodeCustom } from '../../../../kubernetes/kinds/customresource/decode.ts';
-import { type Decoded, decodeObject, unusable } from '../../../../kubernetes/kinds/decoding/decode.ts';
+import { type Decoded, decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { decodeProtobuf } from '../../../../kubernetes/kinds/decoding/decode-protobuf.ts';
 import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
 import { deleteOptionsOfBody } from '../../../../kubernetes/kinds/delete-options.ts';
