@@ -1,5 +1,6 @@
 /** Collects the failed runs of a search. The first of each kind is reduced, and written to a file. */
 
+import { must } from '../../base/assert.ts';
 import type { Trial } from '../engine/core/trial.ts';
 import { clusterFaults, layersOf } from '../engine/core/trial.ts';
 import { isOfAudit, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
@@ -25,6 +26,9 @@ export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShor
 
 type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
 
+/** A single fault has at most this many steps. Of more, some often only decide the moment at which another one hits. */
+const plainStepsMax = 2;
+
 export class Findings {
   /** By the kind of failure. */
   readonly violated = new Map<string, Found>();
@@ -32,6 +36,8 @@ export class Findings {
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #options: FindingsOptions;
+  /** By the kind of violation. */
+  readonly #saves = new Map<string, Save>();
   #reduced: Promise<void> = Promise.resolve();
 
   constructor(destination: FailureDestination, runner: TrialRunner, options: FindingsOptions) {
@@ -53,7 +59,12 @@ export class Findings {
     const all = isViolated ? this.violated : this.undecided;
     const kind = kindOfFailure(trial, violation);
     const known = all.get(kind);
-    if (known !== undefined) return void all.set(kind, { ...known, runs: known.runs + 1 });
+    const failedRun = { trial, trace, violation, coverage };
+    if (known !== undefined) {
+      all.set(kind, { ...known, runs: known.runs + 1 });
+      if (isViolated && known.runs === 1) this.#enqueue(() => this.#reduceSecond(kind, failedRun));
+      return;
+    }
     const { files, vitest, ...origin } = this.#destination;
     const wanted = `${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
     const save: Save = (failed, story = []) => {
@@ -76,7 +87,7 @@ export class Findings {
         error: text,
         source,
         story,
-        layers: layersOf(trial),
+        layers: layersOf(failed.trial),
         file,
         stoppedAfter: failed.stoppedAfter,
         ...origin,
@@ -84,31 +95,56 @@ export class Findings {
       all.set(kind, found);
       return found;
     };
-    const first = { trial, trace, violation, coverage };
-    const found = save(first);
+    const found = save(failedRun);
     if (!isViolated) return;
+    this.#saves.set(kind, save);
     this.#options.onFound?.(foundNote(found));
-    this.#reduced = this.#reduced.then(() => this.#reduce(first, found, save));
+    this.#enqueue(() => this.#reduceFirst(failedRun, found, save));
+  }
+
+  #enqueue(reduction: () => Promise<void>): void {
+    this.#reduced = this.#reduced.then(reduction);
     // The caller of `reduced` gets the error.
     this.#reduced.catch(() => {});
   }
 
   /** The file always has the smallest plan so far, because the process can end at any moment. */
-  async #reduce(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
-    const runner = this.#runner;
-    const { signal, mayShorten, onShrinking } = this.#options;
-    const trustsCluster = !isOfAudit(first.violation);
-    const run = (trial: Trial) => runner.run({ trial, record: 'coverage', trustsCluster });
+  async #reduceFirst(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     let saved = { failed: first, found: firstFound };
-    const onRun: ReduceOptions['onRun'] = (runs, failed) => {
+    const reduced = await this.#reduce(first, (runs, failed) => {
       const isSmaller = failed !== saved.failed;
       if (isSmaller) saved = { failed, found: save(failed) };
-      onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
-    };
-    const reduced = await reduceTrial(first, run, { signal, mayShorten, threads: runner.threads, onRun });
+      this.#options.onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
+    });
+    await this.#saveWithTrace(reduced, save);
+  }
+
+  /** If the first run has kept many steps, a second one replaces it if it needs fewer. */
+  async #reduceSecond(kind: string, second: FailedTrial): Promise<void> {
+    const found = must(this.violated.get(kind), 'a second run follows a first one');
+    const steps = found.placed?.steps.length ?? 0;
+    if (steps <= plainStepsMax) return;
+    const reduced = await this.#reduce(second, (runs) =>
+      this.#options.onShrinking?.(shrinkingText(found, runs), false),
+    );
+    // Only the trace makes a failure readable, and an aborted search gets none.
+    if (reduced.trial.steps.length >= steps || this.#options.signal?.aborted) return;
+    await this.#saveWithTrace(reduced, must(this.#saves.get(kind), 'each violation has a file'));
+  }
+
+  #reduce(failed: FailedTrial, onRun: NonNullable<ReduceOptions['onRun']>): Promise<ReducedTrial> {
+    const runner = this.#runner;
+    const { signal, mayShorten } = this.#options;
+    const trustsCluster = !isOfAudit(failed.violation);
+    const run = (trial: Trial) => runner.run({ trial, record: 'coverage', trustsCluster });
+    return reduceTrial(failed, run, { signal, mayShorten, threads: runner.threads, onRun });
+  }
+
+  async #saveWithTrace(reduced: ReducedTrial, save: Save): Promise<void> {
+    const { signal } = this.#options;
     save(reduced);
     if (signal?.aborted || reduced.trace === null) return;
-    const rerun = await rerunFailure(reduced, runner).catch((error) =>
+    const rerun = await rerunFailure(reduced, this.#runner).catch((error) =>
       signal?.aborted ? null : Promise.reject(error),
     );
     if (rerun === null || signal?.aborted) return;
