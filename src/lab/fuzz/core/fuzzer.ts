@@ -16,6 +16,7 @@ import type { FuzzGenerator, Happened } from './feedback.ts';
 import type { RareSituation } from './rare-situations.ts';
 import { rareSituations } from './rare-situations.ts';
 import type { FuzzGaps } from './report.ts';
+import { untriedNames } from './single-fault-text.ts';
 import { outageMsOf, Timeouts } from './timeouts.ts';
 import { sizeLabels } from './workload-generator.ts';
 
@@ -106,12 +107,11 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     const isMissing = (situation: RareSituation): boolean =>
       !this.rare.has(situation) && this.#generator.matters?.(situation) !== false;
     const covered = this.#generator.covered?.();
-    const untried = (covered?.singleFaults ?? []).filter(({ runs }) => runs === 0);
     return {
       neverTried: [
         ...aims.filter((aim) => !this.#tried.has(aim)),
         ...spared.map((name) => `any fault of ${name}`),
-        ...untried.map(({ place, fault, duration }) => `${fault}${duration && ` (${duration})`} at ${place}`),
+        ...untriedNames(covered),
       ],
       ...covered,
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },

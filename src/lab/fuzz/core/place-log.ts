@@ -1,6 +1,6 @@
 /**
- * Records the places of a run: what its clients, actors and pods send, and these members themselves. It knows no
- * protocol of a pod, because the reader of each protocol has named the requests.
+ * Records the places of a run: what its clients, actors and pods send, and these members themselves. The reader of each
+ * protocol has named the requests. Of their bodies, only the TTLs of leases count.
  */
 
 import { utf8Text } from '../../../base/bytes.ts';
@@ -133,7 +133,8 @@ export class PlaceLog {
   /** `paths` are those of the actors that the test has spawned, and of their descendants. */
   seen(paths: readonly string[]): SeenPlaces {
     const actors = paths.map((path) => `actor ${path}`);
-    const exists = (member: string): boolean => !isActor(member) || actors.includes(member);
+    const existing = new Set(actors);
+    const exists = (member: string): boolean => !isActor(member) || existing.has(member);
     const requests = [...this.#kinds].flatMap(([name, { senders, receivers, ...kind }]) => {
       const roles = new Set([...receivers].filter(isActor).map(roleOf));
       const members = [...new Set([...receivers, ...actors.filter((actor) => roles.has(roleOf(actor)))])];
@@ -144,6 +145,7 @@ export class PlaceLog {
     const hasClients = requests.some((place) => isOfClients(place) && isToCluster(place));
     const watchers = [...this.#watchers].filter(([member]) => exists(member));
     const holders = [...this.#ttlsMs.keys()].filter(exists);
+    const rivals = holders.slice(0, rivalsMax + 1);
     const servers = [...this.#servers];
     const places = [
       ...requests,
@@ -155,7 +157,7 @@ export class PlaceLog {
       ...watchers.map(([member, server]) => this.#memberPlace('watcher', member, { servers: [server] })),
       ...holders.map((member) =>
         this.#memberPlace('holder', member, {
-          others: holders.filter((other) => other !== member).slice(0, rivalsMax),
+          others: rivals.filter((other) => other !== member).slice(0, rivalsMax),
         }),
       ),
       ...(servers.length > 0

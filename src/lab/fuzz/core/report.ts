@@ -11,7 +11,7 @@ import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
 import { planText, stepText } from './plan-text.ts';
 import type { RareSituation } from './rare-situations.ts';
-import { coveredNote, untriedLines } from './single-fault-text.ts';
+import { coveredNote, untriedLines, untriedNames } from './single-fault-text.ts';
 import type { SingleFault } from './single-faults.ts';
 
 const errorLinesMax = 10;
@@ -153,15 +153,14 @@ function effortText({ seconds, threads, runs }: FuzzProgress): string {
 function gapLines(gaps: FuzzGaps, progress: FuzzProgress): readonly string[] {
   const listed = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : [`${head}: ${all.join('; ')}`];
-  const isSingle = (text: string): boolean =>
-    gaps.singleFaults?.some(({ place }) => text.endsWith(` at ${place}`)) ?? false;
+  const singles = new Set(untriedNames(gaps));
   return [
     ...clusterNote(gaps),
     ...coveredNote(gaps, progress),
     ...untriedLines(gaps),
     ...listed(
       'Faults and setups never tried',
-      gaps.neverTried.filter((text) => !isSingle(text)),
+      gaps.neverTried.filter((text) => !singles.has(text)),
     ),
     ...listed('Recovery paths never reached (see docs/reference/faults.md#states-and-marks)', gaps.neverReached),
     ...timeoutNote(gaps),

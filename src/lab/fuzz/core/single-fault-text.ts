@@ -52,6 +52,12 @@ export function untriedLines({ singleFaults = [] }: Covered): readonly string[] 
   ];
 }
 
+/** Names each fault that was never tried. */
+export function untriedNames({ singleFaults = [] }: Covered = {}): readonly string[] {
+  const untried = singleFaults.filter((row) => !isTried(row));
+  return untried.map(({ place, fault, duration }) => `${fault}${duration && ` (${duration})`} at ${place}`);
+}
+
 function isTried({ runs }: SingleFault): boolean {
   return runs > 0;
 }
