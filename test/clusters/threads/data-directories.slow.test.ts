@@ -18,8 +18,16 @@ interface Identity {
   readonly adminToken: string;
 }
 
-const directories = ['one', 'three', 'quota', 'nodes', 'shop'] as const;
-const nodesOf = { one: [], three: ['node-0'], quota: ['node-0'], nodes: ['node-1', 'node-2'], shop: ['node-0'] };
+const directories = ['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges'] as const;
+const nodesOf = {
+  one: [],
+  three: ['node-0'],
+  quota: ['node-0'],
+  nodes: ['node-1', 'node-2'],
+  shop: ['node-0'],
+  learner: ['node-0'],
+  ranges: ['node-0'],
+};
 
 test.for(directories)('a cluster resumes from data directory %s of an earlier version', async (name) => {
   const folder = await unpack(name);
@@ -60,6 +68,26 @@ test.for(directories)('a cluster resumes from data directory %s of an earlier ve
     rmSync(folder, { recursive: true });
   }
 });
+
+test.for([
+  ['learner', { '/a': '1', '/s': '1', leased: '1', z: '1' }],
+  ['ranges', { compared: 'equal', kept: '1' }],
+] as const)(
+  'data directory %s keeps the keys of its pod, and the vote of its promoted learner',
+  async ([name, own]) => {
+    const folder = await unpack(name);
+    const cluster = await Cluster.start({ dataDirectory: folder, name });
+    try {
+      const { keyValues } = await cluster.store.range({ start: '', end: null });
+      const found = keyValues.filter(({ key }) => !/^\/(registry|threemaster)\//.test(key));
+      expect(Object.fromEntries(found.map(({ key, value }) => [key, new TextDecoder().decode(value)]))).toEqual(own);
+      await expect.poll(() => cluster.inspection.roster.voters()).toEqual(['master-1', 'master-2', 'master-3']);
+    } finally {
+      await cluster.stop();
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
 
 /** Stops the cluster and changes one byte amid the log of each of these masters. Returns the files. */
 async function damage(command: CommandLine, data: string, masters: readonly string[]): Promise<string[]> {
