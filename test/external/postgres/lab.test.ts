@@ -27,6 +27,11 @@ describe.runIf(installedPostgres !== null)('with PostgreSQL', () => {
     expect(all + run.toHtml()).not.toMatch(/sesame|hunter-two/);
   });
 
+  test('the failure file 0.7.0/payments still fails', async () => {
+    using run = await replay('test/support/fixtures/failure-files/0.7.0/payments-1.json');
+    expect(run.violation?.text).toContain('was paid twice');
+  });
+
   test('a trace names the connection of each statement, and who holds up a wait for a lock', async () => {
     const folder = temporaryProject({
       'locks.mjs': `import { deploy, session } from '${new URL('database.mjs', import.meta.url)}';

@@ -45,7 +45,7 @@ test.each(
   expect(corrected.text).toBe(corrected.search?.text);
 });
 
-const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0', '0.6.0'];
+const versions = ['0.2.0', '0.3.0', '0.3.0-ccece23b', '0.4.0', '0.5.0', '0.6.0', '0.7.0'];
 
 /** A failure file cannot be edited, so this puts a copy where its relative path leads to its module. */
 function besideItsModule(name: string): string {
@@ -58,13 +58,27 @@ function besideItsModule(name: string): string {
   return file;
 }
 
-test.each([...versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]), '0.6.0/shop-test'])(
-  'the failure file %s still fails',
-  async (name) => {
-    using run = await replay(besideItsModule(`${name}-1.json`));
-    expect(run.violation?.text).toMatch(/2 pages|has seat|charged twice/);
-  },
-);
+test.each([
+  ...versions.flatMap((version) => [`${version}/pages`, `${version}/seats`]),
+  '0.6.0/shop-test',
+  '0.7.0/shop-test',
+  '0.7.0/stress',
+  '0.7.0/missing-fence',
+])('the failure file %s still fails', async (name) => {
+  using run = await replay(besideItsModule(`${name}-1.json`));
+  expect(run.violation?.text).toMatch(/2 pages|has seat|charged twice|ticket\/last/);
+});
+
+// The search of 0.7.0 drew these faults for services, and that of 0.8.0 does not.
+test.each([
+  ['one-way', /counted twice/],
+  ['majority', /without a confirmation/],
+  ['rollout', /ECONNREFUSED/],
+])('the failure file 0.7.0/%s still fails with its saved fault', async (name, problem) => {
+  using run = await replay(`test/support/fixtures/failure-files/0.7.0/${name}-1.json`);
+  expect(run.search).toBeNull();
+  expect(run.violation?.text).toMatch(problem);
+});
 
 test('a replay with a single passing rerun is undecided', async () => {
   const folder = newFolder();

@@ -1,7 +1,7 @@
 /** `lab operator` in CI: searches that are stopped, continued and split, and the commands that they print. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync, symlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
@@ -12,7 +12,8 @@ import { careful, careless, crash, Project, site } from './small-operator.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
-const command = `${quoted(process.execPath)} ${quoted(resolve('dist/command.js'))} lab operator`;
+const lab = `${quoted(process.execPath)} ${quoted(resolve('dist/command.js'))} lab`;
+const command = `${lab} operator`;
 const small = "--nodes 0 --controllers '' --no-scheduler --quiet 300ms --settle 1s";
 
 /** Runs a line in a process group of its own. */
@@ -60,6 +61,13 @@ test.each(
   const [, again = ''] = /Run it again: (.*)/.exec(first.stdout) ?? [];
   expect(again).toContain(expected);
   const { stdout, code } = await type(project, again).ended;
+  expect([stdout.split('\n')[0], code]).toEqual([`The operator does not survive: ${crash}`, 1]);
+});
+
+test('the failure file 0.7.0/operator still fails', async () => {
+  using project = new Project(careless);
+  copyFileSync('test/support/fixtures/failure-files/0.7.0/operator-1.json', project.path('failure.json'));
+  const { stdout, code } = await type(project, `${lab} replay failure.json`).ended;
   expect([stdout.split('\n')[0], code]).toEqual([`The operator does not survive: ${crash}`, 1]);
 });
 

@@ -1,6 +1,6 @@
 /** What users do with the files of `fuzzTest`. Method: Vitest and the CLI run in a project that has the built package. */
 import { execFile } from 'node:child_process';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
@@ -23,20 +23,26 @@ const testFile = (title: string, write: string) => `import { appendFileSync } fr
   }, { runs: 12 }));`;
 const title = 'are kept (a+b)';
 const file = 'test/__failures__/orders.test.js/orders-are-kept-a-b/1-1.json';
+const vitestConfig = 'export default { test: { server: { deps: { external: [/dist/] } } } };';
 
-test('lab replay shows the trace of a saved failure, and after a fix the test keeps to its runs', async () => {
-  const root = temporaryProject({
-    'shop/package.json': '{ "type": "module" }',
-    'shop/vitest.config.js': 'export default { test: { server: { deps: { external: [/dist/] } } } };',
-    'shop/test/keys.js': 'export const key = "real-key";',
-    'shop/test/orders.test.js': testFile(title, 'await cluster.store.delete(key)'),
-  });
-  linkPackages(root, 'threemaster', 'vitest');
-  const node = async (cwd: string, program: string, ...args: string[]) => {
+/** Returns a function that runs a program of the packages in this folder. */
+function programsOf(root: string) {
+  return async (cwd: string, program: string, ...args: string[]) => {
     const running = promisify(execFile)(process.execPath, [join(root, 'node_modules', program), ...args], { cwd });
     const { code = 0, stdout, stderr } = await running.catch((failure) => failure);
     return { code, text: stdout + stderr };
   };
+}
+
+test('lab replay shows the trace of a saved failure, and after a fix the test keeps to its runs', async () => {
+  const root = temporaryProject({
+    'shop/package.json': '{ "type": "module" }',
+    'shop/vitest.config.js': vitestConfig,
+    'shop/test/keys.js': 'export const key = "real-key";',
+    'shop/test/orders.test.js': testFile(title, 'await cluster.store.delete(key)'),
+  });
+  linkPackages(root, 'threemaster', 'vitest');
+  const node = programsOf(root);
   const found = await node(join(root, 'shop'), 'vitest/vitest.mjs', 'run');
   expect(found.text.replaceAll('\\', '/')).toMatch(new RegExp(`threemaster lab replay .?${file}`));
 
@@ -63,4 +69,17 @@ test('lab replay shows the trace of a saved failure, and after a fix the test ke
   const older = { ...parseFailure(readFileSync(join(clone, file), 'utf8'), file), vitest: undefined };
   writeFileSync(join(clone, file), failureText(older));
   expect((await replay()).text).toMatch(/npx vitest run -t .are kept \\\(a\\\+b\\\)/);
+}, 240_000);
+
+test('a failure that fuzzTest of 0.7.0 has saved still fails, in its test and in lab replay', async () => {
+  const root = temporaryProject({ 'package.json': '{ "type": "module" }', 'vitest.config.js': vitestConfig });
+  cpSync('test/support/fixtures/failure-files/0.7.0/project', root, { recursive: true });
+  linkPackages(root, 'threemaster', 'vitest');
+  const node = programsOf(root);
+  const saved = join('__failures__', 'orders.test.js', 'orders-are-stored-once', '1-1.json');
+  const tested = await node(root, 'vitest/vitest.mjs', 'run');
+  expect(tested).toEqual({ code: 1, text: expect.stringContaining(`The saved failure ${saved} still fails.`) });
+  const replayed = await node(root, 'threemaster/dist/command.js', 'lab', 'replay', saved);
+  for (const { code, text } of [tested, replayed])
+    expect([code, text]).toEqual([1, expect.stringContaining('stored twice')]);
 }, 240_000);
