@@ -31,6 +31,8 @@ describe.runIf(has('linux'))('the stages', () => {
   const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(name))
     .map((name) => `test/${name}`)
+    // These fail on purpose, and saved-failures.integration.slow.test.ts runs them.
+    .filter((file) => !file.startsWith('test/support/fixtures/failure-files/'))
     .sort();
   let ofNpmTest: Set<string>;
   beforeAll(() => {
