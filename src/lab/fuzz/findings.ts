@@ -119,11 +119,11 @@ export class Findings {
     await this.#saveWithTrace(reduced, save);
   }
 
-  /** If the first run has kept many steps, a second one replaces it if it needs fewer. */
+  /** If the first run has kept many steps within its budget, a second one replaces it if it needs fewer. */
   async #reduceSecond(kind: string, second: FailedTrial): Promise<void> {
     const found = must(this.violated.get(kind), 'a second run follows a first one');
     const steps = found.placed?.steps.length ?? 0;
-    if (steps <= plainStepsMax) return;
+    if (steps <= plainStepsMax || found.stoppedAfter !== undefined) return;
     const reduced = await this.#reduce(second, (runs) =>
       this.#options.onShrinking?.(shrinkingText(found, runs), false),
     );
