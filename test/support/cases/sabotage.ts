@@ -16,6 +16,8 @@ export interface Blueprint {
   readonly handler?: string;
   readonly prelude?: string;
   readonly workload?: string;
+  /** Orders per second. Default: 4. */
+  readonly rate?: number;
   /** Further options of the test, as code. */
   readonly code?: string;
   readonly mailerCode?: string;
@@ -251,10 +253,12 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     says: /succeeded|talked to a pod/,
     needsSimulation: true,
   },
-  'errors during a rollout': violated({ ...rollout, handler: 'if (isStopping) return 503' }, /during a rollout/, {
-    ...slow,
-    ...ofStatus,
-  }),
+  // A stopping pod can leave its routes after 20 ms, and a request must come before that.
+  'errors during a rollout': violated(
+    { ...rollout, handler: 'if (isStopping) return 503', rate: 200 },
+    /during a rollout/,
+    { ...slow, ...ofStatus },
+  ),
 };
 
 /** The lab cannot know what a careless client of its own protocol has made of the replies. */
@@ -331,7 +335,7 @@ function deployment(name: string, container: object = {}, spec: object = {}): ob
 }
 
 function testOf(blueprint: Blueprint): string {
-  const { protocol, isCareless, workload = `order(host)`, steps = [pause], options = {} } = blueprint;
+  const { protocol, isCareless, workload = `order(host)`, rate = 4, steps = [pause], options = {} } = blueprint;
   const manifests = [
     ...(blueprint.manifests ?? []),
     {
@@ -365,7 +369,7 @@ export default {
     if (${blueprint.isOnThreads}) [host, port] = ['127.0.0.1', (await cluster.publish('shop')).port];
     await cluster.sleep(500);
   },
-  workloads: [{ name: 'order', rate: 4, run: ({ cluster, record }) => ${workload} }],
+  workloads: [{ name: 'order', rate: ${rate}, run: ({ cluster, record }) => ${workload} }],
   faults: { steps: ${JSON.stringify(steps)} },
   ...options, ${blueprint.code ?? ''}
 };`;
