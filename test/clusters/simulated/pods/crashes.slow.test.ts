@@ -54,14 +54,18 @@ test('an exception during a fault is a violation, and the verdict shows how to a
     classifyCrash: new Function(`return ${advice}`)(),
   });
   expect(allowed.verdict.outcome, allowed.verdict.text).toBe('ok');
-  expect(allowed.verdict.text).toMatch(/1 case: container web exited with code 1 as the test expects: TypeError/);
+  expect(allowed.verdict.text).toMatch(
+    /1 case exempted: container web exited with code 1 as the test expects: TypeError/,
+  );
 });
 
 test('a deliberate exit during a fault is counted, unless the test forbids it', async () => {
   const modules = onceAt(4, `console.error(new Error('lost the lease')); process.exit(1)`);
   const { verdict } = await run(modules, pauseMaster);
   expect(verdict.outcome, verdict.text).toBe('ok');
-  expect(verdict.text).toMatch(/1 case: container web exited with code 1 during or after a fault: Error: lost/);
+  expect(verdict.text).toMatch(
+    /1 case exempted: container web exited with code 1 during or after a fault: Error: lost/,
+  );
   expect((await run(modules, { ...pauseMaster, classifyCrash: () => 'violation' })).outcome).toBe('violated');
 });
 
