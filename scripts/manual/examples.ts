@@ -51,8 +51,8 @@ const creator = ({ api }) => (kind, name, namespace) =>
 export function docExamples(): readonly string[] {
   return readdirSync('src', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => [...readFileSync(join('src', file), 'utf8').matchAll(/@example(?:\s+\*)? (.*;)/g)])
-    .map(([, code = '']) => code);
+    .flatMap((file) => [...readFileSync(join('src', file), 'utf8').matchAll(/@example((?:(?:\s+\*)? .*;)+)/g)])
+    .map(([, lines = '']) => lines.replaceAll(/\s*\n\s*\*/g, '').trim());
 }
 
 /** Returns the tests of either the slow examples or the quick ones. */
