@@ -59,7 +59,7 @@ async function pair(one: Parameters<typeof containerConfig>[0], two: typeof one)
 }
 
 test('every built-in image has a program', () => {
-  expect(Object.keys(builtIns).toSorted()).toEqual([...builtInImages, 'postgres'].toSorted());
+  expect(Object.keys(builtIns).toSorted()).toEqual([...builtInImages, 'server'].toSorted());
 });
 
 describe('images', () => {
