@@ -1,13 +1,12 @@
 /** Collects the failed runs of a search. The first of each kind is reduced, and written to a file. */
 
-import { must } from '../../base/assert.ts';
 import type { Trial } from '../engine/core/trial.ts';
 import { clusterFaults, layersOf } from '../engine/core/trial.ts';
 import { isOfAudit, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { writeFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, type ReducedTrial, type ReduceOptions, reduceTrial } from '../engine/reduce.ts';
-import { rerunFailure } from '../engine/rerun.ts';
+import { type Rerun, rerunFailure } from '../engine/rerun.ts';
 import { traceOf } from '../replay/core/trace.ts';
 import { anchoredSteps } from './core/anchors.ts';
 import { type Found, foundNote, shrinkingText } from './core/report.ts';
@@ -36,8 +35,8 @@ export class Findings {
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #options: FindingsOptions;
-  /** By the kind of violation. */
-  readonly #saves = new Map<string, Save>();
+  /** The violations that have kept many steps, by their kind. A second run replaces one if it needs fewer. */
+  readonly #replaceable = new Map<string, { readonly found: Found; readonly steps: number; readonly save: Save }>();
   #reduced: Promise<void> = Promise.resolve();
 
   constructor(destination: FailureDestination, runner: TrialRunner, options: FindingsOptions) {
@@ -97,9 +96,8 @@ export class Findings {
     };
     const found = save(failedRun);
     if (!isViolated) return;
-    this.#saves.set(kind, save);
     this.#options.onFound?.(foundNote(found));
-    this.#enqueue(() => this.#reduceFirst(failedRun, found, save));
+    this.#enqueue(() => this.#reduceFirst(kind, failedRun, found, save));
   }
 
   #enqueue(reduction: () => Promise<void>): void {
@@ -109,27 +107,29 @@ export class Findings {
   }
 
   /** The file always has the smallest plan so far, because the process can end at any moment. */
-  async #reduceFirst(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
+  async #reduceFirst(kind: string, first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     let saved = { failed: first, found: firstFound };
     const reduced = await this.#reduce(first, (runs, failed) => {
       const isSmaller = failed !== saved.failed;
       if (isSmaller) saved = { failed, found: save(failed) };
       this.#options.onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
     });
-    await this.#saveWithTrace(reduced, save);
+    save(reduced);
+    const rerun = await this.#rerun(reduced);
+    if (rerun === null) return;
+    const found = save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, storyOf(rerun));
+    const steps = found.placed?.steps.length ?? 0;
+    if (steps > plainStepsMax && isSettled(kind, reduced, rerun)) this.#replaceable.set(kind, { found, steps, save });
   }
 
-  /** If the first run has kept many steps within its budget, a second one replaces it if it needs fewer. */
   async #reduceSecond(kind: string, second: FailedTrial): Promise<void> {
-    const found = must(this.violated.get(kind), 'a second run follows a first one');
-    const steps = found.placed?.steps.length ?? 0;
-    if (steps <= plainStepsMax || found.stoppedAfter !== undefined) return;
+    const first = this.#replaceable.get(kind);
+    if (first === undefined) return;
     const reduced = await this.#reduce(second, (runs) =>
-      this.#options.onShrinking?.(shrinkingText(found, runs), false),
+      this.#options.onShrinking?.(shrinkingText(first.found, runs), false),
     );
-    // Only the trace makes a failure readable, and an aborted search gets none.
-    if (reduced.trial.steps.length >= steps || this.#options.signal?.aborted) return;
-    await this.#saveWithTrace(reduced, must(this.#saves.get(kind), 'each violation has a file'));
+    const rerun = reduced.trial.steps.length < first.steps ? await this.#rerun(reduced) : null;
+    if (rerun !== null && isSettled(kind, reduced, rerun)) first.save(rerun.failed, storyOf(rerun));
   }
 
   #reduce(failed: FailedTrial, onRun: NonNullable<ReduceOptions['onRun']>): Promise<ReducedTrial> {
@@ -140,16 +140,22 @@ export class Findings {
     return reduceTrial(failed, run, { signal, mayShorten, threads: runner.threads, onRun });
   }
 
-  async #saveWithTrace(reduced: ReducedTrial, save: Save): Promise<void> {
+  /** Resolves with null if the search is aborted, or the failed run did not end. */
+  async #rerun(failed: FailedTrial): Promise<Rerun | null> {
     const { signal } = this.#options;
-    save(reduced);
-    if (signal?.aborted || reduced.trace === null) return;
-    const rerun = await rerunFailure(reduced, this.#runner).catch((error) =>
+    if (signal?.aborted || failed.trace === null) return null;
+    const rerun = await rerunFailure(failed, this.#runner).catch((error) =>
       signal?.aborted ? null : Promise.reject(error),
     );
-    if (rerun === null || signal?.aborted) return;
-    const { failed: shown, recorded, notes } = rerun;
-    const lines = recorded?.log === undefined ? [] : traceOf(recorded.log, shown.violation).lines;
-    save({ ...shown, stoppedAfter: reduced.stoppedAfter }, [...notes, ...lines]);
+    return signal?.aborted ? null : rerun;
   }
+}
+
+/** Returns whether a reduction has come to its end, and its rerun has failed in the same way. */
+function isSettled(kind: string, { stoppedAfter }: ReducedTrial, { failed, notes }: Rerun): boolean {
+  return stoppedAfter === undefined && notes.length === 0 && kindOfFailure(failed.trial, failed.violation) === kind;
+}
+
+function storyOf({ failed, recorded, notes }: Rerun): readonly string[] {
+  return [...notes, ...(recorded?.log === undefined ? [] : traceOf(recorded.log, failed.violation).lines)];
 }
