@@ -3,13 +3,15 @@ import net from 'node:net';
 import { pathToFileURL } from 'node:url';
 import { Cluster } from 'threemaster';
 
-const cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } });
+// The name of an image affects the run, so it must not contain that of the temporary folder.
+const images = Object.fromEntries(process.argv.slice(2).map((file, index) => [`test-${index}`, pathToFileURL(file)]));
+const cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', images, simulated: { seed: 1 } });
 const attemptTimeoutMs = net.getDefaultAutoSelectFamilyAttemptTimeout();
 
-function podOf(name, file) {
+function podOf(name) {
   const container = {
     name,
-    image: pathToFileURL(file).href,
+    image: name,
     workingDir: process.cwd(),
     env: [
       { name: 'NODE_TEST_DIR', value: '/scratch' },
@@ -34,11 +36,10 @@ async function resultOf(name) {
   };
 }
 
-for (const [index, file] of process.argv.slice(2).entries()) {
+for (const name of Object.keys(images)) {
   // Each test multiplies this setting, which the pods of a process share.
   net.setDefaultAutoSelectFamilyAttemptTimeout(attemptTimeoutMs);
-  const name = `test-${index}`;
-  await cluster.api.create(podOf(name, file));
+  await cluster.api.create(podOf(name));
   const result = await resultOf(name).catch((error) => ({ hasPassed: false, output: String(error) }));
   await new Promise((sent) => process.send(result, sent));
   await cluster.api.delete(`pod/${name}`);
