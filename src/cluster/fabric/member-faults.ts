@@ -17,7 +17,7 @@ import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import type { Faults } from './faults.ts';
 import type { LifecycleQueue } from './lifecycle-queue.ts';
-import { pauseTargets, resumeTargets, sharedPauses } from './pauses.ts';
+import { pauseTargets, resumeTargets, sharedPauses, wholeThreadsOf } from './pauses.ts';
 import type { PodPause } from './pod-faults.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
@@ -172,6 +172,7 @@ export class MemberFaults {
     await pauseTargets(this.#fabric, this.#launcher, targets);
     const remote = sharedPauses(this.#launcher, target, this.#faults.children.elsewhere(target));
     if (remote.length > 0) await this.#faults.children.hold(name, remote);
+    if (this.#fabric.pausesTaken !== undefined) await this.#fabric.pausesTaken(wholeThreadsOf(targets));
     this.#announce('paused', name);
   }
 
@@ -276,6 +277,7 @@ export class MemberFaults {
     // A stop needs time to pass.
     this.#sources.queue.assertOpen('pause');
     this.#fabric.pauseAll();
+    if (this.#fabric.pausesTaken !== undefined) await this.#fabric.pausesTaken(this.#fabric.threads());
     this.#announce('paused', wholeCluster);
   }
 

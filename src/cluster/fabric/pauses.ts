@@ -31,6 +31,11 @@ export function sharedPauses(
   return [...children, ...(lendsPort ? [balancerPath] : [])].map((path) => ({ type: 'pause', path }));
 }
 
+/** Returns the threads that `pauseTargets` pauses as a whole. */
+export function wholeThreadsOf(all: readonly MemberTarget[]): readonly string[] {
+  return all.flatMap((target) => (target.type === 'threads' ? target.threads.map(({ name }) => name) : []));
+}
+
 export async function resumeTargets(
   fabric: FabricFaults,
   launcher: Launcher,

@@ -254,6 +254,12 @@ export class WorkerFabric implements Fabric {
     for (const [name, worker] of this.#workers) if (!this.#paused.has(name)) worker.resume();
   }
 
+  /** The limit is in real time, because `pauseAll` stops that of the cluster. */
+  async pausesTaken(threads: readonly string[]): Promise<void> {
+    const taken = Promise.all(threads.map((name) => this.#workers.get(name)?.takesPause()));
+    await Promise.race([taken, lateValue(maxWaitMs, null)]);
+  }
+
   isPaused(name: string): boolean {
     return this.#paused.has(name);
   }

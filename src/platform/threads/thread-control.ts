@@ -47,8 +47,12 @@ export interface ThreadControl {
   observe(enabled: boolean): void | Promise<void>;
 }
 
-/** What the creator of a thread wants of it, in a cell that both share. */
-export const threadStates = { running: 0, paused: 1, killed: 2 } as const;
+/** What the creator of a thread wants of it, in a cell that both share. The thread turns `pausing` into `paused`. */
+export const threadStates = { running: 0, pausing: 1, paused: 2, killed: 3 } as const;
+
+export function isPause(state: number): boolean {
+  return state === threadStates.pausing || state === threadStates.paused;
+}
 
 /** A thread's access to the clock that all threads of a process share. */
 export interface ClockShare {

@@ -19,7 +19,7 @@ import { clearImmediate, nextTick, setImmediate } from '../system/real-immediate
 import { batchOf, type PostedBatch, postBatch } from './batch-post.ts';
 import { type MeshChange, MeshMember } from './mesh.ts';
 import { type PlacementAddress, PlacementChannel } from './placement-channel.ts';
-import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
+import { type ClockShare, isPause, type ThreadControl, threadStates } from './thread-control.ts';
 
 export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
   /** Default: a clock for this thread alone. */
@@ -329,7 +329,10 @@ export class ThreadWorld implements HostWorld {
     const state = this.#state;
     if (state === undefined || Atomics.load(state, 0) === threadStates.running) return;
     this.#clock.rests();
-    while (Atomics.load(state, 0) === threadStates.paused) Atomics.wait(state, 0, threadStates.paused);
+    while (isPause(Atomics.compareExchange(state, 0, threadStates.pausing, threadStates.paused))) {
+      Atomics.notify(state, 0);
+      Atomics.wait(state, 0, threadStates.paused);
+    }
     this.endIfKilled();
     this.host.continues();
   }

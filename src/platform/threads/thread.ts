@@ -13,7 +13,7 @@ import { PortTable } from '../system/port-table.ts';
 import type { MeshEnd } from './mesh.ts';
 import { ReportReceiver } from './report-channel.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
-import { type ClockShare, type ThreadControl, threadStates } from './thread-control.ts';
+import { type ClockShare, isPause, type ThreadControl, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
 /** The thread ended before it responded. */
@@ -98,6 +98,7 @@ export class WorkerThread implements Thread {
     });
     this.#onExit = () => {
       this.#hasEnded = true;
+      Atomics.notify(this.#state, 0);
       this.reports.close();
       podPorts?.forgetThread(threadId);
       const exit = this.#describeExit();
@@ -131,8 +132,14 @@ export class WorkerThread implements Thread {
 
   /** Pauses the thread from its next turn on, which an idle thread takes at once. Messages wait until it resumes. */
   pause(): void {
-    this.#setState('paused');
+    this.#setState('pausing');
     this.#employed.worker.postMessage(null);
+  }
+
+  /** Resolves when the thread has taken its pause, or need not take one. Until then, its sockets can respond. */
+  async takesPause(): Promise<void> {
+    while (!this.#hasEnded && Atomics.load(this.#state, 0) === threadStates.pausing)
+      await Atomics.waitAsync(this.#state, 0, threadStates.pausing).value;
   }
 
   resume(): void {
@@ -140,7 +147,7 @@ export class WorkerThread implements Thread {
   }
 
   get isPaused(): boolean {
-    return Atomics.load(this.#state, 0) === threadStates.paused;
+    return isPause(Atomics.load(this.#state, 0));
   }
 
   /**

@@ -110,6 +110,8 @@ export interface FabricFaults {
    */
   pauseAll(): void;
   resumeAll(): void;
+  /** Waits for a limited time until these paused threads stand still. Absent if they do so at once. */
+  pausesTaken?(threads: readonly string[]): Promise<void>;
   /** Replaces the fault rules on all threads, including those that start later. */
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */

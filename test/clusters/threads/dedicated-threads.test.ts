@@ -48,6 +48,9 @@ test('a controller that spins stops no other, shows as unresponsive, and can be 
     remedy: 'Restart it',
     commands: [`restart ${path}`],
   });
+  // This thread never takes its pause.
+  await cluster.pause('cluster');
+  await cluster.resume('cluster');
   await cluster.restart(path);
   await cluster.waitFor('deployment/web', 'Progressing');
   expect(await actorAt(cluster, path)).toMatchObject({ thread: path, restarts: 1 });

@@ -33,7 +33,6 @@ async function expectSilence(other: string, urls: readonly string[], fault: Faul
   const sessions = urls.map((url) => open(url, identity));
   await Promise.all(sessions.map(ping));
   await fault.begin();
-  await manyPings();
   const heard: string[] = [];
   const waits = [
     ...sessions.map((session) => ping(session).then(() => heard.push('ping'))),

@@ -77,6 +77,27 @@ test('a paused thread makes no progress until it is resumed', async () => {
   expect((await harness.probe.waitFor('reply')).body).toBe('late');
 });
 
+test('an idle thread takes each pause, and one that blocks takes none until it is killed', async () => {
+  await using harness = await startHarness();
+  const { probe, worker } = harness;
+  probe.perform(watchWorker);
+  await probe.waitFor('watched', ({ status }) => status === 'running');
+  for (let round = 0; round < 200; round += 1) {
+    worker.pause();
+    await worker.takesPause();
+    if (round % 2 === 1) worker.resume();
+  }
+  probe.perform(askWorker(1, 'block'));
+  await probe.waitFor('watched', ({ status }) => status === 'unresponsive');
+  worker.pause();
+  const taken = worker.takesPause().then(() => 'taken');
+  worker.pause();
+  probe.perform({ type: 'ask', id: 2, to: 'w/test', body: { type: 'echo', request: null }, timeoutMs: 100 });
+  expect(await Promise.race([taken, probe.waitFor('askFailed').then(() => 'blocks')])).toBe('blocks');
+  await worker.kill();
+  await taken;
+});
+
 test('a call to a thread that has ended is rejected instead of waiting forever', async () => {
   await using harness = await startHarness();
   const { probe, worker } = harness;
