@@ -188,8 +188,9 @@ describe.skipIf(chosen.length === 0).each(chosen.length === 0 ? [none] : chosen)
       vi.stubEnv('KUBE_EDITOR', 'sed -i s/nginx:2/nginx:3/');
       expect(await ok('edit deployment applied')).toBe('deployment.apps/applied edited\n');
       vi.unstubAllEnvs();
-      // Between its read and its write a replace takes no other write, and a rollout writes its status.
+      // A replace conflicts with any write after its read, and the status changes until the last old pod has gone.
       await available('applied');
+      await ok('wait deployment/applied --for=jsonpath={.status.terminatingReplicas}=0 --timeout=30s');
       expect(await ok('replace -f -', web(1, 'nginx:4', 'applied'))).toBe('deployment.apps/applied replaced\n');
       const kustomized = join(folder, `${namespace}-kustomize`);
       mkdirSync(kustomized);
