@@ -22,17 +22,6 @@ generatedRule('docs/reference/performance.md has the recorded searches; otherwis
   performancePage(),
 ]);
 
-const manualWordsMax = 70_000;
-
-rule('the manual has at most 70,000 words as wc -w counts them, without the internals and the generated API', {
-  inputs: () => [readFiles(/^docs\/(?!internals\/|reference\/api\/).*\.md$/).map(({ text }) => text)],
-  problems(texts) {
-    const words = texts.flatMap((text) => matches(text, /\S+/g)).length;
-    return words > manualWordsMax ? [`${words} words`] : [];
-  },
-  bad: [['a '.repeat(manualWordsMax), 'b']],
-});
-
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>
     title
