@@ -6,7 +6,7 @@ import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilePages } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
 import { performancePage } from '../../scripts/user-bugs-table.ts';
-import { fileRule, generatedRule, matches, readFiles, rule, type TextFile } from './rule.ts';
+import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
