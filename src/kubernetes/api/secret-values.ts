@@ -1,10 +1,10 @@
 /** Keeps tokens and the values of Secrets out of free text, such as the log of a pod. */
 import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
 import { binaryText, utf8, utf8Text } from '../../base/bytes.ts';
+import { SubstringSet, substringLengthMin } from '../../base/substring-set.ts';
 import { redacted } from './redaction.ts';
+import { partsOf } from './secret-parts.ts';
 
-/** A shorter value would match by chance. */
-const lengthMin = 4;
 const tokens = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g;
 /** A value such as `order` or `5432` also occurs by chance, within other words and in identifiers such as `order-7`. */
 const ordinaryWord = /^(?:[A-Z]?[a-z]{3,12}|[A-Z]{4,12}|\d{4,5})$/;
@@ -23,7 +23,8 @@ export interface SecretData {
 }
 
 export class SecretValues {
-  readonly #values = new Set<string>();
+  readonly #values = new SubstringSet();
+  readonly #valuesAndWords = new SubstringSet();
   /** The values that are redacted only as whole words. */
   readonly #words = new Set<string>();
 
@@ -34,11 +35,14 @@ export class SecretValues {
         textsOf(String(encoded)).map((value) => ({ key, value })),
       ),
     ];
-    for (const { key, value } of plain) {
+    for (const { key, value } of plain.flatMap((part) => partsOf(part))) {
       const text = value.trim();
-      if (text.length < lengthMin || isName(key, text)) continue;
-      for (const form of formsOf(value))
+      // A shorter value would match by chance.
+      if (text.length < substringLengthMin || isName(key, text)) continue;
+      for (const form of formsOf(value)) {
         (form === text && ordinaryWord.test(text) ? this.#words : this.#values).add(form);
+        this.#valuesAndWords.add(form);
+      }
     }
   }
 
@@ -63,13 +67,12 @@ export class SecretValues {
 
   /** Redacts bytes that are given as Latin-1. They have no words, because any byte can happen to be a letter. */
   redactBinary(bytes: string): string {
-    return without([...this.#values, ...this.#words], bytes);
+    return without(this.#valuesAndWords, bytes);
   }
 }
 
-function without(values: Iterable<string>, text: string): string {
-  const longestFirst = [...values].sort((one, other) => other.length - one.length);
-  return longestFirst.reduce((rest, value) => rest.replaceAll(value, redacted), text.replace(tokens, redacted));
+function without(values: SubstringSet, text: string): string {
+  return values.replaceIn(text.replace(tokens, redacted), redacted);
 }
 
 /** Returns whether a value is the name of something, which paths, tables and pods also have, and no credential. */
@@ -87,5 +90,11 @@ function textsOf(encoded: string): readonly string[] {
 function formsOf(value: string): readonly string[] {
   const bytes = utf8(value);
   const text = utf8Text(bytes).trim();
-  return [text, encodeBase64(bytes), binaryText(bytes), JSON.stringify(text).slice(1, -1), encodeURIComponent(text)];
+  const inUrl = encodeURIComponent(text);
+  const inForm = inUrl.replaceAll('%20', '+').replace(/[!'()~]/g, (sign) => `%${hexOf(sign)}`);
+  return [text, encodeBase64(bytes), binaryText(bytes), JSON.stringify(text).slice(1, -1), inUrl, inForm];
+}
+
+function hexOf(character: string): string {
+  return character.charCodeAt(0).toString(16).toUpperCase();
 }
