@@ -1,6 +1,6 @@
 /** The image `postgres` initializes its data as the entry point of the official one does. */
 import { execFile } from 'node:child_process';
-import { chmodSync, readdirSync } from 'node:fs';
+import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
@@ -105,6 +105,42 @@ describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_
       expect(readdirSync(folder)).toEqual(before);
       expect(await cluster.podLog('pod/db-0')).toContain('write access outside of its data directory');
     }));
+
+  test.for(modes)('%s, an init script reads no file of the machine', ([, run]) =>
+    run(async (cluster) => {
+      const file = join(openFolder(), 'notes');
+      writeFileSync(file, 'private\n');
+      await cluster.apply(database({ scripts: { 'a.sql': `CREATE TABLE t (line text); COPY t FROM '${file}'` } }));
+      await cluster.waitFor('pod/db-0', ({ status }) => status?.containerStatuses?.[0]?.lastState?.terminated);
+      expect(await cluster.podLog('pod/db-0', { previous: true })).toMatch(/a\.sql: .*outside of its data directory/);
+    }),
+  );
+
+  test.for(modes)('%s, a statement reads its installation and its data, but no file of the machine', ([, run]) =>
+    run(async (cluster) => {
+      const folder = openFolder();
+      writeFileSync(join(folder, 'notes'), 'private\n');
+      await deploy(cluster);
+      const host = (await cluster.api.get('pod/db-0')).status.podIP;
+      const up = '/..'.repeat(30);
+      const [{ setting: share }] = await query("SELECT setting FROM pg_config WHERE name = 'SHAREDIR'", { host });
+      await query('CREATE TABLE t (line text)', { host });
+      for (const path of [folder, `.${up}${folder}`, `${share}${up}${folder}`])
+        for (const sql of [
+          `COPY t FROM '${path}/notes'`,
+          `SELECT pg_read_file('${path}/notes')`,
+          `SELECT pg_stat_file('${path}/notes')`,
+          `SELECT lo_import('${path}/notes')`,
+          `SELECT pg_ls_dir('${path}')`,
+        ])
+          await expect(query(sql, { host }), sql).rejects.toThrow('No such file or directory');
+      for (const sql of [
+        "SELECT pg_read_file('PG_VERSION'), now() AT TIME ZONE 'Asia/Tokyo', to_tsvector('english', 'the orders')",
+        "CREATE EXTENSION pgcrypto; SELECT digest('a', 'sha256'), count(*) FROM pg_timezone_names",
+      ])
+        await query(sql, { host });
+    }),
+  );
 
   test.for(modes)('%s, refuses a new data directory that has other files', ([, run]) =>
     run(async (cluster) => {

@@ -51,5 +51,6 @@ export function commandOf({ build, data, settings }: ServerOptions, port: number
   const all = [...defaults, ...settings, `listen_addresses=${host}`, `port=${port}`, ...fixed, ...newer];
   const program = join(build.folder, 'postgres');
   const argv = [program, '-D', inheritedFolder, ...all.flatMap((setting) => ['-c', setting])];
-  return { program, library: build.library, argv, folder: data };
+  const env = { LOCKSTEP_READABLE: build.ownFolders.join('\n') };
+  return { program, library: build.library, argv, env, folder: data };
 }

@@ -1,7 +1,7 @@
 /** Finds the server programs of PostgreSQL on this machine. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import { unavailable } from './errors.ts';
 
@@ -11,6 +11,8 @@ export interface Installation {
   /** Such as `15.18 (Debian 15.18-0+deb12u1)`. */
   readonly version: string;
   readonly major: number;
+  /** The folders of the machine that a server may read: those of its programs, extensions and time zones. */
+  readonly ownFolders: readonly string[];
 }
 
 /** Older versions have a statistics collector that listens at a port of the machine. */
@@ -22,7 +24,7 @@ const install = `install PostgreSQL ${majorMin} or later, as with "apt-get insta
 /** Prefers the version `major`. Throws ServerUnavailableError if there is no usable one. */
 export function findInstallation(variables: MachineVariables, major: number | null): Installation {
   const { PG_CONFIG: named = '' } = variables;
-  const configured = outputOf(named || 'pg_config', '--bindir', variables);
+  const configured = outputOf(named || 'pg_config', ['--bindir'], variables);
   const others = named === '' && existsSync(debianFolder) ? readdirSync(debianFolder).sort().reverse() : [];
   const folders = new Set([configured, ...others.map((name) => join(debianFolder, name, 'bin'))]);
   const found = [...folders].flatMap((folder) => installationIn(folder, variables) ?? []);
@@ -36,11 +38,19 @@ export function findInstallation(variables: MachineVariables, major: number | nu
 
 function installationIn(folder: string, variables: MachineVariables): Installation | null {
   if (folder === '' || !existsSync(join(folder, 'initdb'))) return null;
-  const [, version] = /\(PostgreSQL\) (\d.*)/.exec(outputOf(join(folder, 'postgres'), '--version', variables)) ?? [];
-  return version === undefined ? null : { folder, version, major: Number.parseInt(version, 10) };
+  const [, version] = /\(PostgreSQL\) (\d.*)/.exec(outputOf(join(folder, 'postgres'), ['--version'], variables)) ?? [];
+  if (version === undefined) return null;
+  return { folder, version, major: Number.parseInt(version, 10), ownFolders: ownFoldersOf(folder, variables) };
 }
 
-function outputOf(program: string, argument: string, { PATH }: MachineVariables): string {
-  const { status, stdout } = spawnSync(program, [argument], { env: { PATH }, encoding: 'utf8' });
+function ownFoldersOf(folder: string, variables: MachineVariables): readonly string[] {
+  const config = outputOf(join(folder, 'pg_config'), [], variables);
+  const folders = [...config.matchAll(/^(?:SHAREDIR|PKGLIBDIR) = (.+)|--with-system-tzdata=([^']+)/gm)];
+  const existing = [folder, ...folders.map(([, own, timeZones = '']) => own ?? timeZones)].filter(existsSync);
+  return [...new Set(existing.flatMap((each) => [resolve(each), realpathSync(each)]))];
+}
+
+function outputOf(program: string, args: readonly string[], { PATH }: MachineVariables): string {
+  const { status, stdout } = spawnSync(program, args, { env: { PATH }, encoding: 'utf8' });
   return status === 0 ? stdout.trim() : '';
 }

@@ -22,9 +22,9 @@ __attribute__((format(printf, 1, 2))) static void remark(const char *format, ...
   post(REMARK, 0, 0, text, strlen(text));
 }
 
-/* With files.c, the pod has the data directory, except for the shared memory that is mapped from files in it. */
+/* With files.c, the pod has all files but the installation, and the shared memory that is mapped from files. */
 bool is_machine_path(const char *path) {
-  return path[0] == '/' ? !is_in_folder(path) : strncmp(path, "pg_dynshmem", 11) == 0 && !leads_up(path);
+  return path[0] == '/' ? is_installed(path) : strncmp(path, "pg_dynshmem", 11) == 0 && !leads_up(path);
 }
 
 /* Replaces PostgreSQL's lock file, which virtual PIDs defeat. A server that was just killed can still be dying. */

@@ -123,7 +123,10 @@ static inline int fail(int code) {
   return -1;
 }
 
-static inline bool leads_up(const char *path) { return strstr(path, "../") != NULL; }
+static inline bool leads_up(const char *path) {
+  const char *last = strrchr(path, '/');
+  return strstr(path, "../") != NULL || strcmp(last == NULL ? path : last + 1, "..") == 0;
+}
 
 static inline bool is_in_folder(const char *path) {
   size_t length = strlen(FOLDER);
@@ -131,6 +134,9 @@ static inline bool is_in_folder(const char *path) {
 }
 
 #pragma GCC visibility push(hidden)
+
+/* Returns whether a path is in one of the program's own folders on the machine, which it may read. */
+bool is_installed(const char *path);
 
 extern Lockstep *lockstep;
 /* NULL in the constructors of other libraries, which can call us before ours has run. */

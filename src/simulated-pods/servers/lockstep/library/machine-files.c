@@ -1,15 +1,29 @@
 /*
- * For a program whose files all stay on the machine, in place of files.c. Only the time of a flush is simulated, and it
- * can change only the files of its own folder, which is also its working directory.
+ * For a program whose files all stay on the machine, in place of files.c. Only the time of a flush is simulated. It can
+ * change only the files of its own folder, which is also its working directory, and read only those and its installation.
  */
 #include "lockstep.h"
+#include <dirent.h>
 #include <stdarg.h>
 #include <sys/stat.h>
 
+static bool is_own(const char *path) {
+  return path[0] == '/' ? is_in_folder(path) || strcmp(path, "/dev/null") == 0 : !leads_up(path);
+}
+
 /* Returns true, and sets errno, if the program must not change this path. */
 static bool is_refused(const char *path) {
-  if (path[0] == '/' ? is_in_folder(path) || strcmp(path, "/dev/null") == 0 : !leads_up(path)) return false;
-  return refuse("write access outside of its data directory", EROFS);
+  return !is_own(path) && refuse("write access outside of its data directory", EROFS);
+}
+
+/*
+ * Returns true, and sets errno, if the program must not read this path. Libraries look for optional files all the time,
+ * so only a path that the user has named is reported.
+ */
+static bool is_hidden(const char *path) {
+  if (self == NULL || is_own(path) || is_installed(path) || strcmp(path, "/dev/urandom") == 0) return false;
+  bool is_named = current_work && strstr(current_work(), path) != NULL;
+  return is_named ? refuse("read access outside of its data directory", ENOENT) : fail(ENOENT);
 }
 
 int open(const char *path, int flags, ...) {
@@ -17,7 +31,7 @@ int open(const char *path, int flags, ...) {
   va_start(rest, flags);
   int mode = flags & O_CREAT ? va_arg(rest, int) : 0;
   va_end(rest);
-  if (flags & (O_ACCMODE | O_CREAT | O_TRUNC) && is_refused(path)) return -1;
+  if (flags & (O_ACCMODE | O_CREAT | O_TRUNC) ? is_refused(path) : is_hidden(path)) return -1;
   return syscall(SYS_openat, AT_FDCWD, path, flags, mode);
 }
 ALIAS(open64, open);
@@ -25,9 +39,27 @@ ALIAS(__open_2, open);
 ALIAS(__open64_2, open);
 
 FILE *fopen(const char *path, const char *mode) {
-  return strpbrk(mode, "wa+") && is_refused(path) ? NULL : REAL(fopen)(path, mode);
+  return (strpbrk(mode, "wa+") ? is_refused(path) : is_hidden(path)) ? NULL : REAL(fopen)(path, mode);
 }
 ALIAS(fopen64, fopen);
+
+DIR *opendir(const char *path) { return is_hidden(path) ? NULL : REAL(opendir)(path); }
+int access(const char *path, int mode) { return is_hidden(path) ? -1 : REAL(access)(path, mode); }
+
+static int status_of(const char *path, struct stat *status, int flags) {
+  return is_hidden(path) ? -1 : syscall(SYS_newfstatat, AT_FDCWD, path, status, flags);
+}
+
+int stat(const char *path, struct stat *status) { return status_of(path, status, 0); }
+ALIAS(stat64, stat);
+int lstat(const char *path, struct stat *status) { return status_of(path, status, AT_SYMLINK_NOFOLLOW); }
+ALIAS(lstat64, lstat);
+
+/* For programs that are built for glibc before 2.33. */
+int __xstat(UNUSED int version, const char *path, struct stat *status) { return stat(path, status); }
+ALIAS(__xstat64, __xstat);
+int __lxstat(UNUSED int version, const char *path, struct stat *status) { return lstat(path, status); }
+ALIAS(__lxstat64, __lxstat);
 
 int truncate(const char *path, off_t size) { return is_refused(path) ? -1 : REAL(truncate)(path, size); }
 ALIAS(truncate64, truncate);

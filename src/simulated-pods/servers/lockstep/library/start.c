@@ -13,11 +13,24 @@ static void restart_with_fixed_addresses(char **arguments, char **environment) {
     syscall(SYS_execve, getauxval(AT_EXECFN), arguments, environment);
 }
 
+/* One folder a line. It is a copy, because a program can overwrite its environment with the title of its process. */
+static char *readable_folders;
+
+bool is_installed(const char *path) {
+  for (const char *line = readable_folders; line != NULL && *line != 0; line += *line == '\n') {
+    size_t length = strcspn(line, "\n");
+    if (strncmp(path, line, length) == 0 && (path[length] == '/' || path[length] == 0)) return !leads_up(path);
+    line += length;
+  }
+  return false;
+}
+
 static void at_exit(int code, UNUSED void *nothing) { exit(code); }
 
 __attribute__((constructor)) static void start(UNUSED int count, char **arguments, char **environment) {
   if (getenv(fixed_addresses) != NULL) restart_with_fixed_addresses(arguments, environment);
   unsetenv(fixed_addresses);
+  if (getenv("LOCKSTEP_READABLE") != NULL) readable_folders = strdup(getenv("LOCKSTEP_READABLE"));
   unsetenv("LD_PRELOAD");
   lockstep = mmap(NULL, sizeof *lockstep, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (lockstep == MAP_FAILED) abort();
