@@ -140,7 +140,7 @@ export class User {
     const kubeconfig = join(workspace.folder, 'kubeconfig');
     await writeFile(kubeconfig, proxy.kubeconfig, { mode: 0o600 });
     const filled = (text: string): string => text.replaceAll('{kubeconfig}', kubeconfig);
-    const variables = { KUBECONFIG: kubeconfig, KUBECACHEDIR: join(workspace.folder, 'cache') };
+    const variables = { ...process.env, KUBECONFIG: kubeconfig, KUBECACHEDIR: join(workspace.folder, 'cache') };
     workspace.clearOutput();
     const child = await workspace.start(typeof command === 'string' ? filled(command) : command.map(filled), variables);
     const [code] = await once(child, 'close');

@@ -47,10 +47,10 @@ export class Workspace {
   /** Starts a process group: a line for the shell, or words that no shell reads. Rejects with ClusterOptionsError. */
   async start(
     command: string | readonly string[],
-    variables: Readonly<Record<string, string>>,
+    variables: NodeJS.ProcessEnv,
     output: 'pipe' | 'ignore' = 'pipe',
   ): Promise<ChildProcess> {
-    const env = { ...process.env, ...variables, [markVariable]: `${this.folder}/1` };
+    const env = { ...variables, [markVariable]: `${this.folder}/1` };
     const shell = typeof command === 'string';
     const child = startTree([command].flat(), { env, shell, stdio: ['ignore', output, output] });
     const collect = (text: string): void => {

@@ -27,6 +27,20 @@ function type(project: Project, line: string) {
   return { group: -Number(child.pid), ended };
 }
 
+test("the operator gets the variables of its command, and only the scenario gets those of the user's shell", async () => {
+  using project = new Project(
+    `(await import('node:fs')).writeFileSync('operator.json', JSON.stringify(process.env)); ${careful}`,
+  );
+  project.write('site.json', JSON.stringify(site));
+  const flags = `--scenario site.json --exec 'echo $CLOUD_TOKEN > scenario.txt' --runs 1`;
+  const variables = 'CLOUD_TOKEN=private GOPATH=/go';
+  await type(project, `${variables} ${command} ${small} ${flags} -- env LEVEL=debug node manager.mjs`).ended;
+  const seen = JSON.parse(project.read('operator.json'));
+  expect(seen).toMatchObject({ LEVEL: 'debug', GOPATH: '/go', PATH: process.env.PATH });
+  expect(seen).not.toHaveProperty('CLOUD_TOKEN');
+  expect(project.read('scenario.txt')).toBe('private\n');
+});
+
 test.each(withSecondRuns(['SIGTERM', 'SIGHUP']))(
   'after %s to its process group, a search reports its failure',
   async (signal) => {

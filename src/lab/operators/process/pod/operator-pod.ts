@@ -13,6 +13,7 @@ import type { OperatorProxy } from '../proxy.ts';
 import type { OperatorSetup } from '../run-context.ts';
 import type { OperatorContainer } from './container.ts';
 import { Sandbox } from './sandbox.ts';
+import { startVariables } from './start-variables.ts';
 
 const host = '127.0.0.1';
 const connectMs = 1_000;
@@ -94,10 +95,11 @@ export class OperatorPod {
     return this.#sandbox?.enter(words) ?? words;
   }
 
-  variables(): Readonly<Record<string, string>> {
+  variables(): NodeJS.ProcessEnv {
     const { replicas, isolate, installation } = this.#setup;
     const isNamed = replicas > 1 || isolate || this.container !== null;
     return {
+      ...startVariables(),
       ...(isNamed && { POD_NAME: this.#name, HOSTNAME: this.#name }),
       ...(installation.hosts.length > 0 && { TMPDIR: join(this.#root, 'tmp') }),
       ...(isolate && { TMPDIR: '/tmp' }),
