@@ -35,11 +35,16 @@ export function webPlatform(roles: SimulatedRoles): Platform {
 function turns(): Platform['nextTurn'] {
   const { port1, port2 } = new MessageChannel();
   const waiting: (() => void)[] = [];
-  port1.addEventListener('message', () => waiting.shift()?.());
-  port1.start();
+  // A port with a listener keeps Node.js alive, so it has one only while somebody waits.
+  const take = (): void => {
+    waiting.shift()?.();
+    if (waiting.length === 0) port1.removeEventListener('message', take);
+  };
   return () =>
     new Promise((resolve) => {
       waiting.push(resolve);
+      port1.addEventListener('message', take);
+      port1.start();
       port2.postMessage(null);
     });
 }
