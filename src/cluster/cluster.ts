@@ -687,8 +687,9 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Stops everything that the cluster has started: client-facing servers first, the store last. If no actor terminates
-   * for a second, or if some are still running after three seconds, the remaining ones are killed. Pending
-   * life-cycle calls end, and Observables complete. A second call waits for the first one.
+   * for a second, or if some are still running after three seconds, the remaining ones are killed. A thread that is
+   * stuck in native code is abandoned after three more, with an error on stderr. Pending life-cycle calls end,
+   * and Observables complete. A second call waits for the first one.
    * @example await cluster.stop();
    */
   stop(): Promise<void> {

@@ -13,6 +13,7 @@ import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { controllersPath } from '../topology/names.ts';
 import type { MemberTarget } from '../topology/targets.ts';
+import { unblockThread } from './blocked-threads.ts';
 
 export interface ChildFaultSources {
   readonly fabric: Fabric;
@@ -159,13 +160,8 @@ export class ChildFaults {
     await Promise.all(over.map((holds) => this.#sources.hosts.endOnHosts(holds)));
   }
 
-  /** An actor that never yields can only be killed with its thread, which is done if no other actor is hit. */
   async #unblock(path: string): Promise<void> {
-    const { fabric, launcher } = this.#sources;
-    const thread = launcher.children.at(path)?.thread;
-    if (thread === undefined || launcher.topology.countOn(thread) > 0) return;
-    if (!launcher.children.areAllWithin(thread, [path]) || !(await fabric.isBlocked(thread))) return;
-    await launcher.kill(thread);
-    await launcher.startAgain(thread);
+    const thread = this.#sources.launcher.children.at(path)?.thread;
+    if (thread !== undefined) await unblockThread(this.#sources.fabric, this.#sources.launcher, thread, path);
   }
 }

@@ -9,12 +9,14 @@ import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric, FaultExpiry } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { SlownessOptions } from '../../runtime/fabric/slowdown.ts';
+import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
+import { unblockThread } from './blocked-threads.ts';
 import type { Faults } from './faults.ts';
 import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { pauseTargets, resumeTargets, sharedPauses, wholeThreadsOf } from './pauses.ts';
@@ -125,6 +127,7 @@ export class MemberFaults {
     // A thread that is spared has to run to end its actors.
     if (whole.type === 'threads') await resumeTargets(this.#fabric, this.#launcher, [whole]);
     await this.#launcher.killActors(thread.name, paths);
+    if (thread.entry === spawnedEntry) await unblockThread(this.#fabric, this.#launcher, thread.name, name);
   }
 
   async #killPods(name: string): Promise<void> {

@@ -18,7 +18,7 @@ import { clearTimeout, lateValue, performance, setTimeout, wallClockMs } from '.
 import { PortTable } from '../system/port-table.ts';
 import { StarvationMeter } from '../system/starvation-meter.ts';
 import { Mesh } from '../threads/mesh.ts';
-import { linkThreads, OwnThread, type Thread, WorkerThread } from '../threads/thread.ts';
+import { linkThreads, OwnThread, type Thread, terminateWaitMs, WorkerThread } from '../threads/thread.ts';
 import { ThreadClocks } from '../threads/thread-clocks.ts';
 import type { ThreadControl } from '../threads/thread-control.ts';
 import { ThreadWorld } from '../threads/thread-world.ts';
@@ -43,6 +43,7 @@ const inspectTimeoutMs = 500;
  * messages. The actor of a user may never yield, and must not keep the rest of the cluster from going on.
  */
 const maxWaitMs = 1_000;
+const namedActorsMax = 10;
 /** A node waits for its programs and for the packet filter, each within a limit of its own. */
 const podFaultsWaitMs = 5_000;
 
@@ -124,6 +125,7 @@ export class WorkerFabric implements Fabric {
     const { name, entry, members, memoryLimitMb = nodesHeapMb(plan) } = plan;
     const { bugs } = this.#options;
     const clock = this.#clocks.take();
+    const actors = new Set<string>();
     const worker = new WorkerThread({
       name,
       entry,
@@ -131,16 +133,22 @@ export class WorkerFabric implements Fabric {
       bugs,
       clock,
       podPorts: this.#podPorts,
-      onEvent: (event) => this.#options.onEvent(name, event),
+      onEvent: (event) => {
+        if (event.type === 'started') actors.add(event.path);
+        else if (event.type === 'ended') actors.delete(event.path);
+        this.#options.onEvent(name, event);
+      },
       onExit: (exit) => {
         this.#clocks.giveBack(clock);
         this.#spawnedWorkers.delete(worker);
+        if (exit.reason === 'abandoned') this.#abandon(name, [...actors]);
         if (this.#workers.get(name) === worker) {
           this.#workers.delete(name);
           this.#paused.delete(name);
           this.#mesh.leave(name);
         }
-        if (exit.reason !== 'killed') this.#options.onCrash(name, `${exit.reason} ${exit.message}`.trim());
+        if (exit.reason === 'crashed' || exit.reason === 'outOfMemory')
+          this.#options.onCrash(name, `${exit.reason} ${exit.message}`.trim());
       },
       resourceLimits: {
         maxYoungGenerationSizeMb:
@@ -374,6 +382,18 @@ export class WorkerFabric implements Fabric {
     const end = (worker: WorkerThread): Promise<void> => (this.#starting.has(worker) ? worker.kill() : worker.finish());
     await Promise.all([...this.#workers.values()].map(end));
     this.#world.close();
+  }
+
+  /** The ports of a stuck thread stay open, so the other threads must be told that it is gone. */
+  #abandon(thread: string, actors: readonly string[]): void {
+    this.#world.unlink(thread);
+    for (const [name, other] of this.#workers)
+      if (name !== thread) void other.call((control) => control.unlink(thread)).catch(() => {});
+    const names = actors.length > namedActorsMax ? [...actors.slice(0, namedActorsMax), 'others'] : actors;
+    this.environment.warn(
+      `the thread of ${names.join(', ') || thread} has not ended ${terminateWaitMs / 1_000} s after it was killed, because it is stuck in native code such as execSync. The cluster goes on without it, but this process cannot exit until that code returns. Use an asynchronous call, or give the call a timeout`,
+      'ThreadStuckError',
+    );
   }
 
   readonly #endUse = (): void => {

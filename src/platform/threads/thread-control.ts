@@ -31,6 +31,8 @@ export interface ThreadControl {
   resume(path: string): void | Promise<void>;
   /** Creates the direct link to another thread. `port` is one end of a channel, and that thread gets the other end. */
   connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
+  /** Closes the link to a thread that cannot close it itself. */
+  unlink(peer: string): void | Promise<void>;
   /** Must precede `joinMesh`; see placement-channel.ts. */
   followPlacements(address: PlacementAddress): void | Promise<void>;
   /** Makes this a thread of spawned actors; see mesh.ts. */

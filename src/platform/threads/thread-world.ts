@@ -187,6 +187,7 @@ export class ThreadWorld implements HostWorld {
       suspend: (path) => host.suspend(path),
       resume: (path) => host.resume(path),
       connect: (peer, paths, port) => this.connect(peer, paths, port),
+      unlink: (peer) => this.unlink(peer),
       followPlacements: (address) => void this.followPlacements(address),
       joinMesh: (end) => {
         this.#mesh = new MeshMember(end, (change) => this.#apply(change));
@@ -244,7 +245,7 @@ export class ThreadWorld implements HostWorld {
       case 'link':
         return this.connect(change.peer, [], change.port);
       case 'unlink':
-        return this.#unlink(change.peer);
+        return this.unlink(change.peer);
       case 'placements':
         return this.#placements?.open(change.known);
       case 'drain':
@@ -268,7 +269,7 @@ export class ThreadWorld implements HostWorld {
   }
 
   /** Closes a link without losing the batches that have arrived on it. */
-  #unlink(peer: string): void {
+  unlink(peer: string): void {
     const port = this.#ports.get(peer);
     if (port === undefined) return;
     if (this.#closedPorts.has(port)) return this.#disconnect(peer);

@@ -10,6 +10,7 @@ import { processClockMemory } from '../../runtime/host/process-clock.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import { clearTimeout, lateValue, setTimeout } from '../../waiting/real-timers.ts';
 import { PortTable } from '../system/port-table.ts';
+import { afterRunning } from '../system/running-time.ts';
 import type { MeshEnd } from './mesh.ts';
 import { ReportReceiver } from './report-channel.ts';
 import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
@@ -29,8 +30,11 @@ export class ThreadEndedError extends Error {
 
 export interface ThreadExit {
   readonly thread: string;
-  /** `killed`: by `kill()` or `finish()`. In all other cases, the thread ended by itself. */
-  readonly reason: 'killed' | 'outOfMemory' | 'crashed';
+  /**
+   * `killed`: by `kill()` or `finish()`. `abandoned`: the same, but the thread is still stuck in native code.
+   * In all other cases, the thread ended by itself.
+   */
+  readonly reason: 'killed' | 'abandoned' | 'outOfMemory' | 'crashed';
   readonly message: string;
 }
 
@@ -60,6 +64,8 @@ export interface WorkerOptions {
 
 /** The time in which a killed thread can end by itself. */
 const killWaitMs = 200;
+/** The time in which a killed thread must have ended. */
+export const terminateWaitMs = 3_000;
 /** The time in which the thread of a stopped cluster can end its last work. */
 const finishWaitMs = 500;
 
@@ -77,7 +83,7 @@ export class WorkerThread implements Thread {
   /** Each rejects a call that has no reply yet. */
   readonly #openCalls = new Set<(error: Error) => void>();
   #hasEnded = false;
-  #wasKilled = false;
+  #endedAs: 'killed' | 'abandoned' | null = null;
   #error: (Error & { code?: string }) | undefined;
 
   constructor(options: WorkerOptions) {
@@ -153,17 +159,20 @@ export class WorkerThread implements Thread {
   /**
    * Ends the thread at once, like `kill -9`. Resolves when it has ended. Unless it blocks, the thread ends by itself:
    * in the middle of some functions of Node.js, such as those that start to compress, `terminate` would abort the
-   * process.
+   * process. Native code such as `execSync` cannot be terminated, so a thread that stays in it is abandoned. It runs no
+   * JavaScript when that code returns.
    */
   async kill(): Promise<void> {
     if (this.#hasEnded) return;
-    this.#wasKilled = true;
+    this.#endedAs = 'killed';
     this.#setState('killed');
     // Comlink ignores an empty message, but it wakes the thread.
     this.#employed.worker.postMessage(null);
     const impatient = setTimeout(() => void this.#employed.worker.terminate(), killWaitMs);
+    const cancel = afterRunning(terminateWaitMs, () => this.#release('abandoned'));
     await this.exited;
     clearTimeout(impatient);
+    cancel();
   }
 
   /**
@@ -173,14 +182,19 @@ export class WorkerThread implements Thread {
   async finish(): Promise<void> {
     if (this.#hasEnded) return;
     if (this.isPaused) return this.kill();
-    const { control, worker } = this.#employed;
+    const { control } = this.#employed;
     const late = lateValue(finishWaitMs, false);
     const finished = this.call(() => control.finish()).catch(() => false);
     const isFinished = await Promise.race([finished, late]);
     if (this.#hasEnded) return;
     if (!isFinished || !keepWorker(this.#employed, this.#entry, this.name)) return this.kill();
-    worker.off('error', this.#onError).off('exit', this.#onExit);
-    this.#wasKilled = true;
+    this.#release('killed');
+  }
+
+  /** Lets the thread count as ended, although its worker remains. */
+  #release(reason: 'killed' | 'abandoned'): void {
+    this.#employed.worker.off('error', this.#onError).off('exit', this.#onExit).unref();
+    this.#endedAs = reason;
     this.#onExit();
   }
 
@@ -192,11 +206,7 @@ export class WorkerThread implements Thread {
   }
 
   #describeExit(): ThreadExit {
-    const reason = this.#wasKilled
-      ? 'killed'
-      : this.#error?.code === 'ERR_WORKER_OUT_OF_MEMORY'
-        ? 'outOfMemory'
-        : 'crashed';
+    const reason = this.#endedAs ?? (this.#error?.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'outOfMemory' : 'crashed');
     return { thread: this.name, reason, message: this.#error?.stack ?? '' };
   }
 }

@@ -5,13 +5,11 @@
 import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Piscina } from 'piscina';
-import { clearInterval, performance, setInterval } from '../../../waiting/real-timers.ts';
-import { StarvationMeter } from '../../system/starvation-meter.ts';
+import { afterRunning } from '../../system/running-time.ts';
 import { loadModule } from '../user-modules/load-module.ts';
 
 /** Idle threads end after this time. */
 const idleMs = 2_000;
-const checksPerLimit = 20;
 
 export class WorkerPool {
   readonly #entry: string;
@@ -69,14 +67,4 @@ export class WorkerPool {
     const filename = createRequire(import.meta.url).resolve(this.#entry);
     return new Piscina({ filename, minThreads: 0, maxThreads: this.#threadsMax, idleTimeout: idleMs });
   }
-}
-
-/** Calls `expire` after a time that excludes waits for a CPU, until the returned function is called. */
-function afterRunning(durationMs: number, expire: () => void): () => void {
-  const starvation = new StarvationMeter();
-  const beganMs = performance.now();
-  const timer = setInterval(() => {
-    if (performance.now() - beganMs - starvation.read() >= durationMs) expire();
-  }, durationMs / checksPerLimit);
-  return () => clearInterval(timer);
 }

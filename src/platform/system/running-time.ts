@@ -1,0 +1,15 @@
+/** Time limits that a busy machine does not use up. */
+import { clearInterval, performance, setInterval } from '../../waiting/real-timers.ts';
+import { StarvationMeter } from './starvation-meter.ts';
+
+const checksPerLimit = 20;
+
+/** Calls `expire` after a time that excludes waits for a CPU, until the returned function is called. */
+export function afterRunning(durationMs: number, expire: () => void): () => void {
+  const starvation = new StarvationMeter();
+  const beganMs = performance.now();
+  const timer = setInterval(() => {
+    if (performance.now() - beganMs - starvation.read() >= durationMs) expire();
+  }, durationMs / checksPerLimit);
+  return () => clearInterval(timer);
+}
