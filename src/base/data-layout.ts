@@ -1,5 +1,5 @@
 /**
- * The names of the files in a data directory.
+ * The names of the files in a data directory. Users can keep other files there, also in its subfolders.
  *
  *   cluster.json        the cluster's id, its masters (member-list.ts), and whether its first start was finished
  *   identity.json       certificate authority, token, ports (identity.ts)
@@ -22,10 +22,15 @@ export const clusterFileName = 'cluster.json';
 export const identityFileName = 'identity.json';
 export const kubeconfigFileName = 'kubeconfig';
 export const restoreMarkerName = 'restore-incomplete';
+/** The beginning of the text in that marker. */
+export const restoreCommand = 'threemaster snapshot restore';
+export const kernelLockName = 'lock.held';
 
 export const upgradeCopyFolder = 'before-upgrade';
 export const upgradeDraftFolder = `${upgradeCopyFolder}.draft`;
 export const nodesFolder = 'nodes';
+/** Follows the name of a node in that of its folder, and is followed by a random part. */
+export const nodeFolderSuffix = '.run';
 export const volumesFolder = 'volumes';
 export const registryFolder = 'registry';
 export const etcdFolder = 'etcd';
@@ -47,8 +52,35 @@ export const ownFolders: readonly string[] = [
 export const replicaFolder = /^master-\d+$/;
 /** The folder of a replica, or its watermark. */
 export const replicaFile = /^(master-|watermark\.)\d+$/;
-/** The files at the top level, including temporary ones that a killed process may have left. */
-export const ownFile = /^(cluster\.json|identity\.json|kubeconfig|lock|reserve|restore-incomplete|watermark)(\..*)?$/;
+
+/** Files or folders that we create, including the temporary ones that a killed process may have left. */
+export interface OwnEntry {
+  readonly name: RegExp;
+  /** What we create in this folder. Absent if all of it is ours. */
+  readonly inside?: readonly OwnEntry[];
+}
+
+export const lockFiles: OwnEntry = { name: /^lock(\.held|\.[\da-f-]{36}(\.stale)?)?$/ };
+export const nodeFolders: OwnEntry = { name: /^nodes$/, inside: [{ name: /\.run-[A-Za-z\d]{6}$/ }] };
+
+/** Everything but the lock files. `cluster.json` comes last, so that a removal can be repeated. */
+export const clusterEntries: readonly OwnEntry[] = [
+  nodeFolders,
+  // The handle of each volume has a slash.
+  { name: /^volumes$/, inside: [{ name: /%2f/ }] },
+  { name: /^registry$/, inside: [{ name: /^(blobs|documents|uploads)$/ }] },
+  { name: /^etcd$/, inside: [{ name: /^(ca\.crt|client\.crt|client\.key)$/ }] },
+  { name: /^(webhooks|extensions)$/, inside: [{ name: /^tls\.(crt|key)$/ }] },
+  { name: replicaFolder },
+  { name: /^(kubeconfig|reserve|restore-incomplete)$/ },
+  { name: /^(before-upgrade|watermark\.\d+|identity\.json)(\.draft)?$/ },
+  { name: /^cluster\.json(\.draft)?$/ },
+];
+
+/** Returns whether a cluster uses this name at the top level. The file systems of macOS and Windows ignore case. */
+export function isOwnName(name: string): boolean {
+  return [...clusterEntries, lockFiles].some((entry) => entry.name.test(name.toLowerCase()));
+}
 
 /** Returns those of the names in a folder that show that a cluster has existed there. */
 export function clusterRemains(names: readonly string[]): string[] {

@@ -13,13 +13,17 @@
  */
 
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, readdir } from 'node:fs/promises';
+import { appendFile, chmod, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { kernelLockName, lockFiles, type OwnEntry } from '../base/data-layout.ts';
 import type { EtcdAccess } from '../cluster/access.ts';
 import { readKept, writeKept } from '../platform/data-directory/kept-file.ts';
 import { isProcessRunning, type ProcessIdentity } from '../platform/data-directory/process-identity.ts';
+import { hasKernelLockFile } from '../platform/data-directory/process-lock.ts';
 import { isNoSpace } from '../platform/io/disk/no-space.ts';
+import { namesIn, removeOwnFolder } from '../platform/io/files/own-entries.ts';
 import { removeTree } from '../platform/system/files.ts';
+import { CommandError } from './command-error.ts';
 import type { ClusterState, ClusterSummary } from './core/reports.ts';
 import { homePath } from './home-path.ts';
 import type { KeptOptions } from './kept-options.ts';
@@ -49,6 +53,13 @@ export interface ClusterRecord {
 
 export type Running = NonNullable<ClusterRecord['running']>;
 
+const recordName = 'record.json';
+const ownEntries: readonly OwnEntry[] = [
+  { name: /^(first|joined)$/, inside: [{ name: /^identity\.json(\.draft)?$/ }] },
+  { name: /^(kubeconfig|log|record\.json(\.draft)?)$/ },
+  lockFiles,
+];
+
 export class Home {
   readonly path: string;
 
@@ -77,11 +88,24 @@ export class Home {
     return existsSync(join(this.folder(name), 'lock'));
   }
 
-  /** Creates the folder of a cluster, which only its owner can read. */
+  /**
+   * Creates the folder of a cluster, which only its owner can read. Throws CommandError if it is a folder of the user,
+   * as can happen if THREEMASTER_HOME names a project.
+   */
   async makeFolder(name: string): Promise<string> {
-    await mkdir(this.folder(name), { recursive: true, mode: 0o700 });
-    await chmod(this.folder(name), 0o700);
-    return this.folder(name);
+    const folder = this.folder(name);
+    const names = await namesIn(folder);
+    const isOurs = hasKernelLockFile(folder) || names.includes(recordName);
+    if (!isOurs && names.length > 0) {
+      throw new CommandError(
+        `cluster ${name} needs the folder ${folder}, but that has other files. Use another --name or THREEMASTER_HOME`,
+      );
+    }
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await chmod(folder, 0o700);
+    // The file of the lock marks the folder, also before the cluster has a record.
+    if (names.length === 0) await appendFile(join(folder, kernelLockName), '', { mode: 0o600 });
+    return folder;
   }
 
   /** The folder for the layers of image builds. No cluster can have its name. */
@@ -128,7 +152,7 @@ export class Home {
   }
 
   async remove(name: string): Promise<void> {
-    await removeTree(this.folder(name));
+    await removeOwnFolder(this.folder(name), ownEntries);
   }
 
   summaryOf(name: string, { options, running, starting }: ClusterRecord): ClusterSummary {
@@ -149,7 +173,7 @@ export class Home {
   }
 
   #recordPath(name: string): string {
-    return join(this.folder(name), 'record.json');
+    return join(this.folder(name), recordName);
   }
 }
 

@@ -2,10 +2,11 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { prepareOutputFile } from '../platform/io/files/output-file.ts';
-import { builtForPages, pageFile } from '../platform/io/files/page-file.ts';
+import { builtForPages, pageFile, sparePagePath } from '../platform/io/files/page-file.ts';
 import type { Terminal } from './terminal.ts';
 
-export async function writePlayground(terminal: Terminal, file: string): Promise<number> {
+export async function writePlayground(terminal: Terminal, named: string | null): Promise<number> {
+  const file = named ?? sparePagePath('threemaster-playground.html');
   prepareOutputFile(file);
   const worker = builtForPages('playground-worker.js');
   await writeFile(file, pageFile('playground', 'threemaster playground', { worker }));

@@ -415,7 +415,6 @@ test('an operator is tested with its own arguments, and with a file for each ste
       settleMs: 10_000,
       replicas: 2,
       controllers: ['*', '-job-controller'],
-      save: 'failure-operator.json',
       bugs: ['stale-api'],
     },
   });

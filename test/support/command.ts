@@ -3,7 +3,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Home } from '../../src/cli/home.ts';
 
@@ -29,9 +29,12 @@ export class CommandLine implements AsyncDisposable {
   readonly #children: ChildProcess[] = [];
   readonly #program: readonly string[];
 
+  /** The working directory of the commands. */
+  cwd = process.cwd();
+
   /** `within` is a command that runs another one, such as `ip netns exec NAME`. */
   constructor(within: readonly string[] = []) {
-    this.#program = [...within, process.execPath, 'dist/command.js'];
+    this.#program = [...within, process.execPath, resolve('dist/command.js')];
   }
 
   /** Runs a command to its end. Never rejects for an exit code. */
@@ -41,11 +44,11 @@ export class CommandLine implements AsyncDisposable {
   }
 
   #execute(program: string, words: readonly string[]): Promise<Outcome> {
-    return new Promise((resolve) => {
-      const options = { timeout: timeoutMs, env: this.#environment };
+    return new Promise((done) => {
+      const options = { timeout: timeoutMs, env: this.#environment, cwd: this.cwd };
       execFile(program, words, options, (error, stdout, stderr) => {
         const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
-        resolve({ code, stdout, stderr });
+        done({ code, stdout, stderr });
       });
     });
   }

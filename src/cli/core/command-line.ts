@@ -57,9 +57,9 @@ export function addCommands(program: Command, version: string, take: Take): void
   program
     .command('playground')
     .description('write one HTML file that runs a simulated cluster in a browser, and print its path')
-    .argument('[file]', 'the path of the file', 'threemaster-playground.html')
+    .argument('[file]', 'the path of the file (default: threemaster-playground.html)')
     .allowExcessArguments(false)
-    .action((file: string) => take({ type: 'playground', file }));
+    .action((file?: string) => take({ type: 'playground', file: file ?? null }));
   addJoin(common(program.command('join')), ({ name, output }, isDetached, request) =>
     take({ type: 'start', name, output, isDetached, request }),
   );

@@ -74,7 +74,7 @@ export interface EnvtestInvocation {
 /** A parsed command line. Commands with a `name` apply to the cluster of that name. */
 export type Invocation =
   | ({ readonly type: 'demo' } & DemoRequest)
-  | { readonly type: 'playground'; readonly file: string }
+  | { readonly type: 'playground'; readonly file: string | null }
   | {
       readonly type: 'start';
       readonly name: string;

@@ -30,7 +30,7 @@ export interface OperatorRequest {
   /** The faults of a report that are repeated, or null to try all. */
   readonly only: string | null;
   /** The file for the first failure. */
-  readonly save: string;
+  readonly save?: string;
   readonly faultsPerRun: 1 | 2;
   readonly runsMax?: number;
   readonly minutesMax: number;
@@ -62,8 +62,6 @@ interface Given
   readonly settle: number;
   readonly bug?: readonly BugName[];
 }
-
-const defaultFailureFile = 'failure-operator.json';
 
 const example = `
 --scenario, --exec and --until run in the given order. Manifests are applied as with \`kubectl apply\`, and objects with
@@ -130,7 +128,7 @@ function addSearchOptions(command: Command): void {
   const { controllers } = clusterOptions;
   command
     .option('--only <faults>', 'inject only these faults, written as in a report')
-    .option('--save <file>', 'where to save a failure for `lab replay`', defaultFailureFile)
+    .option('--save <file>', 'where to save a failure for `lab replay` (default: failure-operator.json)')
     .option('--junit <file>', 'also write the report as JUnit XML')
     .option('--continue [file]', 'continue a search that was cut short')
     .option('--shard <part>', 'try only this part of the faults, such as 1/4', shard)
@@ -240,7 +238,7 @@ export function repeatingWords(request: OperatorRequest, faults: string): readon
     settle: settleMs === 10_000 ? undefined : `${settleMs}ms`,
     bug: request.bugs.join() || undefined,
     jobs,
-    save: save === defaultFailureFile ? undefined : save,
+    save,
   };
   return [
     'lab',

@@ -101,6 +101,11 @@ async function servingFiles(request: ServerRequest): Promise<ServingCertificate 
  */
 export async function leaveCertificate(request: ServerRequest, own: ServingCertificate): Promise<void> {
   if (request.certFile !== undefined || existsSync(join(request.certFolder, certificateName))) return;
+  if (existsSync(join(request.certFolder, keyName))) {
+    throw new CommandError(
+      `--cert-dir: ${request.certFolder} has ${keyName} but no ${certificateName}; supply both, or use another folder`,
+    );
+  }
   await mkdir(request.certFolder, { recursive: true });
   await writeFile(join(request.certFolder, certificateName), own.certificate);
   await writeFile(join(request.certFolder, keyName), own.key, { mode: 0o600 });

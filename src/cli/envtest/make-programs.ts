@@ -1,18 +1,18 @@
 /** `threemaster envtest`: makes a folder with the programs that envtest starts, and prints its path. */
 
-import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fnv1a } from '../../base/hash.ts';
 import { emulatedVersions } from '../../kubernetes/kinds/features/features.ts';
+import { draftPath, sparePath } from '../../platform/io/files/spare-paths.ts';
 import { system } from '../../platform/system/system.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import type { EnvtestInvocation } from '../core/invocation.ts';
 import { printResult } from '../terminal.ts';
 import { readEnvtestOptions } from './core/envtest-options.ts';
-import { type ProgramFile, programFiles } from './core/program-files.ts';
+import { isProgramFileText, type ProgramFile, programFiles } from './core/program-files.ts';
 import { type AskedVersion, assetsFolder, readVersion } from './core/versions.ts';
 import { isStandbyWanted, launch } from './launch.ts';
 import { enterSocketFolder } from './sockets.ts';
@@ -54,14 +54,16 @@ function askedVersion(text: string): AskedVersion {
 }
 
 async function writePrograms(folder: string, files: readonly ProgramFile[]): Promise<void> {
-  if (existsSync(join(folder, 'kube-apiserver')) && !existsSync(join(folder, 'kube-apiserver.help'))) {
+  for (const { name } of files) {
+    const path = join(folder, name);
+    if (sparePath(path, isProgramFileText) === path) continue;
     throw new CommandError(
-      `${folder} already contains other binaries, such as the real ones; remove it, or use another --bin-dir`,
+      `${folder} already contains other binaries, such as the real ${name}; remove it, or use another --bin-dir`,
     );
   }
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    // The help comes first, because it marks the programs as ours.
+    // The help comes first, because the programs read it.
     for (const file of files.filter(({ isProgram }) => !isProgram)) await write(folder, file);
     for (const file of files.filter(({ isProgram }) => isProgram)) await write(folder, file);
   } catch (error) {
@@ -73,7 +75,7 @@ async function writePrograms(folder: string, files: readonly ProgramFile[]): Pro
 async function write(folder: string, { name, text, isProgram }: ProgramFile): Promise<void> {
   const path = join(folder, name);
   if ((await readFile(path, 'utf8').catch(() => '')) === text) return;
-  const draft = `${path}.${process.pid}`;
+  const draft = draftPath(path);
   await writeFile(draft, text);
   await chmod(draft, isProgram ? 0o700 : 0o600);
   await rename(draft, path);

@@ -6,6 +6,7 @@ import { distribute } from '../../lab/designs/core/regions.ts';
 import { memberNames } from '../../lab/designs/layout.ts';
 import { measureFailover } from '../../lab/designs/measure-failover.ts';
 import type { ComparisonOptions, Setup } from '../../lab/designs/options.ts';
+import { spareFailurePath } from '../../lab/engine/failure-file.ts';
 import type { WorkloadName } from '../../lab/stress/catalog.ts';
 import type { StressProgress } from '../../lab/stress/options.ts';
 import { stress } from '../../lab/stress/stress.ts';
@@ -49,7 +50,7 @@ function exitSoon(): void {
 /** Returns 0 only if the cluster passed all checks. */
 async function runStress(request: StressRequest, terminal: Terminal): Promise<number> {
   const { module, masters, nodes: count, seconds, workloads, faults, seed, save, report } = request;
-  const failureFile = save ?? (seed === null ? null : `failure-${seed}.json`);
+  const failureFile = save ?? (seed === null ? null : spareFailurePath(`failure-${seed}.json`));
   const options = {
     ...(masters === undefined ? {} : { masters }),
     ...(request.profile && { profile: request.profile }),

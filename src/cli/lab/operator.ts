@@ -5,9 +5,11 @@ import { buffer } from 'node:stream/consumers';
 import { inSequence } from '../../base/shell-word.ts';
 import { manifestText } from '../../cluster/options/manifest.ts';
 import type { Failure } from '../../lab/engine/core/failure.ts';
+import { spareFailurePath } from '../../lab/engine/failure-file.ts';
 import { operatorGrammar } from '../../lab/operators/core/process/operator-fault.ts';
 import type { CrashProgress, ProgramCrashOptions } from '../../lab/operators/options.ts';
 import { exploreOperator, type Presenter, replayProgram } from '../../lab/operators/search/explore-operator.ts';
+import { spareSearchPath } from '../../lab/operators/search/search-file.ts';
 import { logPace } from '../../lab/reports/core/log-pace.ts';
 import { typedWord, userShell } from '../../platform/system/user-shell.ts';
 import { CommandError } from '../command-error.ts';
@@ -77,8 +79,8 @@ async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions 
       ...(controllers && { controllers }),
       ...(!scheduler && { scheduler }),
     },
-    failureFile: request.save,
-    searchFile: typeof request.continue === 'string' ? request.continue : defaultSearchFile,
+    failureFile: request.save ?? spareFailurePath('failure-operator.json'),
+    searchFile: typeof request.continue === 'string' ? request.continue : spareSearchPath(defaultSearchFile),
     resume: request.continue !== undefined,
   };
 }

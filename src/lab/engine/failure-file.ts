@@ -4,11 +4,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
+import { sparePath } from '../../platform/io/files/spare-paths.ts';
 import { readTextFile, type TextFileError } from '../../platform/io/files/text-file.ts';
 import { packageFolder } from '../../platform/system/library-files.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
 import { pathOfModule, type TestModule } from '../user-code/test-module.ts';
-import { type Failure, FailureFileError, failureText, parseFailure } from './core/failure.ts';
+import { type Failure, FailureFileError, failureText, isFailureText, parseFailure } from './core/failure.ts';
 import type { Trial } from './core/trial.ts';
 import type { FailedTrial } from './reduce.ts';
 
@@ -37,6 +38,11 @@ export function checkSavable(file: string, given: object): void {
 /** Returns the part of a trial that names the test which a user has given. */
 export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'options'> {
   return { module: given.module === undefined ? null : pathOfModule(given.module), options: plainOptions(given) };
+}
+
+/** Returns the path for a failure that the user has not named. It replaces no other file than an earlier failure. */
+export function spareFailurePath(wanted: string): string {
+  return sparePath(wanted, isFailureText);
 }
 
 /**

@@ -3,7 +3,7 @@
 import type { Trial } from '../engine/core/trial.ts';
 import { clusterFaults, layersOf } from '../engine/core/trial.ts';
 import { isOfAudit, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
-import { writeFailure } from '../engine/failure-file.ts';
+import { spareFailurePath, writeFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, type ReducedTrial, type ReduceOptions, reduceTrial } from '../engine/reduce.ts';
 import { type Rerun, rerunFailure } from '../engine/rerun.ts';
@@ -65,7 +65,7 @@ export class Findings {
       return;
     }
     const { files, vitest, ...origin } = this.#destination;
-    const wanted = `${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`;
+    const wanted = spareFailurePath(`${files}-${isViolated ? '' : 'undecided-'}${all.size + 1}.json`);
     const save: Save = (failed, story = []) => {
       const { claim, text, source } = failed.violation;
       const wrong = isViolated && trial.subject === 'workloads' ? {} : { wrong: text };

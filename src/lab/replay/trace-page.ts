@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { pageFile } from '../../platform/io/files/page-file.ts';
+import { pageFile, sparePagePath } from '../../platform/io/files/page-file.ts';
 import { writeOrKeep } from '../common/write-or-keep.ts';
 import { errorText, shortened } from '../reports/core/format.ts';
 import type { SourceExcerpt, TracePage, TraceView } from './core/view/trace-view.ts';
@@ -27,7 +27,7 @@ export function tracePage(view: TraceView): string {
  */
 export function saveTracePage(file: string, view: () => TraceView): string {
   const { dir, name, base, ext } = parse(file);
-  const wanted = join(dir, `${ext === '.json' ? name : base}.html`);
+  const wanted = sparePagePath(join(dir, `${ext === '.json' ? name : base}.html`));
   try {
     return `Open the trace in a browser: ${writeOrKeep(wanted, () => tracePage(view()))}`;
   } catch (problem) {

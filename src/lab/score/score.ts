@@ -13,7 +13,7 @@ import { bugs, checkArguments, threads } from '../common/argument-checks.ts';
 import { listed } from '../engine/core/generator.ts';
 import type { Trial } from '../engine/core/trial.ts';
 import { undecidedOf, violationsOf } from '../engine/core/violation.ts';
-import { writeFailure } from '../engine/failure-file.ts';
+import { spareFailurePath, writeFailure } from '../engine/failure-file.ts';
 import type { FailedTrial } from '../engine/reduce.ts';
 import type { TrialResult } from '../engine/run-trial.ts';
 import { runEach, search } from '../engine/search.ts';
@@ -72,7 +72,7 @@ export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
     const failed = await firstFailure(pool, trialsOf(null, seed, seed));
     if (failed === null) return [];
     const { isUndecided, ...saved } = failed;
-    const file = writeFailure(join(options.folder ?? '', `score-${seed}.json`), saved);
+    const file = writeFailure(spareFailurePath(join(options.folder ?? '', `score-${seed}.json`)), saved);
     return [{ seen: sightingOf(failed), file, ...(isUndecided && { undecided: failed.violation.text }) }];
   };
   const planted = await runEach(bugs, lookFor, { threads });

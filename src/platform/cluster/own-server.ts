@@ -2,7 +2,7 @@
  * Prepares a server in the user's own process that API servers connect to: its manifests, a port, and a certificate
  * that the certificate authority of the cluster has signed.
  */
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { must } from '../../base/assert.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
@@ -19,6 +19,7 @@ import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { listenHost } from '../../cluster/topology/names.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
+import { namesIn } from '../io/files/own-entries.ts';
 import { signingAuthority } from './machines/signing-authority.ts';
 import { nodeEnvironment, nodeSystem } from './node-system.ts';
 
@@ -35,6 +36,7 @@ export async function prepareServer(
   const certificates = await signingAuthority(must(parts.identity, 'identity'), api);
   const { kubeconfigPath } = must(access, 'access');
   const { host = listenHost, certificateDirectory = join(dirname(kubeconfigPath), folder) } = options;
+  await refuseOtherCertificate(certificateDirectory);
   const port = await freePort(host, options.port ?? 0);
   const { makeServingCertificate } = await import('../data-directory/certificates.ts');
   const { certificate, key } = await makeServingCertificate(certificates, host, ...names);
@@ -42,6 +44,22 @@ export async function prepareServer(
   await writeFile(join(certificateDirectory, 'tls.crt'), certificate);
   await writeFile(join(certificateDirectory, 'tls.key'), key, { mode: 0o600 });
   return { certificateDirectory, host, port };
+}
+
+/** Throws ClusterOptionsError if the folder has a certificate or a key that no cluster has issued. */
+async function refuseOtherCertificate(folder: string): Promise<void> {
+  const taken = (await namesIn(folder)).filter((name) => /^tls\.(crt|key)$/i.test(name));
+  if (taken.length === 0) return;
+  const { isIssuedByCluster } = await import('../data-directory/certificates.ts');
+  if (
+    await readFile(join(folder, 'tls.crt'), 'utf8')
+      .then(isIssuedByCluster)
+      .catch(() => false)
+  )
+    return;
+  throw new ClusterOptionsError(
+    `certificateDirectory: ${folder} already has ${taken.join(' and ')}, which no cluster has written. Use another folder, or remove them`,
+  );
 }
 
 /** Resolves with the objects in `files` that have one of `kinds`. */

@@ -35,6 +35,7 @@ import { machinePrefix } from '../../control-plane/controllers/certificatesignin
 import { wallClockMs } from '../../waiting/real-timers.ts';
 import { keyIdentifiers } from '../io/crypto/key-identifiers.ts';
 
+const authorityName = 'CN=threemaster-ca';
 const mastersGroup = 'system:masters';
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const validityMs = 10 * 365 * 24 * 60 * 60 * 1_000;
@@ -63,7 +64,7 @@ export async function makeCertificates(address = defaultApiServerAddress): Promi
   cryptoProvider.set(webcrypto as never);
   const authorityKeys = await makeKeys();
   const serverKeys = await makeKeys();
-  const authority = await makeAuthority('CN=threemaster-ca', authorityKeys);
+  const authority = await makeAuthority(authorityName, authorityKeys);
   const server = await X509CertificateGenerator.create({
     ...validity(),
     serialNumber: serialNumber(),
@@ -203,6 +204,11 @@ export function makeServingCertificate(certificates: Signer, ...hosts: readonly 
     [{ CN: hosts.slice(0, 1) }],
     [new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth]), namesOf(hosts)],
   );
+}
+
+/** Returns whether the CA of any cluster has issued a certificate. Throws if the text is none. */
+export function isIssuedByCluster(certificate: string): boolean {
+  return new X509Certificate(certificate).issuer === authorityName;
 }
 
 async function makeSigned(

@@ -10,11 +10,12 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  clusterEntries,
   clusterFileName,
   clusterRemains,
   kubeconfigFileName,
-  nodesFolder,
-  ownFile,
+  lockFiles,
+  nodeFolders,
   ownFolders,
   registryFolder,
   replicaFile,
@@ -26,7 +27,8 @@ import type { DataFolder } from '../../cluster/topology/data-folder.ts';
 import { firstMemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
 import type { EtcdOwner } from '../../store/etcd/client/suitability.ts';
 import { segmentBytesMax as segmentBytesDefault } from '../../store/replica/limits.ts';
-import { dataFileProblem } from '../io/files/output-file.ts';
+import { dataFileProblem, isDataDirectory } from '../io/files/output-file.ts';
+import { removeOwnEntries, removeOwnFolder } from '../io/files/own-entries.ts';
 import { removeTree } from '../system/files.ts';
 import { typedWord } from '../system/user-shell.ts';
 import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
@@ -34,9 +36,10 @@ import { acceptLiveCopy } from './copied-directory.ts';
 import { explainFullDisk } from './full-disk.ts';
 import { readKept, writeKept } from './kept-file.ts';
 import { claimNetworks, type NetworkClaim } from './network-claim.ts';
-import { lockFolder } from './process-lock.ts';
+import { hasKernelLockFile, lockFolder } from './process-lock.ts';
 import { clusterIdsOfLogs, watermarkPath } from './replica-files.ts';
 import { interruptedRestore, unmarkRestore } from './restore-marker.ts';
+import { refuseTakenNames } from './taken-names.ts';
 import { makeTemporaryFolder, removeTemporaryFolder } from './temporary-folders.ts';
 
 interface ClusterFile {
@@ -54,6 +57,8 @@ interface ClusterFile {
   readonly formerQuotaBytes?: number | null | undefined;
   /** Each start creates `contentFolders`, so one that is missing was lost. Absent in files of earlier versions. */
   readonly hasContentFolders?: true;
+  /** The directory itself did not exist before the cluster, so it is removed with it. */
+  readonly ownsFolder?: boolean;
 }
 
 /** The folders with data that the store does not have, and the consequence of their loss. */
@@ -80,6 +85,8 @@ export interface FolderOptions {
   readonly newId?: string | undefined;
   /** A restore opens the folder, and replaces what an interrupted one has left. See `checkRestorable`. */
   readonly isRestore?: boolean;
+  /** The caller has just created the folder. */
+  readonly isCreated?: boolean;
   /** The size at which the replicas begin a new segment. */
   readonly segmentBytesMax?: number | undefined;
   /** Is called for an existing cluster with a store of its own, before the start is recorded. */
@@ -116,11 +123,13 @@ export async function temporaryFolder(name: string, etcd: DataElsewhere | null =
 }
 
 /**
- * Opens a data directory. Throws ClusterOptionsError if another process uses it, or if it has only a part of a cluster.
+ * Opens a data directory. Throws ClusterOptionsError if another process uses it, if it has only a part of a cluster, or
+ * if a new cluster would take over files of the user.
  */
 export async function persistentFolder(path: string, options: FolderOptions = {}): Promise<DataFolder> {
   const { etcd = null, newId, checkLogs, segmentBytesMax = segmentBytesDefault } = options;
-  refuseNested(path);
+  await refuseUnsuitable(path);
+  const isCreated = options.isCreated ?? !existsSync(path);
   // A copy has the lock file if it was made while the cluster ran.
   const wasRunning = existsSync(join(path, 'lock'));
   const lock = await mkdir(path, { recursive: true, mode: 0o700 })
@@ -140,7 +149,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const verdict = isExisting && etcd === null ? await checkLogs?.({ ...known, roster: rosterOf(known) }) : undefined;
     const formerQuotaBytes = verdict?.isFinal ? verdict.formerQuotaBytes : isExisting ? known.formerQuotaBytes : null;
     for (const name of [...ownFolders, ...replicas]) await closeToOthers(join(path, name));
-    await removeTree(join(path, nodesFolder));
+    await removeOwnEntries(path, [nodeFolders]);
     if (!isExisting)
       for (const name of await readdir(path)) if (replicaFile.test(name)) await removeTree(join(path, name));
     networks = await claimNetworks((isExisting ? null : etcd?.owner?.clusterId) ?? known?.clusterId ?? newId);
@@ -148,12 +157,13 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const store = etcd === null ? {} : ({ store: 'etcd' } as const);
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
     const warnings = known?.hasContentFolders === true ? lostFolders(path) : [];
-    const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true } as const;
+    const ownsFolder = known?.ownsFolder ?? isCreated;
+    const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true, ownsFolder } as const;
     const save = async (masters: ClusterFile['masters']): Promise<void> => {
       for (const [name] of contentFolders) await mkdir(join(path, name), { recursive: true, mode: 0o700 });
       await writeCluster(path, { clusterId, masters, isFounded: true, ...facts });
     };
-    if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
+    if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false, ownsFolder });
     else if (isExisting) await save(known.masters);
     return {
       path,
@@ -225,15 +235,16 @@ function recoveryAdvice(path: string): string {
   return `rebuild the cluster from the logs: threemaster recover --data-dir ${typedWord(path)}`;
 }
 
-/** Throws ClusterOptionsError if the folder is a part of another data directory. */
-function refuseNested(path: string): void {
+/** Throws ClusterOptionsError if the folder is a part of another data directory, or has files that we would replace. */
+async function refuseUnsuitable(path: string): Promise<void> {
   const problem = dataFileProblem(path);
   if (problem !== null) throw new ClusterOptionsError(problem);
+  await refuseTakenNames(path);
 }
 
 /** Throws ClusterOptionsError unless a restore can use the folder without destroying anything. */
 export async function checkRestorable(path: string): Promise<void> {
-  refuseNested(path);
+  await refuseUnsuitable(path);
   const written = await readCluster(path);
   if (written?.isFounded !== true && (await interruptedRestore(path, written !== null)) !== null) return;
   const remains = clusterRemains(await readdir(path).catch(() => []));
@@ -325,20 +336,20 @@ async function foundedLate(path: string, found: ClusterFile, replicas: readonly 
 }
 
 /**
- * Removes the files of a cluster from its data directory. Then removes the directory if it is empty. No process may use
- * it.
+ * Removes the files of a cluster from its data directory, and the directory too if the cluster has created it and it is
+ * then empty. Does nothing in any other folder. Throws ClusterOptionsError if a process uses the directory.
  */
 export async function removeDataFolder(path: string): Promise<void> {
-  const names = await readdir(path).catch(() => []);
-  for (const name of names) {
-    const isOwnFolder = replicaFolder.test(name) || ownFolders.includes(name);
-    if (ownFile.test(name) || isOwnFolder) await removeTree(join(path, name));
-  }
-  if ((await readdir(path).catch(() => ['?'])).length === 0) await rm(path, { recursive: true });
+  if (!isDataDirectory(path) && !hasKernelLockFile(path)) return;
+  const lock = await mustLock(path);
+  const known = await readCluster(path).catch(() => null);
+  await removeOwnEntries(path, clusterEntries).finally(() => lock.release());
+  await (known?.ownsFolder === true ? removeOwnFolder : removeOwnEntries)(path, [lockFiles]);
 }
 
-/** Returns how many masters the cluster in this folder has, or null if there is no cluster. */
+/** Returns how many masters the cluster in this folder has, or null if a new cluster can start there. */
 export async function mastersIn(path: string): Promise<number | null> {
+  await refuseTakenNames(path);
   const known = await readCluster(path);
   if (known?.isFounded !== true) return null;
   return rosterOf(known).masters.filter(({ phase }) => phase === 'member').length;

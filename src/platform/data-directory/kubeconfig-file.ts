@@ -15,6 +15,7 @@ import {
   removeFromKubeconfig,
 } from '../../kubernetes/http/kubeconfig.ts';
 import { dataFileProblem } from '../io/files/output-file.ts';
+import { draftPath } from '../io/files/spare-paths.ts';
 import { readTextFile } from '../io/files/text-file.ts';
 import { replaceFile } from '../system/files.ts';
 import { withLock } from './kubeconfig-lock.ts';
@@ -133,7 +134,7 @@ async function open(path: string): Promise<OpenFile | null> {
 /** Replaces a file that is no symbolic link atomically. Keeps its mode and owner. */
 async function replace(target: string, content: Uint8Array): Promise<void> {
   const before = await stat(target).catch(() => null);
-  const draft = `${target}.threemaster-${process.pid}`;
+  const draft = draftPath(target);
   try {
     await writeFile(draft, content, { mode: 0o600 });
     if (before !== null) {

@@ -8,8 +8,10 @@
  * turns out to be the new file of another process, it is renamed back.
  */
 import { randomUUID } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
 import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { kernelLockName } from '../../base/data-layout.ts';
 import { isNoSpace } from '../io/disk/no-space.ts';
 import { type KernelLock, lockFile } from './kernel-lock.ts';
 import { isProcessRunning, ownNamespace, ownProcess, type ProcessIdentity } from './process-identity.ts';
@@ -37,7 +39,6 @@ interface LockFile extends ProcessIdentity {
 }
 
 const fileName = 'lock';
-const heldName = 'lock.held';
 const attemptsMax = 10;
 const remedy = 'stop that one first';
 
@@ -47,7 +48,7 @@ const remedy = 'stop that one first';
  */
 export async function lockFolder(folder: string, lockByKernel = lockFile): Promise<LockOutcome> {
   const path = join(folder, fileName);
-  const held = await lockByKernel(join(folder, heldName));
+  const held = await lockByKernel(join(folder, kernelLockName));
   if (held.type === 'taken') return { type: 'taken', holder: holderOf(await readLock(path)), remedy };
   try {
     const outcome = await takeFile(path, held);
@@ -57,6 +58,12 @@ export async function lockFolder(folder: string, lockByKernel = lockFile): Promi
     await close(held);
     throw error;
   }
+}
+
+/** Returns whether a process has ever locked the folder, which leaves an empty file. */
+export function hasKernelLockFile(folder: string): boolean {
+  const path = join(folder, kernelLockName);
+  return existsSync(path) && statSync(path).size === 0;
 }
 
 async function takeFile(path: string, held: KernelLock): Promise<LockOutcome> {

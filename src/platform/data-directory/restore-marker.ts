@@ -5,7 +5,7 @@
  */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { replicaFolder, restoreMarkerName } from '../../base/data-layout.ts';
+import { replicaFolder, restoreCommand, restoreMarkerName } from '../../base/data-layout.ts';
 import { restoredIndex } from '../../store/replica/bootstrap-log.ts';
 import { readDirectory } from '../../store/replica/disk-plan.ts';
 import { syncFolder } from '../io/disk/sync-folder.ts';
@@ -30,7 +30,7 @@ export async function interruptedRestore(path: string, hasClusterFile: boolean):
   const marker = await readFile(join(path, restoreMarkerName), 'utf8').catch(() => null);
   if (marker === null && !(hasClusterFile && (await hasRestoredLog(path)))) return null;
   if (marker?.endsWith('\n')) return marker.trimEnd();
-  return `threemaster snapshot restore FILE --data-dir ${typedWord(path)}`;
+  return `${restoreCommand} FILE --data-dir ${typedWord(path)}`;
 }
 
 /** Earlier versions wrote no marker. */

@@ -44,6 +44,11 @@ export function programFiles(paths: ProgramPaths): readonly ProgramFile[] {
   ];
 }
 
+/** Returns whether a text is that of one of these files, whichever version has written it. */
+export function isProgramFileText(text: string): boolean {
+  return /^This is the \S+ of threemaster |^#!\/bin\/sh\n[^]*(?:etcd|kube-apiserver)\.help\b/.test(text);
+}
+
 /** Returns a script that responds to requests for the help and the version, and otherwise runs the program. */
 function serverScript({ node, program, folder, release }: ProgramPaths, name: 'etcd' | 'kube-apiserver'): string {
   const words = name === 'etcd' ? name : `${name} --${binaryVersionFlag}=${release}`;

@@ -3,9 +3,10 @@
  * keep their uids and resourceVersions.
  */
 
+import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { identityFileName } from '../../../base/data-layout.ts';
+import { identityFileName, restoreCommand } from '../../../base/data-layout.ts';
 import { apiServerAddress } from '../../../base/service-network.ts';
 import { writeLog } from '../../../platform/data-directory/bootstrap.ts';
 import { checkRestorable, persistentFolder } from '../../../platform/data-directory/data-folder.ts';
@@ -58,10 +59,11 @@ export async function restoreSnapshot(
   const { keyValues, leftOut } = restored;
   const clusterId = restored.clusterId ?? saved.clusterId ?? undefined;
   const prefixFlag = prefix === defaultEtcdPrefix ? '' : ` --etcd-prefix ${typedWord(prefix)}`;
-  const command = `threemaster snapshot restore ${typedWord(file)} --data-dir ${typedWord(dataDirectory)} --masters ${masters}${prefixFlag}`;
+  const command = `${restoreCommand} ${typedWord(file)} --data-dir ${typedWord(dataDirectory)} --masters ${masters}${prefixFlag}`;
   try {
+    const isCreated = !existsSync(dataDirectory);
     await markRestore(dataDirectory, command);
-    await found({ dataDirectory, masters, clusterId, revision, keyValues, leases });
+    await found({ dataDirectory, isCreated, masters, clusterId, revision, keyValues, leases });
   } catch (error) {
     if (!isNoSpace(error) && !isNoSpace((error as Error).cause)) throw error;
     throw new ClusterOptionsError(
@@ -91,13 +93,14 @@ async function read(file: string): Promise<SavedState> {
 
 interface Founding extends Backup {
   readonly dataDirectory: string;
+  readonly isCreated: boolean;
   readonly masters: number;
   readonly clusterId: string | undefined;
 }
 
 /** Writes the logs of the masters, and then marks the directory as one of a cluster. */
-async function found({ dataDirectory, masters, clusterId, ...backup }: Founding): Promise<void> {
-  const folder = await persistentFolder(dataDirectory, { newId: clusterId, isRestore: true });
+async function found({ dataDirectory, isCreated, masters, clusterId, ...backup }: Founding): Promise<void> {
+  const folder = await persistentFolder(dataDirectory, { newId: clusterId, isRestore: true, isCreated });
   try {
     // Another process has founded a cluster here since the check.
     if (folder.isExisting) throw new ClusterOptionsError(`${dataDirectory} has a cluster already: use another folder`);

@@ -8,6 +8,7 @@ import { kubernetesKeys } from '../../../control-plane/apiserver/objects/storage
 import { writeDurably } from '../../../platform/io/disk/durable-file.ts';
 import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
 import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
+import { draftPath } from '../../../platform/io/files/spare-paths.ts';
 import type { StoreClient } from '../../../store/client/store-client.ts';
 import type { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
@@ -51,7 +52,7 @@ export async function saveSnapshot(sources: SnapshotSources, clusterId: string, 
   for (const page of pages) digest.update(page);
   try {
     prepareOutputFile(path);
-    await writeDurably(path, Buffer.concat([...pages, digest.digest()]));
+    await writeDurably(path, Buffer.concat([...pages, digest.digest()]), draftPath(path));
   } catch (error) {
     const reason = isNoSpace(error) ? 'the disk is full. Free some space, or name a file on another disk' : null;
     throw new ClusterOptionsError(`the snapshot cannot be saved as ${path}: ${reason ?? (error as Error).message}`);

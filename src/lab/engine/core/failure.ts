@@ -58,6 +58,16 @@ export function parseFailure(text: string, file: string): Failure {
   return 'steps' in failure ? failure : fromFirstFormat(failure);
 }
 
+/** Returns whether a text is that of a failure file, as it was written. */
+export function isFailureText(text: string): boolean {
+  try {
+    parseFailure(text, '');
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function fromFirstFormat({ crashes, placed, changes, ...rest }: FirstFormat): Failure {
   const requests = crashes ? crashes.split(', then ').map((request) => ({ request })) : [];
   const steps = [...(placed?.steps ?? []), ...changes, ...requests];

@@ -5,6 +5,7 @@ import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'n
 import { relative, resolve } from 'node:path';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
+import { sparePath } from '../../../platform/io/files/spare-paths.ts';
 import { packageVersion } from '../../engine/failure-file.ts';
 import { countText, errorText } from '../../reports/core/format.ts';
 import { atMost } from '../core/crash-report.ts';
@@ -33,6 +34,11 @@ export interface Resumed {
 const changesMax = 5;
 /** Charts draw new certificates each time that they are rendered. */
 const certificate = /^(?:-----BEGIN |LS0tLS1CRUdJTi)/;
+
+/** Returns the path for a search that the user has not named. It replaces no other file than an earlier search. */
+export function spareSearchPath(wanted: string): string {
+  return sparePath(wanted, (text) => /^\{"test":"[\da-f]{64}"/.test(text));
+}
 
 export class SearchFile {
   readonly path: string;

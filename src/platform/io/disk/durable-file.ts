@@ -4,9 +4,11 @@ import { dirname } from 'node:path';
 import { replaceFile } from '../../system/files.ts';
 import { syncFolder } from './sync-folder.ts';
 
-/** Writes a file that only its owner can read. Resolves when the content is durable. */
-export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
-  const draft = `${path}.draft`;
+/**
+ * Writes a file that only its owner can read. Resolves when the content is durable. `draft` is overwritten, so a file
+ * in a folder of the user needs one from `draftPath`.
+ */
+export async function writeDurably(path: string, content: string | Uint8Array, draft = `${path}.draft`): Promise<void> {
   try {
     const file = await open(draft, 'w', 0o600);
     try {

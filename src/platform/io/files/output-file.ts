@@ -1,7 +1,14 @@
 /** Prepares the files that users name for output. */
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { clusterFileName, ownFile, ownFolders, replicaFolder, restoreMarkerName } from '../../../base/data-layout.ts';
+import {
+  clusterFileName,
+  isOwnName,
+  ownFolders,
+  replicaFolder,
+  restoreCommand,
+  restoreMarkerName,
+} from '../../../base/data-layout.ts';
 import { TextFileError } from './text-file.ts';
 
 /** As many symbolic links as Linux follows. */
@@ -46,21 +53,23 @@ export function dataFileProblem(path: string): string | null {
 function dataDirectoryOf(path: string): string | null {
   const isFile = orNull(() => statSync(path).isFile()) === true;
   for (let entry = path; dirname(entry) !== entry; entry = dirname(entry)) {
-    // The file systems of macOS and Windows ignore case.
     const name = basename(entry).toLowerCase();
-    const isOwn = ownFile.test(name) || replicaFolder.test(name) || (isFile && ownFolders.includes(name));
+    const isOwn = isOwnName(name) && (isFile || !ownFolders.includes(name));
     if (isOwn && isDataDirectory(dirname(entry))) return dirname(entry);
   }
   return null;
 }
 
 /** Also recognizes a data directory whose `cluster.json` is lost or damaged. */
-function isDataDirectory(folder: string): boolean {
+export function isDataDirectory(folder: string): boolean {
   const namesIn = (...parts: string[]): string[] => orNull(() => readdirSync(join(folder, ...parts))) ?? [];
   const hasLog = (name: string): boolean =>
     replicaFolder.test(name) && namesIn(name).some((file) => file.startsWith('segment-'));
-  if (namesIn().some((name) => name === restoreMarkerName || hasLog(name))) return true;
-  return orNull(() => readFileSync(join(folder, clusterFileName), 'utf8'))?.includes('"isFounded"') === true;
+  const textOf = (name: string): string | null => orNull(() => readFileSync(join(folder, name), 'utf8'));
+  // The marker has a command, or its beginning if the restore was killed while it wrote the marker.
+  const marker = textOf(restoreMarkerName)?.slice(0, restoreCommand.length);
+  if (marker !== undefined && restoreCommand.startsWith(marker)) return true;
+  return namesIn().some(hasLog) || textOf(clusterFileName)?.includes('"isFounded"') === true;
 }
 
 /** Resolves all symbolic links, also if the path or the target of a link does not exist yet. */

@@ -2,15 +2,23 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { sparePath } from './spare-paths.ts';
 
 export type PageName = 'dashboard' | 'playground' | 'report' | 'trace';
 
-/** Returns the text of the file. The page receives `data` as JSON. */
-export function pageFile(name: PageName, title: string, data: unknown): string {
-  return `<!doctype html>
+const prologue = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${pagePolicy(name)}">
+<meta http-equiv="content-security-policy" content="`;
+
+/** Returns the path for a page that the user has not named. It replaces no other file than an earlier page. */
+export function sparePagePath(wanted: string): string {
+  return sparePath(wanted, (text) => text.startsWith(prologue) && text.includes('<script id="data"'));
+}
+
+/** Returns the text of the file. The page receives `data` as JSON. */
+export function pageFile(name: PageName, title: string, data: unknown): string {
+  return `${prologue}${pagePolicy(name)}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</title>
 <link rel="icon" href="data:,">

@@ -9,6 +9,7 @@ import type { ImageReference } from '../../../node/images/reference.ts';
 import { type SavedImage, type SaveResponse, type SaveStep, saveImage } from '../../../node/images/save-flow.ts';
 import type { RegistryEndpoint } from '../../../node/images/upload-flow.ts';
 import { prepareOutputFile } from '../files/output-file.ts';
+import { draftPath } from '../files/spare-paths.ts';
 import { ownArchitecture } from './architecture.ts';
 import { download, request } from './registry-client.ts';
 
@@ -28,7 +29,7 @@ export async function saveArchive(
   if (there !== null && !there.isFile())
     throw new Error(`${file} is not a regular file, so no archive can be saved there`);
   prepareOutputFile(file);
-  const draft = `${file}.draft`;
+  const draft = draftPath(file);
   try {
     await writeFile(draft, '');
     const flow = saveImage(endpoint, reference, ownArchitecture);

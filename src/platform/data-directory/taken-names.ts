@@ -1,0 +1,21 @@
+/** Keeps a new cluster out of a folder in which the user has files with the names that a data directory has. */
+import { clusterFileName, identityFileName, isOwnName, lockFiles } from '../../base/data-layout.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { isDataDirectory } from '../io/files/output-file.ts';
+import { namesIn } from '../io/files/own-entries.ts';
+import { hasKernelLockFile } from './process-lock.ts';
+
+/** Throws ClusterOptionsError if a folder is no data directory, but has one of its names. Changes nothing. */
+export async function refuseTakenNames(path: string): Promise<void> {
+  const names = await namesIn(path);
+  const wasLocked = hasKernelLockFile(path);
+  const isDamaged = wasLocked && (names.includes(clusterFileName) || names.includes(identityFileName));
+  if (isDamaged || isDataDirectory(path)) return;
+  const isOfInterruptedStart = (name: string): boolean =>
+    wasLocked && (lockFiles.name.test(name) || name === `${clusterFileName}.draft`);
+  const taken = names.filter((name) => isOwnName(name) && !isOfInterruptedStart(name)).sort();
+  if (taken.length === 0) return;
+  throw new ClusterOptionsError(
+    `${path} cannot become a data directory, because it already has ${taken.join(', ')}, and a cluster would write its own files there. Nothing was changed. Use a new or empty folder`,
+  );
+}
