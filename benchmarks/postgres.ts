@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { assert } from '../src/base/assert.ts';
-import { stress } from '../src/lab/index.ts';
+import { stress } from '../src/lab.ts';
 import { childProcesses, dataFolders, servers } from '../test/support/server-leftovers.ts';
 import { type Figure, medianOf } from './statistics.ts';
 

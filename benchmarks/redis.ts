@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { assert } from '../src/base/assert.ts';
-import { stress } from '../src/lab/index.ts';
+import { stress } from '../src/lab.ts';
 import { childProcesses } from '../test/support/server-leftovers.ts';
 import { childrenCpuMs } from './postgres.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';

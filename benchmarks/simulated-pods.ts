@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { assert } from '../src/base/assert.ts';
-import { stress } from '../src/lab/index.ts';
+import { stress } from '../src/lab.ts';
 import { type Figure, medianOf, processorMsOf } from './statistics.ts';
 
 interface Service {

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultPlan } from '../src/index.ts';
-import { type FuzzOptions, fuzz, replay } from '../src/lab/index.ts';
+import { type FuzzOptions, fuzz, replay } from '../src/lab.ts';
 import { childrenCpuMs } from './postgres.ts';
 import { runsWithRandomFaults } from './random-faults.ts';
 import type { Figure } from './statistics.ts';

@@ -72,7 +72,7 @@ const poolEntries = {
   'workers/image': 'src/platform/io/pools/image.ts',
   'workers/history': 'src/lab/checks/history-thread.ts',
   // A test imports the lab, and must get the classes with which this thread runs it.
-  'workers/lab': 'src/lab/thread.ts',
+  'workers/lab': 'src/lab-thread.ts',
 };
 /** Threads of tests and benchmarks without actors. They are started directly as modules. */
 const moduleWorkers: ReadonlySet<string> = new Set(['run-seed', 'slow-task', 'rival-counter']);
@@ -161,11 +161,11 @@ async function writeEntryPoints(): Promise<void> {
     entryPoints: {
       ...poolEntries,
       index: 'src/index.ts',
-      lab: 'src/lab/index.ts',
+      lab: 'src/lab.ts',
       scheduler: 'src/scheduler.ts',
-      vitest: 'src/lab/vitest.ts',
-      command: 'src/cli/command.ts',
-      standby: 'src/cli/standby/waiting-process.ts',
+      vitest: 'src/vitest.ts',
+      command: 'src/command.ts',
+      standby: 'src/standby.ts',
       'envtest-cluster': 'src/cli/envtest/cluster-process.ts',
     },
     outdir: 'dist',

@@ -2,7 +2,7 @@
 export const entryPoints = {
   threemaster: 'src/index.ts',
   'threemaster/browser': 'src/browser.ts',
-  'threemaster/lab': 'src/lab/index.ts',
+  'threemaster/lab': 'src/lab.ts',
   'threemaster/scheduler': 'src/scheduler.ts',
-  'threemaster/vitest': 'src/lab/vitest.ts',
+  'threemaster/vitest': 'src/vitest.ts',
 } as const;

@@ -1,4 +1,5 @@
 /** The public entry point of the package: everything that programs can import from 'threemaster'. */
+import './additions/cluster.ts';
 import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 
 export type { BugName } from './base/bugs.ts';
@@ -175,8 +176,7 @@ export type {
   SimulatedExtension,
 } from './kubernetes/simulated-ports/simulated-extensions.ts';
 export type { SimulatedWebhook, WebhookReview } from './kubernetes/simulated-ports/simulated-webhooks.ts';
-export type { Credential } from './node/images/challenge.ts';
-export type { ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
+export type { Credential, ImageContent, ImageLayer, PushedImage } from './node/images/content.ts';
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/files/text-file.ts';

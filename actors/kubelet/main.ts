@@ -1,13 +1,18 @@
-/** The two roles of a node. The kubelet needs no ports. The runtime has a port that runs real programs. */
+/** The two roles of a node. The kubelet needs no ports. The runtime can have a port that runs real programs. */
 
-import { openPrograms } from '../../src/platform/io/runtimes/programs.ts';
-import { defineRole } from '../../src/runtime/actor/role.ts';
+import type { ProgramsArgs, ProgramsEvent } from '../../src/kubernetes/ports/programs-port.ts';
+import type { NodeAdditions } from '../../src/node/containers/node-additions.ts';
+import type { OpenPort } from '../../src/runtime/actor/port.ts';
+import { defineRole, type Role } from '../../src/runtime/actor/role.ts';
 import { kubeletActor } from './kubelet.ts';
 import { nodeRuntimeMachine } from './node-runtime.ts';
 
 export const kubeletRole = defineRole({ name: 'kubelet', actor: kubeletActor });
-export const nodeRuntimeRole = defineRole({
-  name: 'runtime',
-  machine: nodeRuntimeMachine,
-  ports: { programs: openPrograms },
-});
+
+export function nodeRuntimeRole(
+  additions: NodeAdditions,
+  programs?: OpenPort<ProgramsEvent, ProgramsArgs | null>,
+): Role {
+  const machine = nodeRuntimeMachine(additions);
+  return defineRole({ name: 'runtime', machine, ...(programs && { ports: { programs } }) });
+}

@@ -10,9 +10,10 @@ import type { NodeRuntimeArgs } from '../../src/kubernetes/protocol/args/kubelet
 import type { RuntimeContainer, RuntimeProtocol, SandboxConfig } from '../../src/kubernetes/protocol/runtime.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
 import { FakeContainers } from '../../src/node/containers/fake/fake-containers.ts';
-import { ProgramRoutes } from '../../src/node/containers/real/program-routes.ts';
-import { ProgramRuntime } from '../../src/node/containers/real/program-runtime.ts';
-import { failure, reply } from '../../src/node/containers/real/replies.ts';
+import { noShell } from '../../src/node/containers/fake/fake-shell.ts';
+import { type NodeAdditions, noRealRuntime, type RealRuntime } from '../../src/node/containers/node-additions.ts';
+import { ProgramRoutes } from '../../src/node/containers/program-routes.ts';
+import { failure, reply } from '../../src/node/containers/replies.ts';
 import type {
   ContainerRuntime,
   RuntimeAskInput,
@@ -27,7 +28,7 @@ import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
 
 export interface NodeRuntimeState {
   readonly fakes: FakeContainers;
-  readonly programs: ProgramRuntime;
+  readonly programs: RealRuntime;
   /** False if real programs cannot run, as in simulation. */
   readonly hasPrograms: boolean;
   readonly handler: RuntimeHandler;
@@ -42,21 +43,24 @@ type Asks = RuntimeProtocol['asks'];
 
 const idCharacters = 56;
 
-export const nodeRuntimeMachine: StepMachine<NodeRuntimeArgs | null, NodeRuntimeState, RuntimeProtocol, RuntimeEvents> =
-  {
-    init,
-    step,
-    flush,
-  };
+export function nodeRuntimeMachine(
+  additions: NodeAdditions,
+): StepMachine<NodeRuntimeArgs | null, NodeRuntimeState, RuntimeProtocol, RuntimeEvents> {
+  return { init: (args, context) => init(additions, args, context), step, flush };
+}
 
-function init(args: NodeRuntimeArgs | null, { random, wallMs }: ActorContext): NodeRuntimeState {
+function init(
+  { shell = noShell, openRealRuntime }: NodeAdditions,
+  args: NodeRuntimeArgs | null,
+  { random, wallMs }: ActorContext,
+): NodeRuntimeState {
   const handler = args?.handler ?? 'simulated';
   const type: ProgramType = handler === 'simulated' ? 'worker' : handler;
   const newPrefix = (): string => random.text(idCharacters, '0123456789abcdef');
   return {
-    fakes: new FakeContainers(args?.profiles ?? {}, newPrefix(), wallMs),
-    programs: new ProgramRuntime(newPrefix(), type, args?.programs?.startsAtOnce ?? 1),
-    hasPrograms: args?.programs !== undefined,
+    fakes: new FakeContainers(args?.profiles ?? {}, newPrefix(), wallMs, shell),
+    programs: openRealRuntime?.(newPrefix(), type, args?.programs?.startsAtOnce ?? 1) ?? noRealRuntime,
+    hasPrograms: args?.programs !== undefined && openRealRuntime !== undefined,
     handler,
     listeners: new Set(),
     routes: new ProgramRoutes(args?.programs?.proxy),

@@ -6,3 +6,8 @@ export function homePath(environment: NodeJS.ProcessEnv = process.env): string {
   const chosen = environment['THREEMASTER_HOME'];
   return resolve(chosen === undefined || chosen === '' ? join(homedir(), '.threemaster') : chosen);
 }
+
+/** Returns the folder with the sockets of the clusters that wait for envtest. */
+export function socketFolder(): string {
+  return join(homePath(), '.envtest');
+}

@@ -1,6 +1,7 @@
 /** Parses the command line, and runs the command. Large commands are loaded when needed, so the others start faster. */
 
 import { readFileSync } from 'node:fs';
+import { cliAdditions } from './cli-additions.ts';
 import { withConfig } from './config.ts';
 import {
   type CommandContext,
@@ -15,11 +16,9 @@ import { parseCommandLine } from './core/command-line.ts';
 import type { Invocation } from './core/invocation.ts';
 import { askForFaults, listFaultKinds, listFaultPlans, runFaultPlan } from './fault-plans.ts';
 import { Home } from './home.ts';
-import { manageImages } from './images.ts';
 import { runWithLock } from './lock.ts';
 import { printLogs } from './logs.ts';
 import { plainMessageOf } from './plain-errors.ts';
-import { pushFolder } from './push.ts';
 import { recoverCluster } from './recover.ts';
 import { restoreFromEtcd } from './restore.ts';
 import type { Start } from './start.ts';
@@ -60,8 +59,6 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
       return invocation.exitCode;
     case 'demo':
       return (await import('./demo/cluster.ts')).showDemo(surroundings, invocation, manifest);
-    case 'playground':
-      return (await import('./playground.ts')).writePlayground(terminal, invocation.file);
     case 'start': {
       const { startHere, titleOf } = await import('./start.ts');
       process.title = titleOf(invocation.name);
@@ -73,11 +70,13 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
     }
     case 'serve':
       return (await import('./detached.ts')).serveDetached(surroundings);
+    case 'playground':
     case 'push':
-      return pushFolder(surroundings, invocation.name, invocation.request, invocation.output);
     case 'image':
-      return manageImages(surroundings, invocation.name, invocation.request, invocation.output);
+    case 'envtest':
+      return cliAdditions.get(invocation.type).run(surroundings, invocation, version);
     case 'lab':
+      await cliAdditions.get('lab').prepareLab();
       return (await import('./lab/lab.ts')).runLab(invocation.request, terminal);
     case 'runFaults':
       return runFaultPlan(surroundings, invocation.name, invocation.request, invocation.output);
@@ -104,10 +103,6 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
       return watchStatus(surroundings, invocation.name, invocation.output);
     case 'list':
       return listClusters(surroundings, invocation.output);
-    case 'envtest': {
-      const { printPrograms } = await import('./envtest/make-programs.ts');
-      return printPrograms(surroundings, version, invocation);
-    }
     case 'standby': {
       const { manageStandby } = await import('./standby/standby-command.ts');
       return manageStandby(surroundings, invocation.request, invocation.output);

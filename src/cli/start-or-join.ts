@@ -1,11 +1,12 @@
 /** Starts the cluster of `threemaster start`, or this machine's part of a cluster that it joins or has joined. */
+
 import type { Start } from '../cluster/lifecycle/platform.ts';
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { joiningStart, rejoiningStart } from '../platform/cluster/machines/join.ts';
 import { tokenOfFlags } from '../platform/cluster/machines/join-token.ts';
 import { Cluster, nodePlatform } from '../platform/cluster/node-platform.ts';
 import { openThreadBackend } from '../platform/cluster/thread-backend.ts';
-import { blockerOfContainers } from '../platform/io/linux/node-namespaces.ts';
+import { cliAdditions } from './cli-additions.ts';
 import { CommandError } from './command-error.ts';
 import type { StartRequest } from './core/invocation.ts';
 import type { Home } from './home.ts';
@@ -25,7 +26,7 @@ const rootWarning =
 export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
   const { nodes } = named.request;
   const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });
-  const blocker = options.runtime === 'containers' ? blockerOfContainers() : null;
+  const blocker = options.runtime === 'containers' ? await cliAdditions.get('containers').blockerOfContainers() : null;
   if (blocker !== null) options.progress?.(`warning: the pods will not start: ${blocker}`);
   const runtimes = [options.runtime, ...(options.machines ?? []).map(({ runtime }) => runtime)];
   if (runtimes.includes('process') && process.getuid?.() === 0) options.progress?.(rootWarning);

@@ -3,7 +3,7 @@
 import { encodeBase64 } from '../base/base64.ts';
 import { utf8 } from '../base/bytes.ts';
 import type { Kubeconfig, KubeconfigEntries } from '../kubernetes/http/kubeconfig.ts';
-import type { Credential } from '../node/images/challenge.ts';
+import type { Credential } from '../node/images/content.ts';
 
 /** The address and credentials of a cluster for clients outside this process. */
 export interface Access {

@@ -1,6 +1,7 @@
 /** All that the lab and the command use of a cluster, besides its public calls. */
 
 import type { Observable } from 'rxjs';
+import type { ServerVersions } from '../kubernetes/ports/server-catalog.ts';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
 import type { ContainerEnd } from '../kubernetes/protocol/container-end.ts';
 import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
@@ -9,7 +10,6 @@ import type { Inspector } from '../runtime/host/inspector.ts';
 import type { TimeoutLog } from '../runtime/host/timeout-log.ts';
 import type { Leak } from '../runtime/ports/actor-scopes.ts';
 import type { Universe } from '../runtime/sim/universe.ts';
-import type { ServerVersions } from '../simulated-pods/servers/catalog.ts';
 import type { ProgramClient } from './api/program-client.ts';
 import type { ClusterEvent, Leadership, LogEntry } from './events.ts';
 import type { AskListener, CallListener } from './fabric/bridge.ts';

@@ -26,6 +26,7 @@ import type { RunningCluster } from '../cluster/lifecycle/running-cluster.ts';
 import { eventFeed } from '../cluster/reports/event-feed.ts';
 import { leadershipOf } from '../cluster/reports/leadership.ts';
 import { builtInRegistry } from '../kubernetes/kinds/registry.ts';
+import { RunRecorder } from '../lab/recorder/run-recorder.ts';
 import type { Recording } from '../lab/reports/core/picture/recording.ts';
 import { Board } from './core/board.ts';
 import { type BoardTexts, boardEncoder } from './core/board-texts.ts';
@@ -34,7 +35,6 @@ import { ratePairsMax, recordingKeptMs } from './core/limits.ts';
 import type { MessageRate, TimelineRow } from './core/messages.ts';
 import { MessageRates } from './core/rates.ts';
 import { nodeOutages } from './node-outages.ts';
-import { RunRecorder } from './run-recorder.ts';
 
 /** The minimum time between two updates of a page. */
 const changeMs = 250;

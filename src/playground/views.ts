@@ -13,7 +13,7 @@ import type { BoardView, MessageRate } from '../dashboard/core/messages.ts';
 import { MessageRates } from '../dashboard/core/rates.ts';
 import type { Query, Views } from '../dashboard/core/source.ts';
 import { nodeOutages } from '../dashboard/node-outages.ts';
-import { RunRecorder } from '../dashboard/run-recorder.ts';
+import { RunRecorder } from '../lab/recorder/run-recorder.ts';
 import type { SentMessage } from '../runtime/host/inspector.ts';
 import { ActorStates } from './actor-states.ts';
 import { CachedObjects } from './cached-objects.ts';

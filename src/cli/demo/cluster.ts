@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { exportLine } from '../../base/shell-word.ts';
-import { blockerOfContainers } from '../../platform/io/linux/node-namespaces.ts';
 import { userShell } from '../../platform/system/user-shell.ts';
+import { cliAdditions } from '../cli-additions.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import type { DemoRequest } from '../core/demo-command.ts';
@@ -26,7 +26,7 @@ export async function showDemo(
   manifest: URL,
 ): Promise<number> {
   const { masters, nodes, runtime, registryMirrors, etcd } = request;
-  const blocker = runtime === 'containers' ? blockerOfContainers() : null;
+  const blocker = runtime === 'containers' ? await cliAdditions.get('containers').blockerOfContainers() : null;
   if (blocker !== null) throw new CommandError(blocker);
   // The demo has many threads and little work. With small heaps, it needs a fifth less memory.
   setFlagsFromString('--optimize-for-size');

@@ -4,6 +4,7 @@
  * with the test, or when no test has taken it for some minutes, so no test ever sees the data of another. It works in
  * the folder of the sockets, in which it is started.
  */
+import '../../additions/cluster.ts';
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { Channel } from '../waiting/channel.ts';

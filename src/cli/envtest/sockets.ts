@@ -4,16 +4,11 @@
  */
 
 import { chmodSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { fnv1a } from '../../base/hash.ts';
 import { CommandError } from '../command-error.ts';
-import { homePath } from '../home-path.ts';
+import { socketFolder } from '../home-path.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';
 import type { EnvtestOptions } from './core/envtest-options.ts';
-
-export function socketFolder(): string {
-  return join(homePath(), '.envtest');
-}
 
 /** Makes the folder if it is missing, and works there from now on. Returns its path. */
 export function enterSocketFolder(): string {

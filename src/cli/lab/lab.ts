@@ -12,6 +12,7 @@ import type { StressProgress } from '../../lab/stress/options.ts';
 import { stress } from '../../lab/stress/stress.ts';
 import { containTests } from '../../lab/user-code/stray-errors.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
+import { cliAdditions } from '../cli-additions.ts';
 import type { FailoverRequest, LabRequest, StressRequest } from '../core/lab-commands.ts';
 import type { LabSetup } from '../core/lab-setup.ts';
 import { isMilestone, progressLine } from '../core/progress-line.ts';
@@ -20,7 +21,6 @@ import type { Terminal } from '../terminal.ts';
 import { asTyped } from '../typed-command.ts';
 import { delayedLinks, runDesigns } from './designs.ts';
 import { runFuzz } from './fuzz.ts';
-import { testOperator } from './operator.ts';
 import { runReplay } from './replay.ts';
 import { printReport } from './reports.ts';
 import { runScore } from './score.ts';
@@ -32,7 +32,7 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
   const terminal = { ...plain, print: (text: string) => plain.print(asTyped(text)) };
   for (const file of 'reports' in request ? request.reports : []) prepareOutputFile(file);
   if (request.type === 'again' && request.html !== null) prepareOutputFile(request.html);
-  if (request.type === 'operator') return testOperator(request, terminal);
+  if (request.type === 'operator') return cliAdditions.get('lab operator').testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
   // What a test has left behind can fail at any time until the process ends.

@@ -1,18 +1,18 @@
 /** Runs `threemaster lab replay`: prints what led to a violation, and what would have prevented it. */
 
+import { versionChanges } from '../../kubernetes/ports/server-catalog.ts';
 import { readFailure } from '../../lab/engine/failure-file.ts';
 import { type Run, replay } from '../../lab/replay/replay.ts';
-import { versionChanges } from '../../simulated-pods/servers/catalog.ts';
+import { cliAdditions } from '../cli-additions.ts';
 import type { ReplayRequest } from '../core/lab-replay.ts';
 import type { Terminal } from '../terminal.ts';
-import { replayOperator } from './operator.ts';
 import { printReport } from './reports.ts';
 
 /** Returns 0 if the failure is not found any more, as after a correction of the test. */
 export async function runReplay(request: ReplayRequest, terminal: Terminal): Promise<number> {
   const { file, changes, about, until, html, tries } = request;
   const failure = await readFailure(file);
-  if (failure.subject === 'program') return replayOperator(failure, request, terminal);
+  if (failure.subject === 'program') return cliAdditions.get('lab replay').replayOperator(failure, request, terminal);
   terminal.progress(`replaying ${file}`);
   using original = await replay(file, {
     ...(request.runs === undefined ? {} : { runs: request.runs }),

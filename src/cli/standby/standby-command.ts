@@ -9,7 +9,7 @@ import { logIn } from '../background.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
 import type { OutputFormat } from '../core/invocation.ts';
-import { socketFolder } from '../envtest/sockets.ts';
+import { socketFolder } from '../home-path.ts';
 import { printResult } from '../terminal.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';
 import type { PidFile } from '../waiting/pid-files.ts';

@@ -5,6 +5,7 @@
 
 import type { ClusterStatus } from '../../cluster/reports/core/cluster-status.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
+import type { ReplicaRole } from '../../lab/reports/core/picture/recording.ts';
 import { nodesShownMax, podMarksMax } from './limits.ts';
 import { isImpaired, masterView, staleness, whyObjectsAreStale } from './master-views.ts';
 import { byName, orderNodes } from './member-order.ts';
@@ -16,7 +17,6 @@ import type {
   NodeView,
   PodMark,
   PodsView,
-  ReplicaRole,
   Staleness,
   Tally,
 } from './messages.ts';

@@ -1,8 +1,9 @@
 /** Describes the masters from the status of a cluster, and decides which of their data is stale. */
 import { troubleOf } from '../../cli/core/reports.ts';
 import type { ClusterStatus, MemberStatus, PartStatus } from '../../cluster/reports/core/cluster-status.ts';
+import type { ReplicaRole } from '../../lab/reports/core/picture/recording.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { MasterView, PartView, ReplicaRole, Staleness } from './messages.ts';
+import type { MasterView, PartView, Staleness } from './messages.ts';
 
 /** In the order in which parts are shown. */
 const titles: ReadonlyMap<string, string> = new Map([

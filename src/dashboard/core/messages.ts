@@ -1,6 +1,8 @@
 /** The views that a dashboard draws: plain data, sent as JSON. */
+
 import type { ActorInfo } from '../../cluster/reports/core/actor-tree.ts';
 import type { LifeState, LogPositions } from '../../cluster/reports/core/cluster-status.ts';
+import type { ReplicaRole } from '../../lab/reports/core/picture/recording.ts';
 
 /** The masters, nodes and pods at one moment. */
 export interface BoardView {
@@ -45,9 +47,6 @@ export interface Tally {
   readonly count: number;
   readonly ready: number;
 }
-
-/** A replica in its pre-vote counts as a candidate. */
-export type ReplicaRole = 'leader' | 'follower' | 'candidate';
 
 export interface MasterView {
   readonly name: string;

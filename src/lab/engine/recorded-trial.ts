@@ -3,7 +3,6 @@
 import { Random } from '../../base/random.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { describeEvent } from '../../cluster/reports/event-feed.ts';
-import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { decodePayload } from '../../runtime/actor/payloads.ts';
 import { callSiteOf, markCallSite } from '../../runtime/spawned/call-sites.ts';
@@ -11,6 +10,7 @@ import type { Coverage } from '../fuzz/core/coverage.ts';
 import { CoverageRecorder } from '../fuzz/core/coverage.ts';
 import { planText } from '../fuzz/core/plan-text.ts';
 import { layersNote } from '../fuzz/core/report.ts';
+import { RunRecorder } from '../recorder/run-recorder.ts';
 import { MessageLog } from '../replay/core/message-log.ts';
 import { isSpawned } from '../replay/core/participants.ts';
 import type { RunRecord } from '../replay/core/run-message.ts';

@@ -3,7 +3,7 @@
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
-import type { ServerVersions } from '../../simulated-pods/servers/catalog.ts';
+import type { ServerVersions } from '../../kubernetes/ports/server-catalog.ts';
 import { reduceSteps } from './core/reducer.ts';
 import { clusterFaults, type Trial } from './core/trial.ts';
 import type { RunViolation } from './core/violation.ts';

@@ -4,9 +4,9 @@ import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../kubernetes/kinds/pod/types.ts';
-import { checkContainer } from '../../platform/io/programs/container-check.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { attempt } from '../common/attempt.ts';
+import { labAdditions } from '../common/lab-additions.ts';
 import {
   execsOf,
   type Lookup,
@@ -80,6 +80,7 @@ function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Co
     files: mountedFiles(container, group, lookup),
     execs: notSimulated.exec?.includes(name) ? [] : execsOf(container),
   };
+  const { checkContainer } = labAdditions.get('a test with worker pods');
   const { refusals, problems, warnings } = unscoped(() => checkContainer(checked, images, simulatedSeed !== null));
   const where = `${group.title}, container ${name}`;
   const obstacles = [

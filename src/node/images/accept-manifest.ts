@@ -3,7 +3,7 @@
  * manifests that it refers to.
  */
 import { isDigest } from './digest.ts';
-import { parseObject } from './manifest.ts';
+import { parseObject } from './json-object.ts';
 import { isMediaType } from './media-types.ts';
 import { isTag } from './reference.ts';
 import { type RegistryReply, refusal } from './registry-response.ts';

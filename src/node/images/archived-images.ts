@@ -5,8 +5,9 @@
  * Models moby/moby image/tarexport, and opencontainers/image-spec image-layout.md.
  */
 import { concatBytes, utf8 } from '../../base/bytes.ts';
+import { parseObject } from './json-object.ts';
 import { indexDepthMax } from './limits.ts';
-import { type InvalidInput, parseObject } from './manifest.ts';
+import { type InvalidInput } from './manifest.ts';
 import { type Compression, configType, layerType, manifestType } from './media-types.ts';
 import { parseReference, withRegistry } from './reference.ts';
 

@@ -4,11 +4,7 @@
  */
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
-
-export interface Credential {
-  readonly username: string;
-  readonly password: string;
-}
+import type { Credential } from './content.ts';
 
 export type Challenge =
   | { readonly type: 'basic' }

@@ -1,6 +1,10 @@
 /** Images that programs make from files. */
 
-import type { Credential } from './challenge.ts';
+/** The login of a registry. */
+export interface Credential {
+  readonly username: string;
+  readonly password: string;
+}
 
 /** The content of one layer. */
 export interface ImageLayer {

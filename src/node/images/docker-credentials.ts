@@ -4,7 +4,7 @@
  */
 import { decodeBase64 } from '../../base/base64.ts';
 import { utf8Text } from '../../base/bytes.ts';
-import type { Credential } from './challenge.ts';
+import type { Credential } from './content.ts';
 import { type ImageReference, registryHostOf } from './reference.ts';
 
 /** The credentials for a registry, or for a part of it. */

@@ -2,8 +2,9 @@
  * Requests to a registry, as flows: generators that yield a request and are resumed with the response. They contain no
  * sockets and Promises, so they can be tested with a table of responses.
  */
-import { basicHeader, type Challenge, type Credential, parseChallenges } from './challenge.ts';
-import { parseObject } from './manifest.ts';
+import { basicHeader, type Challenge, parseChallenges } from './challenge.ts';
+import { type Credential } from './content.ts';
+import { parseObject } from './json-object.ts';
 
 export interface RegistryRequest {
   readonly method: 'GET' | 'HEAD' | 'POST' | 'PATCH' | 'PUT';

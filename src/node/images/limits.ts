@@ -33,8 +33,6 @@ export const repositoriesMax = 1_000;
 export const tagsMax = 10_000;
 export const manifestsMax = 10_000;
 export const blobsMax = 10_000;
-/** Length of a repository's name in characters. */
-export const repositoryCharactersMax = 255;
 /** Names on one page of a list. */
 export const pageNamesMax = 1_000;
 /** Files in an archive of `docker save`. */

@@ -3,8 +3,9 @@
  * an exception.
  * Models opencontainers/image-spec manifest.md, image-index.md, config.md.
  */
-import { utf8TextStrict } from '../../base/bytes.ts';
+
 import { isDigest } from './digest.ts';
+import { isObject, type Json, parseObject } from './json-object.ts';
 import { layerBytesMax, layersMax } from './limits.ts';
 import { type Compression, compressionOf, dockerListType, indexType } from './media-types.ts';
 
@@ -84,24 +85,8 @@ const descriptionNames = ['Labels', 'ExposedPorts', 'Volumes', 'Healthcheck', 'S
 /** The platform in an index for images that were made for this runtime. */
 const ownPlatform = { os: 'javascript', architecture: 'any' } as const;
 
-type Json = Readonly<Record<string, unknown>>;
-
 function invalidInput(message: string): InvalidInput {
   return { type: 'invalid', message };
-}
-
-/** Parses a JSON object. Returns null for anything else. */
-export function parseObject(bytes: Uint8Array): Json | null {
-  try {
-    const value: unknown = JSON.parse(utf8TextStrict(bytes));
-    return isObject(value) ? value : null;
-  } catch {
-    return null;
-  }
-}
-
-function isObject(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /**

@@ -3,9 +3,9 @@
  * to a file, that is its default command.
  */
 import type { ModuleProgram } from '../../kubernetes/ports/container-thread.ts';
+import { serverClients } from '../../kubernetes/ports/server-catalog.ts';
 import { joinPath } from '../../programs/shell/paths.ts';
 import { findTool } from '../../programs/shell/tools/index.ts';
-import { serverClients } from '../../simulated-pods/servers/catalog.ts';
 import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 

@@ -3,7 +3,7 @@
  * digest. This is a flow: it yields requests and layers to download and unpack, and is resumed with the results.
  * Models opencontainers/distribution-spec "Pull".
  */
-import type { Credential } from './challenge.ts';
+import type { Credential } from './content.ts';
 import {
   authorized,
   type NoResponse,

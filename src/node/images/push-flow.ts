@@ -3,7 +3,7 @@
  * Models opencontainers/distribution-spec "Push".
  */
 import { utf8 } from '../../base/bytes.ts';
-import type { Credential } from './challenge.ts';
+import type { Credential } from './content.ts';
 import {
   authorized,
   isDowngrade,

@@ -3,7 +3,7 @@
  * default registry. Models distribution/reference.
  */
 import { isDigest } from './digest.ts';
-import { repositoryCharactersMax } from './limits.ts';
+import { repositoryCharactersMax } from './name-limits.ts';
 
 export interface ImageReference {
   /** The host and port, as in the name. */

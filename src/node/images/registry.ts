@@ -7,8 +7,9 @@
 
 import type { Random } from '../../base/random.ts';
 import type { BlobRequest, BlobServerCommand, BlobServerEvent } from '../../kubernetes/ports/blob-server-port.ts';
+import type { RegistrySettings } from '../../kubernetes/protocol/args/registry.ts';
 import { acceptManifest } from './accept-manifest.ts';
-import { basicHeader, type Credential } from './challenge.ts';
+import { basicHeader } from './challenge.ts';
 import { hexOf, isDigest } from './digest.ts';
 import {
   blobsMax,
@@ -25,16 +26,6 @@ import { bare, json, type RegistryReply, refusal } from './registry-response.ts'
 import { documentNameOf, Repository, readRepository } from './repository.ts';
 import { parseTarget, type RegistryRoute } from './route.ts';
 import { chunkStart, type Upload, Uploads } from './uploads.ts';
-
-export interface RegistrySettings {
-  /** Passwords by user name. If there are any, every request must be authenticated. */
-  readonly users: Readonly<Record<string, string>>;
-  /**
-   * The user name and password of the owner. If there are no users, everyone can read, and only the owner can write.
-   * Without an owner, everyone can write, too.
-   */
-  readonly owner?: Credential;
-}
 
 type Commands = readonly BlobServerCommand[];
 type Completion = Extract<BlobServerEvent, { readonly id: number }>;

@@ -1,7 +1,7 @@
 /** A repository: its tags, manifests and blobs, and the document that stores them on disk. */
 import { utf8 } from '../../base/bytes.ts';
 import { isDigest } from './digest.ts';
-import { parseObject } from './manifest.ts';
+import { parseObject } from './json-object.ts';
 import { isMediaType } from './media-types.ts';
 import { isRepository, isTag } from './reference.ts';
 

@@ -6,8 +6,9 @@
 import { utf8 } from '../../base/bytes.ts';
 import { hexOf, isDigest } from './digest.ts';
 import { authorized, type NoResponse, type RegistryReply, type RegistryRequest, responseText } from './exchange.ts';
+import { parseObject } from './json-object.ts';
 import { indexDepthMax } from './limits.ts';
-import { chooseManifest, type ImageManifest, linuxManifests, parseManifest, parseObject } from './manifest.ts';
+import { chooseManifest, type ImageManifest, linuxManifests, parseManifest } from './manifest.ts';
 import { indexType, manifestTypes } from './media-types.ts';
 import { type ImageReference, manifestNameOf } from './reference.ts';
 import type { RegistryEndpoint } from './upload-flow.ts';

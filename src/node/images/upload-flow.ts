@@ -15,7 +15,7 @@ import {
   type RegistrySession,
   responseText,
 } from './exchange.ts';
-import { parseObject } from './manifest.ts';
+import { parseObject } from './json-object.ts';
 import { manifestTypes } from './media-types.ts';
 
 type RequestStep = { readonly type: 'request'; readonly request: RegistryRequest };

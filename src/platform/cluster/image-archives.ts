@@ -1,8 +1,7 @@
 /** Copies images between archives and registries, builds images, and lists a registry. Imported on first use. */
 import { join, resolve } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import type { Credential } from '../../node/images/challenge.ts';
-import type { PushedImage } from '../../node/images/content.ts';
+import type { Credential, PushedImage } from '../../node/images/content.ts';
 import { parseReference } from '../../node/images/reference.ts';
 import { BuildCommandError, type OutputListener } from '../io/image-builds/build-containers.ts';
 import { buildImage } from '../io/image-builds/image-build.ts';

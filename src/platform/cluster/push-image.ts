@@ -1,8 +1,7 @@
 /** Pushes an image. This module is imported on first use. */
 
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
-import type { Credential } from '../../node/images/challenge.ts';
-import type { ImageContent, PushedImage } from '../../node/images/content.ts';
+import type { Credential, ImageContent, PushedImage } from '../../node/images/content.ts';
 import { type ImageReference, parseReference } from '../../node/images/reference.ts';
 import { push } from '../io/images/image-push.ts';
 

@@ -1,7 +1,8 @@
 /** The state of the Raft group as the playground draws it: roles, votes, election timers and aligned logs. */
-import type { ReplicaRole } from '../../dashboard/core/messages.ts';
+
 import { legendOf } from '../../lab/reports/core/picture/looks.ts';
 import { drawRing } from '../../lab/reports/core/picture/raft.ts';
+import type { ReplicaRole } from '../../lab/reports/core/picture/recording.ts';
 import type { Drawing } from '../../lab/reports/core/picture/shapes.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { MessageView } from './message-view.ts';

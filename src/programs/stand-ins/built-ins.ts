@@ -1,7 +1,7 @@
 /** The programs of the built-in images, by the second part of the image name. */
 import { must } from '../../base/assert.ts';
 import { petImages, singleCommands } from '../../kubernetes/ports/built-in-images.ts';
-import { entryPointOf } from '../../simulated-pods/servers/catalog.ts';
+import { entryPointOf } from '../../kubernetes/ports/server-catalog.ts';
 import type { Container, ContainerMain } from '../container/container.ts';
 import { echoServer } from './echo.ts';
 import { keyValueStore } from './kv.ts';

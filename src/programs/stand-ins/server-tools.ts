@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { must } from '../../base/assert.ts';
 import type { ContainerStartup } from '../../kubernetes/ports/container-thread.ts';
-import { serverOfTool } from '../../simulated-pods/servers/catalog.ts';
+import { serverOfTool } from '../../kubernetes/ports/server-catalog.ts';
 import { ServerError, ServerUnavailableError } from '../../simulated-pods/servers/errors.ts';
 import { runTool, serverOf } from '../../simulated-pods/servers/registry.ts';
 import type { ToolCall } from '../../simulated-pods/servers/server.ts';

@@ -5,7 +5,7 @@
  */
 
 import { singleCommands } from '../../kubernetes/ports/built-in-images.ts';
-import { servers } from '../../simulated-pods/servers/catalog.ts';
+import { servers } from '../../kubernetes/ports/server-catalog.ts';
 import type { AsyncTool } from './async-tool.ts';
 import { curl } from './curl.ts';
 import { ip } from './ip.ts';

@@ -5,6 +5,7 @@
 import { must } from '../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
+import { entryPointOf, serverClients, serverOfTool } from '../../kubernetes/ports/server-catalog.ts';
 import { baseName } from '../../node/images/launch.ts';
 import type { OpenProject } from '../../platform/io/programs/dockerfile-project.ts';
 import { environmentOf, imagePath } from '../../platform/io/programs/environment.ts';
@@ -19,7 +20,6 @@ import type { LoopOptions } from '../nodejs/event-loop.ts';
 import type { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { warnOfNodeFlags } from '../nodejs/node-flags.ts';
 import type { SystemCalls } from '../os/disk/system-calls.ts';
-import { entryPointOf, serverClients, serverOfTool } from '../servers/catalog.ts';
 import type { NoteContext } from '../servers/server.ts';
 import type { NoteHead } from './pod-tracer.ts';
 import type { PodWorld } from './pod-world.ts';

@@ -1,6 +1,7 @@
 /** Runs the programs of real servers in the containers of one simulation. Their code is loaded for the first one. */
 import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
+import { type ServerFacts } from '../../kubernetes/ports/server-catalog.ts';
 import type { Variables } from '../../node/images/node-options.ts';
 import { machineVariables } from '../../platform/io/programs/environment.ts';
 import { warnOnce } from '../../platform/io/programs/image-project.ts';
@@ -10,7 +11,6 @@ import { type ContainerOptions, type OwnProgram, ownStart } from '../nodejs/cont
 import type { PodSimulation } from '../nodejs/event-loop.ts';
 import type { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { makeFolders, partsOf, putFile } from '../nodejs/files/project-files.ts';
-import { type ServerFacts } from '../servers/catalog.ts';
 import { EndlessWorkError, ServerError, ServerUnavailableError } from '../servers/errors.ts';
 import { runTool, serverOf } from '../servers/registry.ts';
 import type { ServerPrograms, ToolCall, ToolSimulation } from '../servers/server.ts';

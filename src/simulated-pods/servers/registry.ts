@@ -1,6 +1,6 @@
 /** Joins the facts of each server with its code. */
 
-import { type ServerFacts, servers } from './catalog.ts';
+import { type ServerFacts, servers } from '../../kubernetes/ports/server-catalog.ts';
 import { PostgresReader, startsPostgres } from './postgres/reader.ts';
 import { withoutPasswords } from './postgres/sql-text.ts';
 import { redisReaderFor, withoutPasswords as withoutRedisPasswords } from './redis/reader.ts';

@@ -3,10 +3,10 @@
 import type * as files from 'node:fs';
 import type { MachineVariables } from '../../kubernetes/ports/container-thread.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
+import type { ServerFacts } from '../../kubernetes/ports/server-catalog.ts';
 import type { Connection, Traffic } from '../../runtime/host/traffic.ts';
 import type { ProtocolReader } from '../protocols/protocol-reader.ts';
 import type { Secrets } from '../protocols/secrets.ts';
-import type { ServerFacts } from './catalog.ts';
 
 export interface Server extends ServerFacts {
   /** Returns a reader if these are the first bytes of a connection with its protocol. */

@@ -1,6 +1,8 @@
 /** The two runtimes of a node at one address. A request to both loses no event of either. */
+
 import { expect, test } from 'vitest';
 import { type NodeRuntimeState, nodeRuntimeMachine } from '../../../actors/kubelet/node-runtime.ts';
+import { nodeAdditions } from '../../../src/additions/node.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -20,6 +22,8 @@ const stopLatencyMs = 1_000;
 const runMs = 2_000;
 
 /** A runtime whose port answers at once, except that it measures when the test wants it to. */
+const machine = nodeRuntimeMachine(nodeAdditions);
+
 class Bench {
   nowMs = 0;
   /** Bodies by request. */
@@ -35,7 +39,7 @@ class Bench {
   constructor() {
     const programs = { images: {}, folder: 'folder', volumesFolder: 'volumes' };
     const context = { self: from, random: new Random(1), memo: new Memo(), ...this.#stamp };
-    this.#state = nodeRuntimeMachine.init({ handler: 'simulated', programs }, context);
+    this.#state = machine.init({ handler: 'simulated', programs }, context);
     this.listen(eventsStream);
   }
 
@@ -81,7 +85,7 @@ class Bench {
 
   /** Lets time pass until the sessions want to be woken up. */
   wakeSessions(): void {
-    const timers = nodeRuntimeMachine.flush?.(this.#state, this.#stamp).filter((each) => each.type === 'timer') ?? [];
+    const timers = machine.flush?.(this.#state, this.#stamp).filter((each) => each.type === 'timer') ?? [];
     for (const { key, afterMs } of timers.filter((each) => each.key === 'runtime:sessions')) {
       this.nowMs += afterMs;
       this.#take({ type: 'timer', key });
@@ -101,7 +105,7 @@ class Bench {
   }
 
   #take(input: object): void {
-    const effects = nodeRuntimeMachine.step(this.#state, { ...input, ...this.#stamp } as RuntimeInput);
+    const effects = machine.step(this.#state, { ...input, ...this.#stamp } as RuntimeInput);
     for (const effect of effects) this.#perform(effect);
   }
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { kubeConfigFor } from '../../../src/lab/index.ts';
+import { kubeConfigFor } from '../../../src/lab.ts';
 import { backups } from '../../support/operators/backups.ts';
 import { flunderNotes } from '../../support/operators/flunder-notes.ts';
 import { sites } from '../../support/operators/sites.ts';

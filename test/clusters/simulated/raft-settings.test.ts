@@ -1,7 +1,7 @@
 /** Each setting of Raft has its known effect, and the default does not. */
 import { expect, test } from 'vitest';
 import { Cluster, type ClusterOptions, type FaultPlan } from '../../../src/index.ts';
-import { type OwnWorkload, stress } from '../../../src/lab/index.ts';
+import { type OwnWorkload, stress } from '../../../src/lab.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 

@@ -3,10 +3,10 @@
  * silent API server soon. Method: webhooks that never answer and whose failure is ignored delay requests by their timeout.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { RunRecorder } from '../../../src/dashboard/run-recorder.ts';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { ApiModel } from '../../../src/lab/checks/core/api-model.ts';
 import { ModelCheck } from '../../../src/lab/checks/model-check.ts';
+import { RunRecorder } from '../../../src/lab/recorder/run-recorder.ts';
 
 const labels = { app: 'web' };
 const spec = { containers: [{ name: 'web', image: 'web' }] };

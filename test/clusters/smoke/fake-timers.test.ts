@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { exploreCrashes, type OwnWorkload, stress } from '../../../src/lab/index.ts';
+import { exploreCrashes, type OwnWorkload, stress } from '../../../src/lab.ts';
 
 const options = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 }, seconds: 5 };
 const untilEnd = (signal: AbortSignal) => new Promise((resolve) => signal.addEventListener('abort', resolve));

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readyFaultPlans } from '../../../src/cluster/faults/core/ready-plans.ts';
 import { StatusWriter } from '../../../src/cluster/faults/status-writer.ts';
 import { Cluster } from '../../../src/index.ts';
-import { keys$, never, stress, watchInvariants } from '../../../src/lab/index.ts';
+import { keys$, never, stress, watchInvariants } from '../../../src/lab.ts';
 
 const bare = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 let cluster: Cluster;

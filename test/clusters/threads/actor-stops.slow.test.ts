@@ -1,7 +1,7 @@
 /** One order, one stop and one supervision for top-level actors and children, on threads and in simulation. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 import { boss as bossActor, doomed, hasty, quitter, worker } from './stopping-actors.ts';
 import { patient, until } from './until.ts';
 

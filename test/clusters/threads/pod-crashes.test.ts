@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { service, withImages } from '../simulated/pods/services.ts';
 

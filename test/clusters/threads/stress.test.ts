@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { replay, stress } from '../../../src/lab/index.ts';
+import { replay, stress } from '../../../src/lab.ts';
 
 test('registers stay linearizable, and locks exclusive, while the leader is killed on real threads', async () => {
   const faults = { steps: [{ at: '1s', kill: 'leader', for: '1s' }] };

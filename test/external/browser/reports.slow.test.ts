@@ -1,7 +1,7 @@
 /** The pages of `compare`, `sweep` and failovers, from real experiments. */
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { compare, type OwnWorkload, sweep } from '../../../src/lab/index.ts';
+import { compare, type OwnWorkload, sweep } from '../../../src/lab.ts';
 import { browserTest, openHtml } from './browser.ts';
 import { lookAtDrawings } from './drawings.ts';
 

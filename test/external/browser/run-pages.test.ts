@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { type OwnWorkload, stress, Timeline } from '../../../src/lab/index.ts';
+import { type OwnWorkload, stress, Timeline } from '../../../src/lab.ts';
 import { browserTest, openHtml } from './browser.ts';
 import { lookAtDrawings } from './drawings.ts';
 

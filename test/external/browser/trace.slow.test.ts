@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, vi } from 'vitest';
-import { replay, stress } from '../../../src/lab/index.ts';
 import { type TraceRow, withViolation } from '../../../src/lab/replay/core/view/trace-view.ts';
 import { tracePage } from '../../../src/lab/replay/trace-page.ts';
+import { replay, stress } from '../../../src/lab.ts';
 import { browserTest, look, openHtml } from './browser.ts';
 
 vi.setConfig({ testTimeout: 180_000 });

@@ -1,6 +1,6 @@
 /** Runs the example with Debian's Redis. The stage `external` sets the variable. */
 import { expect, test } from 'vitest';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 
 const module = 'examples/services/redis-sentinel.mjs';
 

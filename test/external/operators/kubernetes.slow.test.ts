@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { test } from 'vitest';
-import { exploreCrashes } from '../../../src/lab/index.ts';
+import { exploreCrashes } from '../../../src/lab.ts';
 import { findProgram } from '../../support/installed.ts';
 
 const find = (name: string) =>

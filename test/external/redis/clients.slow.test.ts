@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedRedis } from '../../support/installed-redis.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { fuzz, replay, stress } from '../../../src/lab/index.ts';
+import { fuzz, replay, stress } from '../../../src/lab.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedRedis } from '../../support/installed-redis.ts';
 

@@ -1,6 +1,6 @@
 /** Runs the same test in simulation and on threads. */
 import { Cluster } from '../../../src/index.ts';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 
 type Work = (cluster: Cluster) => Promise<unknown>;
 

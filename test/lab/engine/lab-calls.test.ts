@@ -8,7 +8,7 @@ import { asTyped } from '../../../src/cli/typed-command.ts';
 import { replayAdvice } from '../../../src/lab/engine/core/failure.ts';
 import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
 import type { FailedTrial } from '../../../src/lab/engine/reduce.ts';
-import * as lab from '../../../src/lab/index.ts';
+import * as lab from '../../../src/lab.ts';
 
 const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =
   lab as unknown as Record<keyof typeof lab, (...args: unknown[]) => unknown>;

@@ -2,16 +2,16 @@
 import { expect, test } from 'vitest';
 import type { BodyEncoding, ResourceRequest } from '../../../src/kubernetes/api/request.ts';
 import {
-  chooseFaults,
-  choosePairs,
-  type OperatorRecord,
-} from '../../../src/lab/operators/core/process/choose-faults.ts';
-import {
   describeRequest,
   type OperatorRequest,
   PointCounter,
   pointText,
-} from '../../../src/lab/operators/core/process/injection-point.ts';
+} from '../../../src/lab/operators/core/injection-point.ts';
+import {
+  chooseFaults,
+  choosePairs,
+  type OperatorRecord,
+} from '../../../src/lab/operators/core/process/choose-faults.ts';
 import {
   blockerOf,
   type OperatorFault,

@@ -1,5 +1,7 @@
 /** The files of fake containers: the root file system, shared and persistent volumes, and size limits. */
+
 import { expect, test } from 'vitest';
+import { builtInShell, ShellOfNode } from '../../../src/additions/shell/fake-containers/built-in-shell.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import type { Mount, VolumeContent } from '../../../src/kubernetes/protocol/runtime.ts';
@@ -13,7 +15,11 @@ const filesOf = (contents: Readonly<Record<string, string>>): VolumeContent => (
 });
 
 class Bench {
-  readonly runtime = new SimulatedRuntime({}, 'a');
+  #shell: ShellOfNode;
+  readonly runtime = new SimulatedRuntime({}, 'a', {
+    ...builtInShell,
+    openNode: (node) => (this.#shell = new ShellOfNode(node)),
+  });
   #requests = 0;
 
   ask(type: string, request: object): Record<string, string> {
@@ -54,7 +60,7 @@ class Bench {
   files(containerId: string): Files {
     const container = this.runtime.container(containerId, 1 as WallMs);
     if (container === undefined) throw new Error('no container');
-    return this.runtime.files(container);
+    return this.#shell.files({ ...container, sandbox: this.runtime.sandbox(container.sandboxId).config });
   }
 }
 

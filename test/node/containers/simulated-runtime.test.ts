@@ -1,12 +1,14 @@
 /** The small parts of a simulated node: profiles, commands, logs, addresses and waits. */
+
 import { describe, expect, test } from 'vitest';
+import { builtInShell } from '../../../src/additions/shell/fake-containers/built-in-shell.ts';
+import { dryRun } from '../../../src/additions/shell/fake-containers/command.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { goDuration } from '../../../src/base/go-duration.ts';
 import type { ContainerConfig } from '../../../src/kubernetes/protocol/runtime.ts';
-import { dryRun } from '../../../src/node/containers/fake/command.ts';
 import { containerProfileOf } from '../../../src/node/containers/fake/container-profile.ts';
-import { LogReaders } from '../../../src/node/containers/real/log-readers.ts';
+import { LogReaders } from '../../../src/node/containers/log-readers.ts';
 import { Backoff } from '../../../src/node/kubelet/container/backoff.ts';
 import { expand } from '../../../src/node/kubelet/container/environment.ts';
 import { LogRing, logLinesMax } from '../../../src/node/kubelet/log-ring.ts';
@@ -38,24 +40,43 @@ describe('profiles', () => {
     const profiles = { app: { runMs: 1, exitCode: 1, startLatencyMs: 5 } };
     const annotations = { 'threemaster.dev/exit-code': '3', 'threemaster.dev/exit-code.main': '4' };
     const command = ['sh', '-c', 'sleep 2; exit 2'];
-    expect(containerProfileOf(config(), profiles, {})).toMatchObject({ runMs: 1, exitCode: 1, startLatencyMs: 5 });
-    expect(containerProfileOf(config({ command }), profiles, {})).toMatchObject({ runMs: 2_000, exitCode: 2 });
-    expect(containerProfileOf(config({ command }), profiles, annotations)).toMatchObject({ runMs: 2_000, exitCode: 4 });
-    expect(containerProfileOf(config({ name: 'other' }), profiles, annotations)).toMatchObject({ exitCode: 3 });
+    expect(containerProfileOf(builtInShell, config(), profiles, {})).toMatchObject({
+      runMs: 1,
+      exitCode: 1,
+      startLatencyMs: 5,
+    });
+    expect(containerProfileOf(builtInShell, config({ command }), profiles, {})).toMatchObject({
+      runMs: 2_000,
+      exitCode: 2,
+    });
+    expect(containerProfileOf(builtInShell, config({ command }), profiles, annotations)).toMatchObject({
+      runMs: 2_000,
+      exitCode: 4,
+    });
+    expect(containerProfileOf(builtInShell, config({ name: 'other' }), profiles, annotations)).toMatchObject({
+      exitCode: 3,
+    });
   });
 
   test('a container that is expected to end ends at once, unless its profile has a run time', () => {
     const isExpectedToEnd = true;
-    expect(containerProfileOf(config({ isExpectedToEnd }), {}, {})).toMatchObject({ runMs: 0, exitCode: 0 });
+    expect(containerProfileOf(builtInShell, config({ isExpectedToEnd }), {}, {})).toMatchObject({
+      runMs: 0,
+      exitCode: 0,
+    });
     const command = ['sh', '-c', 'until wget frontend; do sleep 1; done'];
-    expect(containerProfileOf(config({ isExpectedToEnd, command }), {}, {}).runMs).toBe(0);
-    expect(containerProfileOf(config({ isExpectedToEnd, command: ['sleep', '5'] }), {}, {}).runMs).toBe(5_000);
-    expect(containerProfileOf(config({ isExpectedToEnd }), {}, { 'threemaster.dev/run-ms': '7' }).runMs).toBe(7);
+    expect(containerProfileOf(builtInShell, config({ isExpectedToEnd, command }), {}, {}).runMs).toBe(0);
+    expect(containerProfileOf(builtInShell, config({ isExpectedToEnd, command: ['sleep', '5'] }), {}, {}).runMs).toBe(
+      5_000,
+    );
+    expect(
+      containerProfileOf(builtInShell, config({ isExpectedToEnd }), {}, { 'threemaster.dev/run-ms': '7' }).runMs,
+    ).toBe(7);
   });
 
   test('a non-numeric annotation is ignored', () => {
     const annotations = { 'threemaster.dev/run-ms': 'soon' };
-    expect(containerProfileOf(config(), {}, annotations).runMs).toBe(Number.POSITIVE_INFINITY);
+    expect(containerProfileOf(builtInShell, config(), {}, annotations).runMs).toBe(Number.POSITIVE_INFINITY);
   });
 });
 
@@ -115,7 +136,10 @@ test.each([
   ['sh', '-c', 'start=$(date +%s); sleep 7; exit $(($(date +%s) - start))'],
 ])('a script that fails does not succeed: %s %s %s', (...command) => {
   const job = config({ command, isExpectedToEnd: true, env: [{ name: 'NAME', value: 'x' }] });
-  expect(containerProfileOf(job, {}, {}, 'web-0', 5_000 as WallMs)).toMatchObject({ exitCode: 7, remark: '' });
+  expect(containerProfileOf(builtInShell, job, {}, {}, 'web-0', 5_000 as WallMs)).toMatchObject({
+    exitCode: 7,
+    remark: '',
+  });
 });
 
 test.each([
@@ -125,13 +149,19 @@ test.each([
   ['if then', 'the script cannot be read'],
 ])('a Job says why its script %j was not run', (script, cause) => {
   const command = ['sh', '-c', script];
-  expect(containerProfileOf(config({ command, isExpectedToEnd: true }), {}, {}).remark).toContain(cause);
-  expect(containerProfileOf(config({ command }), {}, {}).remark).toBe('');
+  expect(containerProfileOf(builtInShell, config({ command, isExpectedToEnd: true }), {}, {}).remark).toContain(cause);
+  expect(containerProfileOf(builtInShell, config({ command }), {}, {}).remark).toBe('');
 });
 
 test('a command knows the name of its pod and its working directory', () => {
   const command = ['sh', '-c', 'echo "I am $HOSTNAME in $PWD, $HOME"; pwd'];
-  const { firstLines } = containerProfileOf(config({ command, workingDirectory: '/data' }), {}, {}, 'web-0');
+  const { firstLines } = containerProfileOf(
+    builtInShell,
+    config({ command, workingDirectory: '/data' }),
+    {},
+    {},
+    'web-0',
+  );
   expect(firstLines).toEqual(['I am web-0 in /data, /root', '/data']);
 });
 

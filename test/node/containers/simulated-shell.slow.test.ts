@@ -3,9 +3,9 @@
  * never end.
  */
 import { describe, expect, test } from 'vitest';
+import { SimulatedShell } from '../../../src/additions/shell/fake-containers/shell.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { concatBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
-import { SimulatedShell } from '../../../src/node/containers/fake/shell.ts';
 import { MemoryFiles } from '../../../src/programs/shell/memory-files.ts';
 import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tree.ts';
 import { rootUser } from '../../../src/programs/shell/tool.ts';

@@ -9,8 +9,8 @@ test('a file is held once, unless its path, mode or content differs', () => {
   const volumes = new SimulatedVolumes();
   const first = [file('ca.crt', 'ca'), file('token', 'a'), file('key', 'k'), file('one', 'x')];
   const second = [file('ca.crt', 'ca'), file('token', 'b'), file('key', 'k', 0o600), file('two', 'x')];
-  volumes.set('a', 'access', { type: 'files', files: first }, 0);
-  volumes.set('b', 'access', { type: 'files', files: second }, 0);
+  volumes.set('a', 'access', { type: 'files', files: first });
+  volumes.set('b', 'access', { type: 'files', files: second });
   const [ofA, ofB] = ['a', 'b'].map((uid) => volumes.content(uid, 'access').files);
   expect([ofA, ofB]).toEqual([first, second]);
   expect(ofB.map((each, index) => each === ofA[index])).toEqual([true, false, false, false]);

@@ -1,5 +1,7 @@
 /** The resource usage of fake containers, which follows curves over time. */
+
 import { expect, test } from 'vitest';
+import { builtInShell } from '../../../src/additions/shell/fake-containers/built-in-shell.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import type { RuntimeUsage } from '../../../src/kubernetes/protocol/runtime.ts';
 import { SimulatedRuntime } from '../../../src/node/containers/fake/runtime.ts';
@@ -36,7 +38,7 @@ test('a curve is a step function, and its sum is the area below it', () => {
 });
 
 test('a runtime reports means over its window and sums since the start, and only for containers that run', () => {
-  const runtime = new SimulatedRuntime({}, 'ab');
+  const runtime = new SimulatedRuntime({}, 'ab', builtInShell);
   let request = 0;
   const ask = (type: string, body: unknown, nowMs: number): Record<string, unknown> => {
     request += 1;

@@ -3,8 +3,9 @@ import { createHash } from 'node:crypto';
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../src/kubernetes/ports/blob-server-port.ts';
+import { type RegistrySettings } from '../../../src/kubernetes/protocol/args/registry.ts';
 import type { RegistryReply, RegistryRequest } from '../../../src/node/images/exchange.ts';
-import { Registry, type RegistrySettings } from '../../../src/node/images/registry.ts';
+import { Registry } from '../../../src/node/images/registry.ts';
 
 export interface Answer {
   readonly status: number;

@@ -1,7 +1,8 @@
 /** Mirrors of registries: which names an image has there, and when its own registry is asked. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { mirrorProblem, namesInMirror, pullFromSources } from '../../../src/node/images/mirrors.ts';
+import { pullFromSources } from '../../../src/node/images/image-sources.ts';
+import { mirrorProblem, namesInMirror } from '../../../src/node/images/mirrors.ts';
 import type { PullOutcome } from '../../../src/node/images/pull-flow.ts';
 import { configBytes, manifestBytes, pushImage } from '../../../src/node/images/push-flow.ts';
 import { type ImageReference, imageIdOf, parseReference } from '../../../src/node/images/reference.ts';

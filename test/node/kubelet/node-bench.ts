@@ -3,6 +3,7 @@
  * responses at once, and the clock jumps to the next deadline. The test replaces the API server.
  */
 
+import { builtInShell } from '../../../src/additions/shell/fake-containers/built-in-shell.ts';
 import { must } from '../../../src/base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
@@ -60,7 +61,7 @@ export class NodeBench {
     this.#node = options.node ?? {};
     // Tests compare every status, also those that would soon be outdated.
     this.#limits = { ...kubeletLimits, statusSettlingMs: 0, replacementSettlingMs: 0, ...options.limits };
-    this.runtime = new SimulatedRuntime(options.profiles ?? {}, 'c');
+    this.runtime = new SimulatedRuntime(options.profiles ?? {}, 'c', builtInShell);
     this.kubelet = this.#newKubelet();
     this.#begin();
   }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { RuntimeImage } from '../../../src/kubernetes/protocol/runtime.ts';
 import { SimulatedImages } from '../../../src/node/containers/fake/images.ts';
-import { PortCalls } from '../../../src/node/containers/real/port-calls.ts';
+import { PortCalls } from '../../../src/node/containers/port-calls.ts';
 import { ProgramImages } from '../../../src/node/containers/real/program-images.ts';
 import { reportedImages } from '../../../src/node/kubelet/node/node-images.ts';
 

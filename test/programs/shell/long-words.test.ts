@@ -1,6 +1,6 @@
 /** The thread of a kubelet runs the commands of fake containers in advance. So no word may block it for long. */
 import { expect, test } from 'vitest';
-import { dryRun } from '../../../src/node/containers/fake/command.ts';
+import { dryRun } from '../../../src/additions/shell/fake-containers/command.ts';
 import { expandBraces } from '../../../src/programs/shell/braces.ts';
 
 test.each([

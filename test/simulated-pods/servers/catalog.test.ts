@@ -1,7 +1,7 @@
 /** What the entry points of the official images run. */
 import { expect, test } from 'vitest';
+import { serverOfTool } from '../../../src/kubernetes/ports/server-catalog.ts';
 import { planShellImage } from '../../../src/platform/io/programs/simulated-images.ts';
-import { serverOfTool } from '../../../src/simulated-pods/servers/catalog.ts';
 
 test.for([
   ['valkey-server', [], 'valkey-server --port 7 --appendonly yes'],

@@ -1,6 +1,6 @@
 /** A workload that recovers only after the first `check`, so that its clients must resume. */
 import { expect } from 'vitest';
-import { type OwnWorkload, type StressVerdict, stress } from '../../../src/lab/index.ts';
+import { type OwnWorkload, type StressVerdict, stress } from '../../../src/lab.ts';
 
 /** `resumed` is the operation after that check. */
 export async function withResumedClients(resumed: OwnWorkload, options: object = {}): Promise<StressVerdict> {

@@ -1,7 +1,7 @@
 /** Tests of a service that pass, and ways to sabotage them. No sabotaged test may end in `OK`. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { stress } from '../../../src/lab/index.ts';
+import { stress } from '../../../src/lab.ts';
 import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 
 const protocols = ['fetch', 'http', 'http2', 'grpc', 'tcp'] as const;

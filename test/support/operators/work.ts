@@ -4,7 +4,7 @@
  */
 import { type KubeConfig, type KubernetesObject, makeInformer } from '@kubernetes/client-node';
 import type { Cluster } from '../../../src/index.ts';
-import type { ControllerContext } from '../../../src/lab/index.ts';
+import type { ControllerContext } from '../../../src/lab.ts';
 
 export type Tree = ReturnType<typeof JSON.parse>;
 export type OperatorContext = Pick<ControllerContext, 'kubeConfig' | 'sleep' | 'signal'>;

@@ -1,7 +1,17 @@
 /** The arguments of the registry. */
 
-import type { RegistrySettings } from '../../../node/images/registry.ts';
+import type { Credential } from '../../../node/images/content.ts';
 import type { BlobServerArgs } from '../../ports/blob-server-port.ts';
+
+export interface RegistrySettings {
+  /** Passwords by user name. If there are any, every request must be authenticated. */
+  readonly users: Readonly<Record<string, string>>;
+  /**
+   * The user name and password of the owner. If there are no users, everyone can read, and only the owner can write.
+   * Without an owner, everyone can write, too.
+   */
+  readonly owner?: Credential;
+}
 
 export interface RegistryArgs extends RegistrySettings, BlobServerArgs {
   readonly host: string;

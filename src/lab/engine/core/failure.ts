@@ -5,7 +5,7 @@
 import { RunningHash } from '../../../base/hash.ts';
 import { quoted } from '../../../base/shell-word.ts';
 import type { FaultPlan } from '../../../cluster/faults/core/plan.ts';
-import type { ServerVersions } from '../../../simulated-pods/servers/catalog.ts';
+import type { ServerVersions } from '../../../kubernetes/ports/server-catalog.ts';
 import type { MessageChange } from './message-change.ts';
 import type { Trial } from './trial.ts';
 

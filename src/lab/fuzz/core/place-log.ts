@@ -13,12 +13,12 @@ import {
   senderOfTraffic,
 } from '../../../cluster/faults/core/requests.ts';
 import { requestForm } from '../../../cluster/faults/core/triggers.ts';
+import { isServerRead } from '../../../kubernetes/ports/server-catalog.ts';
 import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../../runtime/actor/address.ts';
 import { operation, sentBody } from '../../../runtime/host/delivery/envelope.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
-import { isServerRead } from '../../../simulated-pods/servers/catalog.ts';
 import { isSpawned } from '../../replay/core/participants.ts';
 import { isActor, isOfClients, isToCluster, isWrite, type Place, type PlaceType, placeOf, roleOf } from './places.ts';
 

@@ -15,7 +15,6 @@ import type { Lease } from '../../../kubernetes/kinds/lease/strategy.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import { wallClockMs } from '../../../waiting/real-timers.ts';
 import { type Document, documentOf, isWrite } from '../../replay/core/messages/api-messages.ts';
-import { conflictAnnotation } from '../core/process/compared-fields.ts';
 import {
   describeRequest,
   exactlyAt,
@@ -26,7 +25,8 @@ import {
   pointText,
   requestText,
   sentObject,
-} from '../core/process/injection-point.ts';
+} from '../core/injection-point.ts';
+import { conflictAnnotation } from '../core/process/compared-fields.ts';
 import { steadyPath } from '../core/process/object-history.ts';
 import type { OperatorFault } from '../core/process/operator-fault.ts';
 import type { TraceEntry } from '../core/process/trace.ts';

@@ -9,7 +9,7 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { errorText } from '../../reports/core/format.ts';
 import type { Operator } from '../core/process/installation.ts';
-import type { ScenarioCommand } from '../options.ts';
+import type { ScenarioCommand } from '../program-options.ts';
 import { OperatorContainer } from './pod/container.ts';
 import { type RunContext, throwIfEnded, untilReturned } from './run-context.ts';
 

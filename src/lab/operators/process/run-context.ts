@@ -12,9 +12,9 @@ import type { Comparison } from '../core/process/end-state.ts';
 import type { Installation, TlsFiles } from '../core/process/installation.ts';
 import type { Noise } from '../core/process/noise.ts';
 import type { ObjectHistory } from '../core/process/object-history.ts';
-import type { NameMask } from '../core/process/random-names.ts';
 import type { Trace } from '../core/process/trace.ts';
-import type { ProgramCrashOptions } from '../options.ts';
+import type { NameMask } from '../core/random-names.ts';
+import type { ProgramCrashOptions } from '../program-options.ts';
 import type { ReadStep } from './scenario.ts';
 
 type Completed =

@@ -7,7 +7,7 @@ import { readObjects } from '../../../cluster/options/manifest-folders.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { nodeEnvironment, nodeSystem } from '../../../platform/cluster/node-system.ts';
-import type { ScenarioCommand, ScenarioFunction, ScenarioStep } from '../options.ts';
+import type { ScenarioCommand, ScenarioFunction, ScenarioStep } from '../program-options.ts';
 
 export interface ReadStep {
   readonly action: readonly AnyObject[] | ScenarioFunction | { readonly command: ScenarioCommand };

@@ -14,7 +14,7 @@ import {
   workloadsWithProgram,
 } from '../core/process/installation.ts';
 import { reactionMs } from '../core/process/probe-plan.ts';
-import type { ProgramCrashOptions } from '../options.ts';
+import type { ProgramCrashOptions } from '../program-options.ts';
 import { sandboxBlocker } from './pod/sandbox.ts';
 import type { OperatorSetup } from './run-context.ts';
 import { readScenario } from './scenario.ts';

@@ -10,7 +10,7 @@ import { Noise } from '../core/process/noise.ts';
 import { steadyPath } from '../core/process/object-history.ts';
 import { omissionsOf } from '../core/process/omissions.ts';
 import { logLines, type OperatorResult } from '../core/process/operator-report.ts';
-import { learnNameMask } from '../core/process/random-names.ts';
+import { learnNameMask } from '../core/random-names.ts';
 import type { RunResult } from '../process/operator-run.ts';
 import { sandboxBlocker } from '../process/pod/sandbox.ts';
 import type { OperatorSetup, Reference } from '../process/run-context.ts';

@@ -22,10 +22,10 @@ import {
   type Searched,
 } from '../core/process/operator-report.ts';
 import { operatorView } from '../core/process/operator-view.ts';
-import { completeOptions, type ProgramCrashOptions, type ProgramModuleOptions } from '../options.ts';
 import type { OperatorSetup } from '../process/run-context.ts';
 import { scenarioItems } from '../process/scenario.ts';
 import { setupOf } from '../process/setup.ts';
+import { completeProgramOptions, type ProgramCrashOptions, type ProgramModuleOptions } from '../program-options.ts';
 import { OperatorSearch } from './operator-search.ts';
 
 type Given = ProgramCrashOptions | ProgramModuleOptions;
@@ -56,7 +56,7 @@ export async function exploreOperator(
   given: Given,
   presenter: Presenter = { repeat: callWith, replay: replayAdvice },
 ): Promise<ProgramReport> {
-  const options = await completeOptions<ProgramCrashOptions>('program', 'module' in given ? given.module : null, given);
+  const options = await completeProgramOptions('module' in given ? given.module : null, given);
   const { failureFile, junitFile } = options;
   if (junitFile !== undefined) prepareOutputFile(junitFile);
   const writeJunit = (...parts: Parameters<typeof junitText>): void => {
@@ -100,7 +100,7 @@ export async function replayProgram(
 ): Promise<ProgramReport & LabReport> {
   const kept = Object.entries(failure.options).filter(([name]) => !(name in ofSearch));
   const given = { ...Object.fromEntries(kept), only: requestFaults(failure).join(', then '), signal };
-  const options = await completeOptions<ProgramCrashOptions>('program', failure.module, given);
+  const options = await completeProgramOptions(failure.module, given);
   return searchWith(options, failure.module, true, (searched) => {
     const report = operatorReport(searched, () => again);
     const counts = searched.explored.results.map(({ failed, runs }) => `It failed again in ${failed} of ${runs} runs.`);

@@ -10,8 +10,8 @@ import { packageVersion } from '../../engine/failure-file.ts';
 import { countText, errorText } from '../../reports/core/format.ts';
 import { atMost } from '../core/crash-report.ts';
 import { isUndecided, type OperatorResult } from '../core/process/operator-report.ts';
-import type { ProgramCrashOptions, ScenarioCommand } from '../options.ts';
 import type { OperatorSetup } from '../process/run-context.ts';
+import type { ProgramCrashOptions, ScenarioCommand } from '../program-options.ts';
 import { orNull, sourceFiles } from './source-files.ts';
 
 type Digests = Readonly<Record<string, string>>;

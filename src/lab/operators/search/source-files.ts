@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { searchPath } from '../../../platform/system/processes.ts';
-import type { ScenarioCommand } from '../options.ts';
+import type { ScenarioCommand } from '../program-options.ts';
 
 const source =
   /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|scala|groovy|cs|php|pl|pm|lua|exs?|sh|bash|ps1|jar|dll|wasm|lock|sum|mod)$|(?:^|[/\\])(?:package-lock\.json|pnpm-lock\.yaml|requirements\.txt|pom\.xml)$/;

@@ -24,7 +24,7 @@ const checkAgainMs = 1_000;
 
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
-  const options = await completeOptions<CrashOptions>('controller', trial.module, trial.options);
+  const options = await completeOptions(trial.module, trial.options);
   const points = crashGrammar.faultsOf(trial);
   const errors: unknown[] = [];
   let running: ControllerRun | undefined;

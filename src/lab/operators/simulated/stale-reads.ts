@@ -18,7 +18,7 @@ import type { ApiResponse, ResourceRequest } from '../../../kubernetes/protocol/
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../store/mvcc/key-value.ts';
 import type { WatchItem } from '../../../store/protocol/store.ts';
-import { exactlyAt, oldestAllowed } from '../core/process/injection-point.ts';
+import { exactlyAt, oldestAllowed } from '../core/injection-point.ts';
 
 type Change = Pick<KeyValue, 'key' | 'modRevision'> & { readonly atMs: number };
 

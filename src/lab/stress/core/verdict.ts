@@ -4,7 +4,7 @@
  */
 
 import { type FaultReport, faultProblem, type InjectedFault } from '../../../cluster/faults/core/report.ts';
-import type { ServerVersions } from '../../../simulated-pods/servers/catalog.ts';
+import type { ServerVersions } from '../../../kubernetes/ports/server-catalog.ts';
 import { type Conflict, conflictLines } from '../../checks/core/linearizability/conflict.ts';
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
 import { groupBy } from '../../common/core/collections.ts';

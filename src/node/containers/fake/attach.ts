@@ -8,7 +8,7 @@ import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import { sessionChunkBytesMax } from '../../../kubernetes/protocol/session.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { LogPosition } from '../../kubelet/log-ring.ts';
-import { LineLog } from '../real/line-log.ts';
+import { LineLog } from '../line-log.ts';
 import type { FakeContainer } from './container.ts';
 import type { SimulatedRuntime } from './runtime.ts';
 import type { SessionProgram } from './session-program.ts';

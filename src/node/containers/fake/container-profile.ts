@@ -1,6 +1,6 @@
 /**
  * The behaviour of a fake container as data. A profile is made from the defaults, the profile of the image, a dry
- * run of the container's command (command.ts), and the annotations of the pod. Later sources take precedence. The
+ * run of the container's command (fake-shell.ts), and the annotations of the pod. Later sources take precedence. The
  * annotation `threemaster.dev/NAME` is for all containers of the pod, `threemaster.dev/NAME.CONTAINER` for one of them:
  *
  *   pull-latency-ms    how long pulling the image takes
@@ -23,7 +23,7 @@
 import type { WallMs } from '../../../base/brand.ts';
 import type { ContainerConfig } from '../../../kubernetes/protocol/runtime.ts';
 import { userOf } from '../user.ts';
-import { dryRun, isScript } from './command.ts';
+import type { FakeShell } from './fake-shell.ts';
 import { parseUsageCurve, steady, type UsageCurve } from './usage-curve.ts';
 
 export interface ContainerProfile {
@@ -115,6 +115,7 @@ export function imageProfileOf(
 
 /** Returns the profile of one container. */
 export function containerProfileOf(
+  shell: FakeShell,
   config: ContainerConfig,
   profiles: ImageProfiles,
   annotations: Readonly<Record<string, string>>,
@@ -124,10 +125,10 @@ export function containerProfileOf(
   const folder = config.workingDirectory === '' ? '/' : config.workingDirectory;
   const place = { hostname, folder, user: userOf(config.privileges), ...(startMs === undefined ? {} : { startMs }) };
   const words = [...config.command, ...config.args];
-  const { unknown, ...run } = dryRun(words, config.env, place);
+  const { unknown, ...run } = shell.dryRun(words, config.env, place);
   const given = { ...annotated(annotations, ''), ...annotated(annotations, `.${config.name}`) };
   // A script that succeeds without having run would mislead. For other programs, the defaults are expected.
-  const isGuessed = config.isExpectedToEnd && isScript(words) && given.exitCode === undefined;
+  const isGuessed = config.isExpectedToEnd && shell.isScript(words) && given.exitCode === undefined;
   const problem = run.remark ?? (isGuessed ? unknown : undefined);
   return {
     ...defaultContainerProfile,

@@ -18,9 +18,10 @@ import type {
   RuntimeInput,
   RuntimeResult,
 } from '../../kubelet/container-runtime.ts';
-import { LogReaders, type LogView } from '../real/log-readers.ts';
-import { reply } from '../real/replies.ts';
+import { LogReaders, type LogView } from '../log-readers.ts';
+import { reply } from '../replies.ts';
 import type { ImageProfiles } from './container-profile.ts';
+import type { FakeShell } from './fake-shell.ts';
 import { type RuntimeStep, SimulatedRuntime, type VolumeAsk } from './runtime.ts';
 import { SimulatedSessions } from './sessions.ts';
 
@@ -39,8 +40,8 @@ export class FakeContainers implements ContainerRuntime {
   #wallMs: WallMs;
 
   /** `idPrefix` is hexadecimal. It differs between nodes, and after each restart of a runtime. */
-  constructor(profiles: ImageProfiles, idPrefix: string, wallMs: WallMs) {
-    this.runtime = new SimulatedRuntime(profiles, idPrefix);
+  constructor(profiles: ImageProfiles, idPrefix: string, wallMs: WallMs, shell: FakeShell) {
+    this.runtime = new SimulatedRuntime(profiles, idPrefix, shell);
     this.#readers = new LogReaders((containerId) => this.#viewOf(containerId));
     this.#sessions = new SimulatedSessions(this.runtime);
     this.#wallMs = wallMs;

@@ -22,15 +22,14 @@ import type {
   SandboxStatus,
   VolumeContent,
 } from '../../../kubernetes/protocol/runtime.ts';
-import type { Files } from '../../../programs/shell/files.ts';
 import type { Ask, RequestOf } from '../../../runtime/actor/protocol.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { userOf } from '../user.ts';
-import { outputOfCommand } from './command.ts';
 import { FakeContainer } from './container.ts';
 import { containerProfileOf, type ImageProfiles, imageProfileOf } from './container-profile.ts';
-import { type ContainerFiles, containerFiles } from './files.ts';
+import { type FakeShell, type NodeShell, outputOfRun } from './fake-shell.ts';
 import { SimulatedImages } from './images.ts';
+import type { SessionProgram } from './session-program.ts';
 import { SimulatedVolumes } from './volumes.ts';
 
 export const simulatedRuntimeName = 'threemaster-simulated';
@@ -65,8 +64,8 @@ export class SimulatedRuntime {
   readonly #containers: ContainerTable<FakeContainer>;
   readonly #images = new SimulatedImages(() => this.#containers.newId());
   readonly #volumes = new SimulatedVolumes();
-  /** Files of containers. They are created when a session first needs them. */
-  readonly #files = new Map<string, ContainerFiles>();
+  readonly #shell: FakeShell;
+  readonly #nodeShell: NodeShell;
   /** Requests to stop a container, by its id. They get their responses when it has ended. */
   readonly #stopping = new Map<string, number[]>();
   /** The uids of paused pods. Their containers also start paused. */
@@ -81,8 +80,13 @@ export class SimulatedRuntime {
   #changes: RuntimeContainer[] = [];
 
   /** `idPrefix` is hexadecimal. It differs between nodes, and after each restart of a runtime. */
-  constructor(profiles: ImageProfiles, idPrefix: string) {
+  constructor(profiles: ImageProfiles, idPrefix: string, shell: FakeShell) {
     this.#profiles = profiles;
+    this.#shell = shell;
+    this.#nodeShell = shell.openNode({
+      volume: (podUid, name) => this.volume(podUid, name),
+      wallMs: () => this.#wallMs,
+    });
     this.#containers = new ContainerTable(idPrefix);
   }
 
@@ -103,13 +107,10 @@ export class SimulatedRuntime {
     return this.#volumes.content(podUid, name);
   }
 
-  /** Returns the files of a container. They are created at the first call. */
-  files(container: FakeContainer): Files {
-    const { id, config, sandboxId } = container;
+  /** Starts a command in the shell of a container. */
+  run({ id, config, sandboxId }: FakeContainer, command: Parameters<NodeShell['run']>[1]): SessionProgram {
     const sandbox = must(this.#sandboxes.get(sandboxId), 'a container has a sandbox').config;
-    const known = this.#files.get(id) ?? containerFiles(config, sandbox, this.#volumes, () => this.#wallMs);
-    this.#files.set(id, known);
-    return known.files;
+    return this.#nodeShell.run({ id, config, sandbox }, command);
   }
 
   /** Ends a container in the next step, because its command has exited in a session. */
@@ -173,8 +174,14 @@ export class SimulatedRuntime {
   /** Sets or removes volumes of a pod. */
   changeVolumes(ask: VolumeAsk): void {
     const { podUid } = ask.request;
-    if (ask.type === 'removeVolumes') this.#volumes.remove(podUid);
-    else this.#volumes.set(podUid, ask.request.name, ask.request.content, this.#wallMs);
+    if (ask.type === 'setVolume') return this.#setVolume(podUid, ask.request.name, ask.request.content);
+    this.#volumes.remove(podUid);
+    this.#nodeShell.onVolumesRemoved(podUid);
+  }
+
+  #setVolume(podUid: string, name: string, content: VolumeContent): void {
+    this.#volumes.set(podUid, name, content);
+    this.#nodeShell.onVolumeChanged(podUid, name);
   }
 
   /** Runs the steps that are due. */
@@ -336,11 +343,12 @@ export class SimulatedRuntime {
     const { uid } = sandbox.config;
     for (const { volume, image } of config.mounts) {
       // Fake images have no files.
-      if (image !== undefined) this.#volumes.set(uid, volume, { type: 'files', files: [] }, this.#wallMs);
+      if (image !== undefined) this.#setVolume(uid, volume, { type: 'files', files: [] });
     }
     const unset = config.mounts.find(({ volume }) => this.#volumes.content(uid, volume) === undefined);
     if (unset !== undefined) return this.#fail(request, 'notFound', `no volume ${unset.volume}`);
     const profile = containerProfileOf(
+      this.#shell,
       config,
       this.#profiles,
       sandbox.config.annotations,
@@ -433,8 +441,7 @@ export class SimulatedRuntime {
       containerId,
     });
     this.#containers.delete(containerId);
-    this.#files.get(containerId)?.store.release();
-    this.#files.delete(containerId);
+    this.#nodeShell.onContainerRemoved(containerId);
   }
 
   #exec(request: number, containerId: string, command: readonly string[], timeoutMs: number): void {
@@ -446,7 +453,8 @@ export class SimulatedRuntime {
     const { env, workingDirectory, privileges } = container.config;
     const hostname = this.#sandboxes.get(container.sandboxId)?.config.hostname ?? '';
     const folder = workingDirectory === '' ? '/' : workingDirectory;
-    const output = outputOfCommand(command, env, { hostname, folder, user: userOf(privileges), startMs: this.#wallMs });
+    const environment = { hostname, folder, user: userOf(privileges), startMs: this.#wallMs };
+    const output = outputOfRun(this.#shell.dryRun(command, env, environment));
     if (container.isPaused || (output !== null && output.durationMs > timeoutMs)) {
       this.#after(timeoutMs, () => this.#fail(request, 'timedOut', `command "${command.join(' ')}" timed out`));
       return;

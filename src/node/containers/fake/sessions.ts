@@ -14,13 +14,11 @@ import type {
 import { noSession, type SessionInput } from '../../../kubernetes/protocol/session.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ClockReading, RequestId, StreamId } from '../../../runtime/actor/input.ts';
-import { userOf } from '../user.ts';
 import { ConsoleClient, ContainerConsole, LogProgram } from './attach.ts';
 import type { FakeContainer } from './container.ts';
 import type { SimulatedRuntime } from './runtime.ts';
 import { SimulatedServer } from './server.ts';
 import type { SessionProgram } from './session-program.ts';
-import { SimulatedShell } from './shell.ts';
 
 export type SessionOpening =
   | { readonly type: 'exec'; readonly request: ExecRequest }
@@ -135,7 +133,7 @@ export class SimulatedSessions {
 
   #programOf(opening: SessionOpening, container: FakeContainer): SessionProgram {
     if (opening.type === 'attach') return this.#attach(container, opening.request);
-    if (opening.type === 'exec') return this.#shell(container, opening.request.command, opening.request);
+    if (opening.type === 'exec') return this.#runtime.run(container, opening.request);
     const pod = this.#runtime.sandbox(container.sandboxId)?.config;
     return new SimulatedServer(`${container.config.name} of pod ${pod?.namespace}/${pod?.name}`);
   }
@@ -144,28 +142,11 @@ export class SimulatedSessions {
     const { config, profile } = container;
     if (stdin && profile.isInteractive && !this.#consoles.has(container)) {
       const words = [...config.command, ...config.args];
-      const command = this.#shell(container, words.length === 0 ? ['sh'] : words, config);
+      const command = this.#runtime.run(container, { ...config, command: words.length === 0 ? ['sh'] : words });
       this.#consoles.set(container, new ContainerConsole(container, command, this.#runtime));
     }
     const running = this.#consoles.get(container);
     return running === undefined ? new LogProgram(container, this.#runtime) : new ConsoleClient(running, stdin);
-  }
-
-  #shell(
-    container: FakeContainer,
-    command: readonly string[],
-    streams: Pick<ExecRequest, 'tty' | 'stdin'>,
-  ): SessionProgram {
-    const sandbox = this.#runtime.sandbox(container.sandboxId);
-    const { env, command: own, args, privileges } = container.config;
-    return new SimulatedShell(command, streams, {
-      hostname: sandbox?.config.hostname ?? '',
-      address: sandbox?.config.podIp ?? '127.0.0.1',
-      command: [...own, ...args],
-      env,
-      user: userOf(privileges),
-      files: this.#runtime.files(container),
-    });
   }
 
   #pump(stream: StreamId, moment: ClockReading): readonly Effect[] {

@@ -11,8 +11,8 @@ import type {
   RuntimeContainer,
   SandboxConfig,
 } from '../../../kubernetes/protocol/runtime.ts';
+import { LineLog } from '../line-log.ts';
 import { userOf } from '../user.ts';
-import { LineLog } from './line-log.ts';
 
 /** The end of a program. */
 export interface ProgramEnd {

@@ -22,9 +22,9 @@ import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { RequestOf } from '../../../runtime/actor/protocol.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { containerFilesOf } from '../../kubelet/pod/pod-files.ts';
-import { type Completion, type PortCalls, toPort } from './port-calls.ts';
+import { type Completion, type PortCalls, toPort } from '../port-calls.ts';
+import { done, failure, reply } from '../replies.ts';
 import { killedExitCode, ProgramContainer, startErrorExitCode } from './program-container.ts';
-import { done, failure, reply } from './replies.ts';
 import { StartQueue } from './start-queue.ts';
 
 type ProgramExit = Extract<ProgramsEvent, { type: 'exited' }>;

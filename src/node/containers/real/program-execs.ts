@@ -13,11 +13,11 @@ import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../runtime/actor/input.ts';
 import type { RequestOf } from '../../../runtime/actor/protocol.ts';
 import { execOutputBytesMax } from '../../kubelet/limits.ts';
+import { type Completion, type PortCalls, toPort } from '../port-calls.ts';
+import { done, failure, reply } from '../replies.ts';
 import { successAfterMs } from './exec-shortcuts.ts';
-import { type Completion, type PortCalls, toPort } from './port-calls.ts';
 import { killedExitCode, type ProgramContainer } from './program-container.ts';
 import type { ProgramSessions } from './program-sessions.ts';
-import { done, failure, reply } from './replies.ts';
 
 export interface ExecsContext {
   readonly sessions: ProgramSessions;

@@ -5,7 +5,7 @@ import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type { RuntimeImage, RuntimeProtocol } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/actor/protocol.ts';
-import type { Completion, PortCalls } from './port-calls.ts';
+import type { Completion, PortCalls } from '../port-calls.ts';
 
 type Asks = RuntimeProtocol['asks'];
 

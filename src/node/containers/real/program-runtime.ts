@@ -18,16 +18,17 @@ import type {
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { Ask } from '../../../runtime/actor/protocol.ts';
-import type { ContainerRuntime, RuntimeInput, RuntimeResult } from '../../kubelet/container-runtime.ts';
-import { LogReaders } from './log-readers.ts';
-import { type Completion, PortCalls, toPort } from './port-calls.ts';
+import type { RuntimeInput, RuntimeResult } from '../../kubelet/container-runtime.ts';
+import { LogReaders } from '../log-readers.ts';
+import type { RealRuntime } from '../node-additions.ts';
+import { type Completion, PortCalls, toPort } from '../port-calls.ts';
+import { done, failure, reply } from '../replies.ts';
 import { ProgramContainers } from './program-containers.ts';
 import { ProgramExecs } from './program-execs.ts';
 import { ProgramImages } from './program-images.ts';
 import { ProgramMeters, withOthers } from './program-meters.ts';
 import { ProgramSandboxes } from './program-sandboxes.ts';
 import { ProgramSessions } from './program-sessions.ts';
-import { done, failure, reply } from './replies.ts';
 
 const programRuntimeName = 'threemaster-programs';
 const programRuntimeVersion = '1.0.0';
@@ -36,7 +37,7 @@ const programTypes: readonly ProgramType[] = ['worker', 'process', 'containers']
 
 type RuntimeAsk = Ask<RuntimeProtocol>;
 
-export class ProgramRuntime implements ContainerRuntime {
+export class ProgramRuntime implements RealRuntime {
   readonly #defaultType: ProgramType;
   readonly #containers: ProgramContainers;
   readonly #calls = new PortCalls();
@@ -93,7 +94,6 @@ export class ProgramRuntime implements ContainerRuntime {
     });
   }
 
-  /** Returns whether a sandbox, a container or a session belongs to this runtime. */
   owns(id: string): boolean {
     return (
       this.#sandboxes.get(id) !== undefined ||
@@ -102,7 +102,6 @@ export class ProgramRuntime implements ContainerRuntime {
     );
   }
 
-  /** Removes the volumes of a pod that belongs to another runtime. */
   disown(podUid: string): void {
     this.#sandboxes.disown(podUid);
   }

@@ -5,8 +5,8 @@ import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import type { RuntimeProtocol, SandboxConfig, SandboxStatus } from '../../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/actor/protocol.ts';
+import type { Completion, PortCalls } from '../port-calls.ts';
 import { DeferredVolumes } from './deferred-volumes.ts';
-import type { Completion, PortCalls } from './port-calls.ts';
 
 type Asks = RuntimeProtocol['asks'];
 type Reply<Type extends keyof Asks> = (reply: ReplyOf<Asks[Type]>) => void;

@@ -8,9 +8,9 @@ import { decodeBase64 } from '../../../base/base64.ts';
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
-import type { Credential } from '../../images/challenge.ts';
+import type { Credential } from '../../images/content.ts';
 import { credentialsFor, type RegistryEntry, registryEntries } from '../../images/docker-credentials.ts';
-import { parseObject } from '../../images/manifest.ts';
+import { parseObject } from '../../images/json-object.ts';
 import { parseReference, withRegistry } from '../../images/reference.ts';
 import type { ObjectSource } from '../context/object-cache.ts';
 

@@ -17,7 +17,7 @@ import {
   stagesOf,
   targetStage,
 } from '../../../node/images/build-stages.ts';
-import type { Credential } from '../../../node/images/challenge.ts';
+import type { Credential } from '../../../node/images/content.ts';
 import { parseDockerfile } from '../../../node/images/dockerfile.ts';
 import { layersMax } from '../../../node/images/limits.ts';
 import type { ImageConfig, InvalidInput } from '../../../node/images/manifest.ts';

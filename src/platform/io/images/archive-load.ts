@@ -2,7 +2,7 @@
 
 import type { ArchivedImage, ImageName } from '../../../node/images/archived-images.ts';
 import { findImages, nameInRegistry } from '../../../node/images/archived-images.ts';
-import type { Credential } from '../../../node/images/challenge.ts';
+import type { Credential } from '../../../node/images/content.ts';
 import { sessionOf } from '../../../node/images/exchange.ts';
 import { uploadPartBytes } from '../../../node/images/limits.ts';
 import { registryUrl } from '../../../node/images/reference.ts';

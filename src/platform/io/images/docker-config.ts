@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { Credential } from '../../../node/images/challenge.ts';
+import type { Credential } from '../../../node/images/content.ts';
 import { credentialsFor, registryEntries } from '../../../node/images/docker-credentials.ts';
-import { parseObject } from '../../../node/images/manifest.ts';
+import { parseObject } from '../../../node/images/json-object.ts';
 import type { ImageReference } from '../../../node/images/reference.ts';
 
 /**

@@ -1,6 +1,5 @@
 /** Makes an image and pushes it to a registry. */
-import type { Credential } from '../../../node/images/challenge.ts';
-import type { ImageContent } from '../../../node/images/content.ts';
+import type { Credential, ImageContent } from '../../../node/images/content.ts';
 import { sessionOf } from '../../../node/images/exchange.ts';
 import { manifestType } from '../../../node/images/media-types.ts';
 import { configBytes, manifestOf, type NewImage, pushImage, type StoredBlob } from '../../../node/images/push-flow.ts';

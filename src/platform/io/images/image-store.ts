@@ -5,16 +5,12 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Credential } from '../../../node/images/challenge.ts';
+import type { Credential } from '../../../node/images/content.ts';
 import { hexOf } from '../../../node/images/digest.ts';
+import { type ImageSource, pullFromSources } from '../../../node/images/image-sources.ts';
 import { imageUnpackedBytesMax } from '../../../node/images/limits.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
-import {
-  type ImageSource,
-  namesInMirror,
-  pullFromSources,
-  type RegistryMirrors,
-} from '../../../node/images/mirrors.ts';
+import { namesInMirror, type RegistryMirrors } from '../../../node/images/mirrors.ts';
 import {
   type PulledImage,
   type PullOutcome,

@@ -1,8 +1,10 @@
 /** Finds out what is in the way of a container before it starts. The decisions are those of the start itself. */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import type { CheckedContainer, ContainerCheck } from '../../../lab/common/lab-additions.ts';
 import { networkCommands } from '../../../node/images/project-launch.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { type Rehearsal, rehearse } from '../../../node/images/rehearsal.ts';
@@ -22,25 +24,6 @@ import {
   simulatedImageOf,
   unmappedRemedy,
 } from './simulated-images.ts';
-
-export interface CheckedContainer extends ContainerCommand {
-  readonly image: string;
-  /** The paths of its volumes. */
-  readonly mounts: readonly string[];
-  /** The files of ConfigMaps in these, by their paths. Any other file of a volume is taken to be empty. */
-  readonly files: Readonly<Record<string, string>>;
-  /** The commands of its probes and hooks. */
-  readonly execs: readonly (readonly string[])[];
-}
-
-/** Each text has its remedy. */
-export interface ContainerCheck {
-  /** With one of these, the container does not start. */
-  readonly refusals: readonly string[];
-  /** It starts, but fails if it gets to one of these. */
-  readonly problems: readonly string[];
-  readonly warnings: readonly string[];
-}
 
 type Started = Pick<ChildRequest, 'program' | 'args' | 'env' | 'workingDirectory'>;
 

@@ -2,7 +2,7 @@
 
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
-import { serverVariables } from '../../../simulated-pods/servers/catalog.ts';
+import { serverVariables } from '../../../kubernetes/ports/server-catalog.ts';
 
 /** The default PATH of a container, if neither its image nor its pod sets one. */
 export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

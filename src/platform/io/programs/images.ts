@@ -10,7 +10,7 @@ import {
   petImages,
   singleCommands,
 } from '../../../kubernetes/ports/built-in-images.ts';
-import { type ServerFacts, servers } from '../../../simulated-pods/servers/catalog.ts';
+import { type ServerFacts, servers } from '../../../kubernetes/ports/server-catalog.ts';
 
 /** The images of `library` on Docker Hub, which other registries copy. */
 const library: Readonly<Record<string, BuiltInImage>> = {

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
+import { entryPointOf, type ServerFacts, serverClients, servers } from '../../../kubernetes/ports/server-catalog.ts';
 import { baseName } from '../../../node/images/launch.ts';
 import { type Refusal, refused } from '../../../node/images/node-options.ts';
 import { isTool, missingProgram } from '../../../node/images/project-launch.ts';
-import { entryPointOf, type ServerFacts, serverClients, servers } from '../../../simulated-pods/servers/catalog.ts';
 import { findImage } from './images.ts';
 import type { ContainerCommand } from './project-place.ts';
 

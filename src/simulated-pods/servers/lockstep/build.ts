@@ -2,9 +2,9 @@
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { chmodSync, closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ServerFacts } from '../../../kubernetes/ports/server-catalog.ts';
 import { packageFolder } from '../../../platform/system/library-files.ts';
 import { system } from '../../../platform/system/system.ts';
-import type { ServerFacts } from '../catalog.ts';
 import { ServerUnavailableError } from '../errors.ts';
 import { cached, type ServerOnMachine } from './cache.ts';
 import { killedExitCode } from './calls.ts';

@@ -11,7 +11,7 @@ import { defaultBinder } from '../../../../src/control-plane/scheduler/plugins/d
 import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
 import { Snapshot } from '../../../../src/control-plane/scheduler/snapshot.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { ActivePods } from '../../../../src/node/kubelet/admission/active-pods.ts';
 import { PodWorker } from '../../../../src/node/kubelet/pod/pod-worker.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';

@@ -1,7 +1,7 @@
 /** Masters with chosen parts, masters of different versions, and a load balancer with health checks. */
 import { expect, test } from 'vitest';
 import { Cluster, type ClusterOptions, type MasterGroup } from '../../../../src/index.ts';
-import { compare, measureFailover } from '../../../../src/lab/index.ts';
+import { compare, measureFailover } from '../../../../src/lab.ts';
 
 const simulated = { seed: 1 };
 const bare = { nodes: 0, controllers: [], scheduler: false } as const;

@@ -5,7 +5,7 @@ import { apiServerPath } from '../../../../src/cluster/topology/names.ts';
 import { translateRequest } from '../../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { Cluster, type EndpointSlice } from '../../../../src/index.ts';
 import type { Endpoints } from '../../../../src/kubernetes/kinds/endpoints/types.ts';
-import { compare } from '../../../../src/lab/index.ts';
+import { compare } from '../../../../src/lab.ts';
 
 const servers = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;
 const bare = { masters: 3, ...servers } as const;

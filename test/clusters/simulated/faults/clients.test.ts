@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { type KeyChange, keys$, never, type OwnWorkload, stress } from '../../../../src/lab/index.ts';
+import { type KeyChange, keys$, never, type OwnWorkload, stress } from '../../../../src/lab.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
 

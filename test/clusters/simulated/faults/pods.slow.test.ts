@@ -1,7 +1,7 @@
 /** Fake pods are targets of faults, by name and by selector. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 
 function pod(name: string, container: object = {}, namespace = 'default') {
   const spec = { containers: [{ name: 'main', image: 'db', ...container }] };

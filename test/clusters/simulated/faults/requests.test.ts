@@ -1,7 +1,7 @@
 /** Faults that clients notice in their requests: refused writes, a compacted history, and a lost connection. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { keys$, never, stress } from '../../../../src/lab/index.ts';
+import { keys$, never, stress } from '../../../../src/lab.ts';
 import { singleKey } from '../../../../src/store/mvcc/key-range.ts';
 import { rangeQuery } from '../../../../src/store/mvcc/transaction.ts';
 

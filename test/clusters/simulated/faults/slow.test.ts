@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { troubleOf } from '../../../../src/cli/core/reports.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], simulated: { seed: 5 } };
 

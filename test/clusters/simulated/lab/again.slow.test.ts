@@ -9,8 +9,8 @@ import { parseCommandLine } from '../../../../src/cli/core/command-line.ts';
 import { runReplay } from '../../../../src/cli/lab/replay.ts';
 import type { Cluster } from '../../../../src/index.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
-import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab/index.ts';
 import { traceUntil } from '../../../../src/lab/replay/core/trace.ts';
+import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab.ts';
 import { tracePageIn } from '../../../support/trace-page.ts';
 
 const module = new URL('seats.mjs', import.meta.url);

@@ -12,7 +12,7 @@ import { fuzzWith } from '../../../../src/lab/fuzz/fuzz.ts';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
 import { searchAgain } from '../../../../src/lab/fuzz/search-again.ts';
 import { generatorOf } from '../../../../src/lab/fuzz/setups.ts';
-import { type LabTest, stress } from '../../../../src/lab/index.ts';
+import { type LabTest, stress } from '../../../../src/lab.ts';
 
 const bare = { masters: 1, nodes: 0, controllers: [], scheduler: false } as const;
 const trial = { seed: 1, subject: 'workloads', module: null, options: { layers: 'replica' }, steps: [] } as const;

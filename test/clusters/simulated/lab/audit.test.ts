@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
-import type { OwnWorkload } from '../../../../src/lab/index.ts';
+import type { OwnWorkload } from '../../../../src/lab.ts';
 import { loadSimulatedRoles, replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 

@@ -13,7 +13,7 @@ import { Cluster } from '../../../../src/index.ts';
 import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
 import { type Change, Informer } from '../../../../src/kubernetes/informers/informer.ts';
 import { convergenceClaims } from '../../../../src/lab/checks/core/convergence.ts';
-import { type StressOptions, stress } from '../../../../src/lab/index.ts';
+import { type StressOptions, stress } from '../../../../src/lab.ts';
 import { replaceSimulatedRoles } from '../../../../src/platform/cluster/load-simulated-roles.ts';
 import { Replica } from '../../../../src/store/replica/replica.ts';
 import { StateMachine } from '../../../../src/store/replica/state-machine.ts';

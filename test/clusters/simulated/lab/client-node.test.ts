@@ -6,7 +6,7 @@ import * as clientNode2 from '@kubernetes/client-node';
 import * as clientNode1 from 'client-node-1';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { kubeConfigFor } from '../../../../src/lab/index.ts';
+import { kubeConfigFor } from '../../../../src/lab.ts';
 
 /** Runs a small controller that copies ConfigMaps; returns what it saw and the digest of the run. */
 async function copyNotes(client: typeof clientNode2): Promise<{ seen: string[]; hash: string | null }> {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { again, fuzz, hunt, replay } from '../../../../src/lab/index.ts';
+import { again, fuzz, hunt, replay } from '../../../../src/lab.ts';
 import { tracePageIn } from '../../../support/trace-page.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'concurrency-'));

@@ -1,9 +1,9 @@
 /** The workload `conformance` passes in a sound cluster, and names the promise that another one breaks. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
 import { SpecRun } from '../../../../src/lab/stress/conformance/spec-run.ts';
 import { specs } from '../../../../src/lab/stress/conformance/specs.ts';
+import { stress } from '../../../../src/lab.ts';
 
 const everySpec = { workloads: [{ run: 'conformance', rate: 80 }], seconds: 1 } as const;
 

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { KubeConfig, Watch } from '@kubernetes/client-node';
 import { expect, test } from 'vitest';
-import { clientNodeConfig, exploreCrashes } from '../../../../src/lab/index.ts';
+import { clientNodeConfig, exploreCrashes } from '../../../../src/lab.ts';
 
 const object = (kind: string) => ({ apiVersion: 'v1', kind, metadata: { name: 'site', labels: { type: 'site' } } });
 

@@ -9,7 +9,7 @@ import * as missedEvent from '../../../../examples/operators/missed-event.ts';
 import * as reusedName from '../../../../examples/operators/reused-name.ts';
 import * as staleCache from '../../../../examples/operators/stale-cache.ts';
 import type { ReadOptions, StatusError } from '../../../../src/index.ts';
-import { type Controller, type CrashOptions, type CrashReport, exploreCrashes } from '../../../../src/lab/index.ts';
+import { type Controller, type CrashOptions, type CrashReport, exploreCrashes } from '../../../../src/lab.ts';
 
 interface Example {
   readonly wrong: Controller;

@@ -3,6 +3,7 @@
  * that it concerns, and equal designs differ by no more than the report says.
  */
 import { expect, test } from 'vitest';
+import { pictureSvg } from '../../../../src/lab/reports/core/picture/picture.ts';
 import {
   compare,
   type DesignOptions,
@@ -11,8 +12,7 @@ import {
   type Figure,
   type OwnWorkload,
   sweep,
-} from '../../../../src/lab/index.ts';
-import { pictureSvg } from '../../../../src/lab/reports/core/picture/picture.ts';
+} from '../../../../src/lab.ts';
 import { blocksOf, pageOf } from '../../../support/report-pages.ts';
 
 const roundTripMs = { eu: { us: 80, asia: 200 }, us: { asia: 150 } };

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { failoverPhaseNames } from '../../../../src/lab/designs/core/failover-round.ts';
-import { compare, measureFailover } from '../../../../src/lab/index.ts';
 import { pictureSvg } from '../../../../src/lab/reports/core/picture/picture.ts';
+import { compare, measureFailover } from '../../../../src/lab.ts';
 import { blocksOf, pageOf } from '../../../support/report-pages.ts';
 
 const cluster = { simulated: { seed: 5 } };

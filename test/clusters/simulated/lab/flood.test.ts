@@ -1,6 +1,6 @@
 /** A flood of messages is a violation, but a cluster that is busy with its clients is none. */
 import { expect, test } from 'vitest';
-import { type OwnWorkload, stress } from '../../../../src/lab/index.ts';
+import { type OwnWorkload, stress } from '../../../../src/lab.ts';
 
 const options = { masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } };
 

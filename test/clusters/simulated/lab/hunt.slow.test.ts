@@ -8,9 +8,9 @@ import { quoted } from '../../../../src/base/shell-word.ts';
 import type { Trial } from '../../../../src/lab/engine/core/trial.ts';
 import { reduceTrial } from '../../../../src/lab/engine/reduce.ts';
 import { runTrial } from '../../../../src/lab/engine/run-trial.ts';
-import { again, hunt } from '../../../../src/lab/index.ts';
 import { bareCluster } from '../../../../src/lab/stress/catalog.ts';
 import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.ts';
+import { again, hunt } from '../../../../src/lab.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 

@@ -13,7 +13,7 @@ import {
   type ObjectsSeen,
   objects$,
   watchInvariants,
-} from '../../../../src/lab/index.ts';
+} from '../../../../src/lab.ts';
 
 const pod = (name: string): string => `
 apiVersion: v1

@@ -1,7 +1,7 @@
 /** The columns of `compare`, `sweep` and `measureFailover`, in runs whose right figures follow from their setup. */
 import { expect, test } from 'vitest';
 import { Cluster, readyFaultPlans } from '../../../../src/index.ts';
-import { compare, type DesignOptions, measureFailover, sweep } from '../../../../src/lab/index.ts';
+import { compare, type DesignOptions, measureFailover, sweep } from '../../../../src/lab.ts';
 
 const bare = { masters: 3, controllers: [], scheduler: false } as const;
 /** One client with ten writes a second. */

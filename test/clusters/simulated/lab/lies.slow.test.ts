@@ -10,9 +10,9 @@ import { Cluster } from '../../../../src/index.ts';
 import type { KubernetesObject, NewObject } from '../../../../src/kubernetes/api/kubernetes-object.ts';
 import { historyChecks } from '../../../../src/lab/checks/core/history-checks.ts';
 import { ServiceClient } from '../../../../src/lab/common/service-client.ts';
-import { stress as runStress, type WorkloadName } from '../../../../src/lab/index.ts';
 import { catalog, paced } from '../../../../src/lab/stress/catalog.ts';
 import { modestLabel } from '../../../../src/lab/stress/core/app-manifests.ts';
+import { stress as runStress, type WorkloadName } from '../../../../src/lab.ts';
 import { StoreClient } from '../../../../src/store/client/store-client.ts';
 import { noLease } from '../../../../src/store/mvcc/key-value.ts';
 

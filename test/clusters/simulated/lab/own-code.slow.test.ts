@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
-import { exploreCrashes, fuzz, type LabTest, replay, stress } from '../../../../src/lab/index.ts';
+import { exploreCrashes, fuzz, type LabTest, replay, stress } from '../../../../src/lab.ts';
 import { withSecondRuns } from '../../../support/second-runs.ts';
 import { tracePageIn } from '../../../support/trace-page.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { CommandLine } from '../../../support/command.ts';
 

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { RunRecorder } from '../../../../src/dashboard/run-recorder.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { stress, Timeline } from '../../../../src/lab/index.ts';
+import { RunRecorder } from '../../../../src/lab/recorder/run-recorder.ts';
 import { stateAt } from '../../../../src/lab/reports/core/picture/recording.ts';
+import { stress, Timeline } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { blocksOf, pageOf } from '../../../support/report-pages.ts';
 

@@ -1,7 +1,7 @@
 /** For each known bug, a short test that it fails with most seeds, and what the trace of its failure must say. */
 import type { FaultPlan } from '../../../../src/index.ts';
 import type { Trial } from '../../../../src/lab/engine/core/trial.ts';
-import type { BugName, WorkloadName } from '../../../../src/lab/index.ts';
+import type { BugName, WorkloadName } from '../../../../src/lab.ts';
 
 type Steps = FaultPlan['steps'];
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadUserBug } from '../../../../benchmarks/user-bugs.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
-import { fuzz, replay } from '../../../../src/lab/index.ts';
+import { fuzz, replay } from '../../../../src/lab.ts';
 
 test('a Raft with a wrong election rule loses a committed entry', async () => {
   const folder = mkdtempSync('.run-protocols-');

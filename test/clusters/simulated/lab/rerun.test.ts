@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
-import { type OwnWorkload, replay, stress } from '../../../../src/lab/index.ts';
+import { type OwnWorkload, replay, stress } from '../../../../src/lab.ts';
 import { linkPackages, temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 
 const bare = { kubernetes: false, masters: 1, seconds: 0.2 } as const;

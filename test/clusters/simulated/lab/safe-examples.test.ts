@@ -8,7 +8,7 @@ import { queue } from '../../../../examples/actors/queue.ts';
 import { replicas } from '../../../../examples/actors/replicas.ts';
 import { shards } from '../../../../examples/actors/shards.ts';
 import type { FaultStep } from '../../../../src/index.ts';
-import { type LabTest, stress } from '../../../../src/lab/index.ts';
+import { type LabTest, stress } from '../../../../src/lab.ts';
 
 function tickets(): LabTest {
   const offices = ['office-0', 'office-1'];

@@ -1,7 +1,7 @@
 /** If a simulated run of `stress` violates an invariant, its fault plan is reduced to the necessary faults. */
 import { expect, test } from 'vitest';
 import type { FaultPlan } from '../../../../src/index.ts';
-import { never, type StressVerdict, shrink, stress } from '../../../../src/lab/index.ts';
+import { never, type StressVerdict, shrink, stress } from '../../../../src/lab.ts';
 
 test('shrinking isolates the fault that violates an invariant', async () => {
   const run = (faults: FaultPlan): Promise<StressVerdict> =>

@@ -20,7 +20,7 @@ import {
   type StressProgress,
   type StressVerdict,
   stress,
-} from '../../../../src/lab/index.ts';
+} from '../../../../src/lab.ts';
 
 /** Kills the leader again and again; resolves with how often. */
 async function killLeaders(cluster: Cluster, signal: AbortSignal): Promise<number> {

@@ -1,7 +1,7 @@
 /** Each program in benchmarks/user-bugs has a real bug: its faults show it, and its fixed variant survives them. */
 import { expect, test } from 'vitest';
 import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 
 /** A change of the cluster gives each seed another run, so the test also tries the following seeds. */
 const seedsMax = 20;

@@ -10,6 +10,7 @@ import { kubeletRole } from '../../../../actors/kubelet/main.ts';
 import { nodeRuntimeMachine } from '../../../../actors/kubelet/node-runtime.ts';
 import { schedulerActor } from '../../../../actors/scheduler/scheduler.ts';
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
+import { nodeAdditions } from '../../../../src/additions/node.ts';
 import { ownBytes, utf8Text } from '../../../../src/base/bytes.ts';
 import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { PatchType } from '../../../../src/kubernetes/api/request.ts';
@@ -339,7 +340,7 @@ export class NodeWorld {
   #startNodeThread(node: string): void {
     const { universe } = this;
     const paths = [`${node}/kubelet`, `${node}/runtime`];
-    const runtime = defineRole({ name: 'runtime', machine: this.#seen(nodeRuntimeMachine) });
+    const runtime = defineRole({ name: 'runtime', machine: this.#seen(nodeRuntimeMachine(nodeAdditions)) });
     universe.startThread(node, [kubeletRole, runtime]);
     for (const master of this.masters) universe.connect(node, paths, master, pathsOfMaster(master));
     universe.connect(node, paths, 'client', [client]);

@@ -2,7 +2,7 @@
 import * as version2 from '@kubernetes/client-node';
 import * as version1 from 'client-node-1';
 import { expect, test } from 'vitest';
-import { clientNodeConfig } from '../../../../src/lab/index.ts';
+import { clientNodeConfig } from '../../../../src/lab.ts';
 import { hello, testNodeFaults, withPods } from '../../../support/cases/broken-logs.ts';
 
 const simulated = { seed: 1 };

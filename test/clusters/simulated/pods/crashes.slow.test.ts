@@ -1,7 +1,7 @@
 /** Which crashes of pods are violations, which are counted, and which ends are no crashes. */
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { deploy, server, service, withImages } from './services.ts';
 
 const claim = 'only faults crash them';

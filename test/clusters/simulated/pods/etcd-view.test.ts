@@ -1,7 +1,7 @@
 /** What pods in simulation can do with etcd's API. */
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { testPodEtcdView } from '../../../support/cases/pod-etcd-view.ts';
 
 describe('etcd3 in a pod', () => testPodEtcdView({ simulated: { seed: 1 } }));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
+import { fuzz, replay, stress } from '../../../../src/lab.ts';
 import { Client } from '../../../external/etcd/differential/client.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { testPodEtcd } from '../../../support/cases/pod-etcd.ts';

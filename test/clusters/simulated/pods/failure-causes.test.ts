@@ -1,7 +1,7 @@
 /** A pod that does not come up shows why: in its log, in a failed wait, and in a failed `setup`. */
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster, WaitTimeoutError } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { deploy, server, service, whenListening, withImages } from './services.ts';
 
 const simulated = { seed: 1 };

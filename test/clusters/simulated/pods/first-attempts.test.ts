@@ -1,6 +1,6 @@
 /** What the lab says when the manifests or the code of a repository do not run at once. */
 import { expect, test } from 'vitest';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { deploy, server, service, withImages } from './services.ts';
 
 const run = (web: string, options: object = {}) =>

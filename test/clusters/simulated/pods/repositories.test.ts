@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { fuzz, stress } from '../../../../src/lab/index.ts';
+import { fuzz, stress } from '../../../../src/lab.ts';
 import { type Files, temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { checkRepositories } from '../../../support/cases/repository-cases.ts';
 import { baseImages, imagesOf, outcomeInPod } from '../../../support/cases/signal-cases.ts';

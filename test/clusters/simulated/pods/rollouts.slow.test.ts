@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultProblem } from '../../../../src/cluster/faults/core/report.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { fuzz, replay, stress } from '../../../../src/lab/index.ts';
+import { fuzz, replay, stress } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import {
   budget,

@@ -1,7 +1,7 @@
 /** Sabotages passing tests of a service, for each protocol and each kind of workload. */
 import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { fuzz } from '../../../../src/lab/index.ts';
+import { fuzz } from '../../../../src/lab.ts';
 import {
   applies,
   blueprints,

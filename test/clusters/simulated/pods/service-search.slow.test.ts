@@ -5,7 +5,7 @@ import { Random } from '../../../../src/base/random.ts';
 import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
 import { fuzzWith } from '../../../../src/lab/fuzz/fuzz.ts';
 import { generatorFor } from '../../../../src/lab/fuzz/setups.ts';
-import { fuzz, stress } from '../../../../src/lab/index.ts';
+import { fuzz, stress } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 
 test.each(['pool-leak', 'tickets'])(

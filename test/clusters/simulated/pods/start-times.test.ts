@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { replay, stress } from '../../../../src/lab/index.ts';
+import { replay, stress } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { server, service, whenListening, withImages } from './services.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { get } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { deploy, server, withImages } from './services.ts';
 
 const run = (options: object, web = server()) =>

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { endedPodVisibleMs } from '../../../../src/node/kubelet/limits.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { podLog } from '../../../support/pod-log.ts';

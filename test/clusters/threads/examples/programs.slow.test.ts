@@ -53,7 +53,7 @@ test('the examples in the documentation of public calls pass the compiler', asyn
   const entries = ['index', 'lab/index', 'lab/vitest'];
   const [library, lab] = [
     Object.keys(await import('../../../../src/index.ts')),
-    Object.keys(await import('../../../../src/lab/index.ts')),
+    Object.keys(await import('../../../../src/lab.ts')),
   ];
   const imports = [library, lab.filter((name) => !library.includes(name)), ['clusterTest', 'fuzzTest']].map(
     (names, index) => `import { ${names.join(', ')} } from './types/src/${entries[index]}.js';`,

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { quoted } from '../../../../src/base/shell-word.ts';
-import { exploreCrashes } from '../../../../src/lab/index.ts';
+import { exploreCrashes } from '../../../../src/lab.ts';
 import { withSecondRuns } from '../../../support/second-runs.ts';
 import { careful, careless, crash, Project, site } from './small-operator.ts';
 

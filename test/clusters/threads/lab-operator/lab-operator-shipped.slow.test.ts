@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { exploreCrashes, type ProgramCrashOptions } from '../../../../src/lab/index.ts';
 import { sandboxBlocker } from '../../../../src/lab/operators/process/pod/sandbox.ts';
+import { exploreCrashes, type ProgramCrashOptions } from '../../../../src/lab.ts';
 import { nodeSystem } from '../../../../src/platform/cluster/node-system.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-shipped-'));

@@ -2,7 +2,7 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ProgramCrashOptions } from '../../../../src/lab/index.ts';
+import type { ProgramCrashOptions } from '../../../../src/lab.ts';
 
 export const site = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shop', labels: { type: 'site' } } };
 export const careful = "export const reconcile = ({ create }) => create('first');";

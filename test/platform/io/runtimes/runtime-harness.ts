@@ -1,8 +1,10 @@
 /** The runtime of a node on the test's own thread, with its port, and a client for the protocol of the runtime. */
+
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../../../actors/kubelet/main.ts';
+import { nodeAdditions } from '../../../../src/additions/node.ts';
 import { utf8Text } from '../../../../src/base/bytes.ts';
 import { defaultPodNetwork } from '../../../../src/base/pod-network.ts';
 import type { NodeRuntimeArgs } from '../../../../src/kubernetes/protocol/args/kubelet.ts';
@@ -14,6 +16,7 @@ import type {
   SessionItem,
 } from '../../../../src/kubernetes/protocol/runtime.ts';
 import type { RuntimeHandler } from '../../../../src/kubernetes/protocol/runtime-handlers.ts';
+import { openPrograms } from '../../../../src/platform/io/runtimes/programs.ts';
 import { mapPodPorts } from '../../../../src/platform/nodejs/sockets/port-mapping.ts';
 import { removeTreeSync } from '../../../../src/platform/system/files.ts';
 import { PortTable } from '../../../../src/platform/system/port-table.ts';
@@ -55,7 +58,7 @@ export class RuntimeHarness implements AsyncDisposable {
   constructor(handler: RuntimeHandler) {
     this.handler = handler;
     this.folder = mkdtempSync(join(tmpdir(), 'threemaster-runtime-'));
-    const roles = [nodeRuntimeRole, this.#probe.role()];
+    const roles = [nodeRuntimeRole(nodeAdditions, openPrograms), this.#probe.role()];
     this.#world = new ThreadWorld({ thread: 'node', clusterSeed: 1, roles, report: () => {} });
     this.#own = new OwnThread(this.#world);
   }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { type Files, linkPackages, temporaryProject } from '../../io/user-modules/projects.ts';
 import { runProbes } from './run-probes.mjs';
 

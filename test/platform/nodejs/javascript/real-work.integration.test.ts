@@ -7,7 +7,7 @@ import { setTimeout as realSleep } from 'node:timers/promises';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab/index.ts';
+import { stress } from '../../../../src/lab.ts';
 import { escapes, finite, useLocks, warned } from './real-work-actor.mjs';
 
 const bare = { kubernetes: false, masters: 1, simulated: { seed: 1 } } as const;

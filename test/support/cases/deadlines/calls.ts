@@ -7,7 +7,7 @@ import { buildRequest, objectIn } from '../../../../src/cluster/api/build-reques
 import { isAbsent, putKey } from '../../../../src/index.ts';
 import { mustFindResource } from '../../../../src/kubernetes/client/find-kind.ts';
 import { builtInRegistry } from '../../../../src/kubernetes/kinds/registry.ts';
-import { builtInInvariants, watchInvariants } from '../../../../src/lab/index.ts';
+import { builtInInvariants, watchInvariants } from '../../../../src/lab.ts';
 import { configMap, fails, type Row, replies, resolves, timeoutMs } from './run.ts';
 
 const listing = buildRequest('list', mustFindResource(builtInRegistry(), 'configmaps'), {}, {});

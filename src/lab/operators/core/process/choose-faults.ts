@@ -2,7 +2,7 @@
  * Chooses the faults for the runs of an operator, the most promising ones first: crashes after writes, and restarts at
  * a server that still shows the reason for a deletion.
  */
-import { type InjectionPoint, pointText, requestText } from './injection-point.ts';
+import { type InjectionPoint, pointText, requestText } from '../injection-point.ts';
 import type { StepRecord } from './object-history.ts';
 import { failoverActions, type OperatorFault } from './operator-fault.ts';
 

@@ -6,13 +6,13 @@
 
 import { redacted } from '../../../../kubernetes/api/redaction.ts';
 import { shortened } from '../../../reports/core/format.ts';
+import { learnNameMask } from '../random-names.ts';
 import { deletionField, generationField } from './compared-fields.ts';
 import { isPastCondition } from './conditions.ts';
 import { byGravity, type Difference, ignoring } from './difference.ts';
 import type { Changes } from './object-history.ts';
 import type { Exemption } from './omissions.ts';
 import { hidesStep, type OperatorFault } from './operator-fault.ts';
-import { learnNameMask } from './random-names.ts';
 import {
   brokenCopies,
   type Finding,

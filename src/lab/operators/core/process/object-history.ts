@@ -3,9 +3,9 @@
 import { assert, must } from '../../../../base/assert.ts';
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted, uidOf } from '../../../../kubernetes/api/object-meta.ts';
+import type { OperatorRequest } from '../injection-point.ts';
+import { steadyName } from '../random-names.ts';
 import { clusterValuesOf, type NamedValue } from './cluster-values.ts';
-import type { OperatorRequest } from './injection-point.ts';
-import { steadyName } from './random-names.ts';
 
 /** An object at one moment. */
 export interface ObjectState {

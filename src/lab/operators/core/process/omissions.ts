@@ -1,8 +1,8 @@
 /** Counts what the comparison with the runs without faults leaves out, so that the report can say so. */
 
 import { countText } from '../../../reports/core/format.ts';
+import { learnNameMask } from '../random-names.ts';
 import { type Changes, isRelevant, objectsAfter } from './object-history.ts';
-import { learnNameMask } from './random-names.ts';
 import { randomFields } from './random-values.ts';
 import { isFormerRevision, RunState } from './run-state.ts';
 

@@ -1,6 +1,6 @@
 /** Faults that can happen to an operator and its connection to the cluster, and their text form. */
 import { FaultGrammar, type Field, type Form } from '../../../engine/core/fault-grammar.ts';
-import { type InjectionPoint, parsePoint, pointText } from './injection-point.ts';
+import { type InjectionPoint, parsePoint, pointText } from '../injection-point.ts';
 
 export const failoverActions = ['pause leader', 'cut off leader', 'kill leader', 'fail over masters'] as const;
 

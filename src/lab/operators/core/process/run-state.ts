@@ -5,10 +5,10 @@ import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { Service } from '../../../../kubernetes/kinds/service/types.ts';
 import { addTo, groupBy } from '../../../common/core/collections.ts';
+import { type NameMask, steadyName } from '../random-names.ts';
 import { hashLabels, writtenFields } from './cluster-values.ts';
 import { fieldsOf } from './compared-fields.ts';
 import { type Changes, isRelevant, type ObjectChange, objectsAfter } from './object-history.ts';
-import { type NameMask, steadyName } from './random-names.ts';
 
 /** The objects with one name, but for its random parts: `secret/shop`, or `pod/web-*`. */
 export interface Namesakes {

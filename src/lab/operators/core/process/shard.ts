@@ -4,7 +4,7 @@
  */
 
 import { Random } from '../../../../base/random.ts';
-import { pointText } from './injection-point.ts';
+import { pointText } from '../injection-point.ts';
 import { failoverActions, type OperatorFault, operatorGrammar } from './operator-fault.ts';
 
 export interface Shard {

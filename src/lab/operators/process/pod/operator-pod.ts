@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream';
 import { nodeSystem } from '../../../../platform/cluster/node-system.ts';
 import { probeNetwork } from '../../../../platform/io/programs/network-probe.ts';
 import { typedWord } from '../../../../platform/system/user-shell.ts';
-import type { ScenarioCommand } from '../../options.ts';
+import type { ScenarioCommand } from '../../program-options.ts';
 import type { Member } from '../install.ts';
 import type { OperatorProxy } from '../proxy.ts';
 import type { OperatorSetup } from '../run-context.ts';

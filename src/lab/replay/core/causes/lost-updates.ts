@@ -2,7 +2,7 @@
  * Finds two writes that rest on the same read result. The error of a lost update names a total or a row that most
  * requests are about, so no name leads to its cause.
  */
-import { isServerRead } from '../../../../simulated-pods/servers/catalog.ts';
+import { isServerRead } from '../../../../kubernetes/ports/server-catalog.ts';
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunMessage } from '../run-message.ts';
 import { type Exchange, isAbout, valuesOf } from './interrupted-calls.ts';

@@ -1,8 +1,11 @@
 /** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
 import { countUpTo } from '../../../common/core/collections.ts';
 
+/** A replica in its pre-vote counts as a candidate. */
+export type ReplicaRole = 'leader' | 'follower' | 'candidate';
+
 /** The role of its replica. A master without a store is `running`. */
-export type MasterRole = 'leader' | 'follower' | 'candidate' | 'running' | 'paused' | 'down' | 'absent';
+export type MasterRole = ReplicaRole | 'running' | 'paused' | 'down' | 'absent';
 
 /** What keeps a master or one of its parts from working. */
 export type Outage = Extract<MasterRole, 'paused' | 'down' | 'absent'>;

@@ -6,18 +6,19 @@
  *   test('another master takes over', async ({ cluster }) => { ... });
  */
 
+import './additions/lab.ts';
 import { join, parse, relative } from 'node:path';
 import { beforeEach, type RunnerTask, type TestAPI, type TestError, test, vi } from 'vitest';
-import { callback, either, exactFields, numberFrom, oneOf, text } from '../base/argument-checks.ts';
-import { timerDelayMs } from '../base/timer-limit.ts';
-import { checkStartOptions, type StartOptions } from '../cluster/options/options.ts';
-import { requireOption } from '../cluster/options/options-error.ts';
-import { Cluster } from '../platform/cluster/node-platform.ts';
-import { checkArguments } from './common/argument-checks.ts';
-import { replayVariable } from './engine/core/trial.ts';
-import type { LabTest } from './fuzz/setups.ts';
-import { errorText } from './reports/core/format.ts';
-import { Timeline } from './reports/timeline.ts';
+import { callback, either, exactFields, numberFrom, oneOf, text } from './base/argument-checks.ts';
+import { timerDelayMs } from './base/timer-limit.ts';
+import { checkStartOptions, type StartOptions } from './cluster/options/options.ts';
+import { requireOption } from './cluster/options/options-error.ts';
+import { checkArguments } from './lab/common/argument-checks.ts';
+import { replayVariable } from './lab/engine/core/trial.ts';
+import type { LabTest } from './lab/fuzz/setups.ts';
+import { errorText } from './lab/reports/core/format.ts';
+import { Timeline } from './lab/reports/timeline.ts';
+import { Cluster } from './platform/cluster/node-platform.ts';
 
 export interface ClusterFixtures {
   readonly cluster: Cluster;
@@ -91,7 +92,7 @@ export function clusterTest(
 /** Resolves with a line for the report. Never rejects, because that would add an error to those of the test. */
 async function savePage(task: RunnerTask, error: TestError, cluster: Cluster, timeline: Timeline): Promise<string> {
   try {
-    const { saveFailedTest } = await import('./replay/failed-test.ts');
+    const { saveFailedTest } = await import('./lab/replay/failed-test.ts');
     return await saveFailedTest(pageOf(task), { name: task.name, error, cluster, timeline });
   } catch (problem) {
     return `The trace could not be saved: ${errorText(problem)}`;
@@ -135,9 +136,9 @@ export function fuzzTest(
   test(name, { timeout: 0 }, async ({ task, signal }) => {
     const replayAddress = process.env[replayVariable];
     if (replayAddress !== undefined)
-      return (await import('./engine/vitest-link.ts')).serveTrials(replayAddress, makeTest);
+      return (await import('./lab/engine/vitest-link.ts')).serveTrials(replayAddress, makeTest);
     const { runs = 100, seed = 1, folder = failureFolder(task) } = options;
-    const { searchInline } = await import('./fuzz/inline-search.ts');
+    const { searchInline } = await import('./lab/fuzz/inline-search.ts');
     const report = await searchInline({
       name,
       vitest: { file: task.file.filepath, titles: titlesOf(task), cwd: process.cwd() },

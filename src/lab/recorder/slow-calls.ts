@@ -1,9 +1,9 @@
 /** A slow API request is a series of asks, of which all but the last get an interim response. */
-import type { CallListener } from '../cluster/fabric/bridge.ts';
-import { collected, ticketIn } from '../kubernetes/client/exchange.ts';
-import type { ApiResponse } from '../kubernetes/protocol/apiserver.ts';
-import { isApiServer } from '../lab/replay/core/participants.ts';
-import type { AskOutcome } from '../runtime/actor/flow.ts';
+import type { CallListener } from '../../cluster/fabric/bridge.ts';
+import { collected, ticketIn } from '../../kubernetes/client/exchange.ts';
+import type { ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
+import type { AskOutcome } from '../../runtime/actor/flow.ts';
+import { isApiServer } from '../replay/core/participants.ts';
 
 /** Lets a listener see each request as one call, with its final outcome. */
 export function joinSlowCalls(listener: CallListener): CallListener {

@@ -3,11 +3,11 @@
  * log, it also gets new lines.
  */
 
-import { assert } from '../../../base/assert.ts';
-import type { LogOptions } from '../../../kubernetes/protocol/runtime.ts';
-import type { Effect } from '../../../runtime/actor/effect.ts';
-import type { StreamId } from '../../../runtime/actor/input.ts';
-import type { LogPosition, LogRing } from '../../kubelet/log-ring.ts';
+import { assert } from '../../base/assert.ts';
+import type { LogOptions } from '../../kubernetes/protocol/runtime.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
+import type { StreamId } from '../../runtime/actor/input.ts';
+import type { LogPosition, LogRing } from '../kubelet/log-ring.ts';
 
 /** A log, and whether it can still grow. */
 export interface LogView {

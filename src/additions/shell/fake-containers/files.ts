@@ -1,6 +1,7 @@
 /** The files of a fake container, in memory: a nearly empty root file system with its volumes. */
 import { utf8 } from '../../../base/bytes.ts';
 import type { ContainerConfig, Mount, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
+import { containerFilesOf } from '../../../node/kubelet/pod/pod-files.ts';
 import { attempt } from '../../../programs/shell/files.ts';
 import { MemoryFiles, type MemoryMount } from '../../../programs/shell/memory-files.ts';
 import {
@@ -11,8 +12,7 @@ import {
   memoryFolder,
 } from '../../../programs/shell/memory-tree.ts';
 import { normalPath, partsOf } from '../../../programs/shell/paths.ts';
-import { containerFilesOf } from '../../kubelet/pod/pod-files.ts';
-import type { SimulatedVolumes } from './volumes.ts';
+import type { VolumeFiles } from './volume-files.ts';
 
 const rootFolders = ['bin', 'dev', 'etc', 'home', 'proc', 'root', 'run', 'tmp', 'usr', 'var'];
 
@@ -26,7 +26,7 @@ export interface ContainerFiles {
 export function containerFiles(
   config: ContainerConfig,
   sandbox: SandboxConfig,
-  volumes: SimulatedVolumes,
+  volumes: VolumeFiles,
   nowMs: () => number,
 ): ContainerFiles {
   const store = new MemoryStore(volumes.store);
@@ -64,7 +64,7 @@ function writeText(files: MemoryFiles, path: string, text: string): void {
 function placedMount(
   { volume, containerPath, subPath, isReadOnly }: Mount,
   podUid: string,
-  volumes: SimulatedVolumes,
+  volumes: VolumeFiles,
   nowMs: number,
 ): MemoryMount | undefined {
   const content = volumes.content(podUid, volume);

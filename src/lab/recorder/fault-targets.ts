@@ -1,8 +1,8 @@
 /** Follows the faults of each pod and node, whether a plan or a call has injected them. */
 
-import type { ClusterEvent } from '../cluster/events.ts';
-import { podTargetName } from '../cluster/fabric/core/pod-reach.ts';
-import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
+import type { ClusterEvent } from '../../cluster/events.ts';
+import { podTargetName } from '../../cluster/fabric/core/pod-reach.ts';
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 
 /** `faults` is null for a pod that is gone. */
 type Listener = (target: string, faults: readonly string[] | null) => void;

@@ -6,6 +6,8 @@
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { concatBytes, utf8Text } from '../../../base/bytes.ts';
+import type { CommandEnvironment, DryRun, Env } from '../../../node/containers/fake/fake-shell.ts';
+import { dryRunBytesMax, dryRunStepsMax } from '../../../node/kubelet/limits.ts';
 import type { Files, OpenFile } from '../../../programs/shell/files.ts';
 import { Interpreter } from '../../../programs/shell/interpreter.ts';
 import { parseScript } from '../../../programs/shell/parser.ts';
@@ -15,19 +17,7 @@ import { ShellState } from '../../../programs/shell/shell-state.ts';
 import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
 import { ShellSyntaxError } from '../../../programs/shell/syntax.ts';
 import { breath, type Job, Tasks } from '../../../programs/shell/tasks.ts';
-import { Interrupted, type Machine, rootUser, type ShellUser, type Tool } from '../../../programs/shell/tool.ts';
-import { dryRunBytesMax, dryRunStepsMax } from '../../kubelet/limits.ts';
-
-type Env = readonly { readonly name: string; readonly value: string }[];
-
-export interface CommandEnvironment {
-  readonly hostname: string;
-  /** The working directory. */
-  readonly folder: string;
-  readonly user: ShellUser;
-  /** The time at which the command starts. Absent if it is unknown. */
-  readonly startMs?: WallMs;
-}
+import { Interrupted, type Machine, rootUser, type Tool } from '../../../programs/shell/tool.ts';
 
 const root: CommandEnvironment = { hostname: '', folder: '/', user: rootUser };
 
@@ -43,20 +33,6 @@ export function shellVariables(env: Env, hostname: string, folder: string): Read
 }
 
 const shells = new Set(['sh', 'bash', 'ash']);
-
-/** The result of a dry run. Unknown values are absent. */
-export interface DryRun {
-  /** Infinite if the container runs until it is stopped. */
-  readonly runMs?: number;
-  readonly exitCode?: number;
-  readonly firstLines?: readonly string[];
-  /** True if the last line has no line end. */
-  readonly isLastLineOpen?: boolean;
-  /** The part of the command that could not be simulated. */
-  readonly remark?: string;
-  /** Why the end of the command is unknown, if that is no fault of the command. */
-  readonly unknown?: string;
-}
 
 /** Runs the command of a container without any time passing. */
 export function dryRun(words: readonly string[], env: Env = [], environment: CommandEnvironment = root): DryRun {
@@ -97,18 +73,6 @@ export function dryRun(words: readonly string[], env: Env = [], environment: Com
     ...(remark === '' ? { unknown: runMs } : { remark }),
     ...(firstLines.length > 0 && job.isOver ? { firstLines, ...ending } : {}),
   };
-}
-
-/** Runs the command of a probe or hook in the same way. Returns null if its result is unknown. */
-export function outputOfCommand(
-  words: readonly string[],
-  env: Env = [],
-  environment: CommandEnvironment = root,
-): { readonly exitCode: number; readonly stdout: string; readonly durationMs: number } | null {
-  const { runMs, exitCode, firstLines = [], isLastLineOpen = false } = dryRun(words, env, environment);
-  if (runMs === undefined || exitCode === undefined) return null;
-  const end = isLastLineOpen || firstLines.length === 0 ? '' : '\n';
-  return { exitCode, stdout: firstLines.join('\n') + end, durationMs: runMs };
 }
 
 /** Returns whether the command is a shell with a script in its arguments. */

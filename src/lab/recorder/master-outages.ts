@@ -1,7 +1,7 @@
 /** Follows which parts of the masters are down or paused, whatever name a fault has used for them. */
-import type { ClusterEvent } from '../cluster/events.ts';
-import type { ClusterView } from '../cluster/inspection.ts';
-import type { Outage } from '../lab/reports/core/picture/recording.ts';
+import type { ClusterEvent } from '../../cluster/events.ts';
+import type { ClusterView } from '../../cluster/inspection.ts';
+import type { Outage } from '../reports/core/picture/recording.ts';
 
 export class MasterOutages {
   readonly #cluster: ClusterView;

@@ -3,11 +3,11 @@
  * would differ, because real threads and processes never send all requests in the same order.
  */
 
-import { parseBody } from '../../../../kubernetes/api/body.ts';
-import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
-import { decodeProtobuf } from '../../../../kubernetes/kinds/decoding/decode-protobuf.ts';
-import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
-import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import { parseBody } from '../../../kubernetes/api/body.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
+import { decodeProtobuf } from '../../../kubernetes/kinds/decoding/decode-protobuf.ts';
+import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
+import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
 import { steadyName } from './random-names.ts';
 
 /** What an operator asks for, without a number. */

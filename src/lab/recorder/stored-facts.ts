@@ -1,13 +1,13 @@
 /** What the picture of a run takes from the store: who holds the elected roles, the status of workloads, and pods. */
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
-import type { ClusterView } from '../cluster/inspection.ts';
-import { electionKeys } from '../cluster/topology/names.ts';
-import type { KubernetesObject } from '../kubernetes/api/kubernetes-object.ts';
-import { prefixOf } from '../lab/checks/core/view.ts';
-import { textOf } from '../store/client/store-client.ts';
-import { prefixRange, singleKey } from '../store/mvcc/key-range.ts';
-import type { KeyValue } from '../store/mvcc/key-value.ts';
-import type { Keyspace } from '../store/mvcc/keyspace.ts';
+import type { ClusterView } from '../../cluster/inspection.ts';
+import { electionKeys } from '../../cluster/topology/names.ts';
+import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
+import { textOf } from '../../store/client/store-client.ts';
+import { prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
+import type { KeyValue } from '../../store/mvcc/key-value.ts';
+import type { Keyspace } from '../../store/mvcc/keyspace.ts';
+import { prefixOf } from '../checks/core/view.ts';
 
 export type StoredFact =
   | { readonly type: 'holder'; readonly role: string; readonly master: string | null }

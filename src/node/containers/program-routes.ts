@@ -3,12 +3,12 @@
  * it sends the routes.
  */
 
-import type { ProgramsCommand } from '../../../kubernetes/ports/programs-port.ts';
-import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import type { ProxyProtocol } from '../../../kubernetes/protocol/proxy.ts';
-import type { Effect } from '../../../runtime/actor/effect.ts';
-import { tell } from '../../../runtime/actor/messages.ts';
-import { actorAt } from '../../../runtime/actor/protocol.ts';
+import type { ProgramsCommand } from '../../kubernetes/ports/programs-port.ts';
+import type { RouteChanges } from '../../kubernetes/ports/routes.ts';
+import type { ProxyProtocol } from '../../kubernetes/protocol/proxy.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
+import { tell } from '../../runtime/actor/messages.ts';
+import { actorAt } from '../../runtime/actor/protocol.ts';
 import { toPort } from './port-calls.ts';
 
 export class ProgramRoutes {

@@ -4,11 +4,11 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Offer } from '../waiting/handshake.ts';
-import { ownFingerprint } from '../waiting/own-fingerprint.ts';
-import { switchIn } from './folder.ts';
-import type { Call, ToCommand } from './messages.ts';
-import type { Wanted } from './take-over.ts';
+import { switchIn } from './cli/standby/folder.ts';
+import type { Call, ToCommand } from './cli/standby/messages.ts';
+import type { Wanted } from './cli/standby/take-over.ts';
+import { Offer } from './cli/waiting/handshake.ts';
+import { ownFingerprint } from './cli/waiting/own-fingerprint.ts';
 
 /** A process that no command takes ends after this time. */
 const waitMs = 30 * 60_000;
@@ -20,9 +20,10 @@ const offer = new Offer(ownFingerprint(), waitMs);
 if (!existsSync(switchIn(folder))) process.exit(0);
 
 // The pid file comes first, so that a start can end this process while it loads its code.
-const { warmUp } = await import('./warm-up.ts');
-const { takeOver, wantedBy } = await import('./take-over.ts');
-const { Home } = await import('../home.ts');
+await import('./additions/cli.ts');
+const { warmUp } = await import('./cli/standby/warm-up.ts');
+const { takeOver, wantedBy } = await import('./cli/standby/take-over.ts');
+const { Home } = await import('./cli/home.ts');
 const home = new Home({ THREEMASTER_HOME: dirname(folder) });
 await warmUp();
 const { accepted, channel } = await offer.taken<Call, Wanted, never, ToCommand>((call) => wantedBy(call, home));

@@ -1,6 +1,6 @@
 /** Recognizes the random parts of names, so that an object is found again in another run. */
 
-import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 
 /** Returns a name with `*` in place of its random parts. */
 export type NameMask = (name: string) => string;

@@ -1,7 +1,7 @@
 /** The effects that respond to requests to a runtime. */
 
-import type { RuntimeFailureCode } from '../../../kubernetes/protocol/runtime.ts';
-import type { Effect } from '../../../runtime/actor/effect.ts';
+import type { RuntimeFailureCode } from '../../kubernetes/protocol/runtime.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
 
 export function reply(request: number, body: unknown): Effect {
   return { type: 'reply', request, body };

@@ -4,9 +4,9 @@
  * arguments are hidden before the program is loaded, which takes half a second.
  */
 import { createRequire } from 'node:module';
-import { enableCompileCache } from '../platform/nodejs/compile-cache.ts';
-import { endWithReader } from './closed-output.ts';
-import { versionProblem } from './node-version.ts';
+import { endWithReader } from './cli/closed-output.ts';
+import { versionProblem } from './cli/node-version.ts';
+import { enableCompileCache } from './platform/nodejs/compile-cache.ts';
 
 const problem = versionProblem(process.versions.node);
 if (problem !== null) {
@@ -16,11 +16,12 @@ if (problem !== null) {
 if (process.argv.some((argument) => /^--(token|certificate-key)/.test(argument))) process.title = 'threemaster';
 endWithReader();
 // This is a script of its own (see scripts/build.ts), which loads in a third of the time of its modules.
-const { handOver } = createRequire(import.meta.url)('./hand-over.cjs') as typeof import('./standby/hand-over.ts');
+const { handOver } = createRequire(import.meta.url)('./hand-over.cjs') as typeof import('./cli/standby/hand-over.ts');
 process.exitCode = (await handOver()) ?? (await runHere());
 
 async function runHere(): Promise<number> {
   enableCompileCache();
-  const { parse, runCommand } = await import('./run-command.ts');
+  await import('./additions/cli.ts');
+  const { parse, runCommand } = await import('./cli/run-command.ts');
   return runCommand(parse(process.argv.slice(2)));
 }

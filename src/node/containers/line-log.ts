@@ -1,8 +1,8 @@
 /** Splits the output of a program into log lines, separately for the standard output and the standard error stream. */
-import type { WallMs } from '../../../base/brand.ts';
-import { concatBytes, emptyBytes, ownBytes, utf8Text } from '../../../base/bytes.ts';
-import { logLineBytesMax } from '../../kubelet/limits.ts';
-import { LogRing } from '../../kubelet/log-ring.ts';
+import type { WallMs } from '../../base/brand.ts';
+import { concatBytes, emptyBytes, ownBytes, utf8Text } from '../../base/bytes.ts';
+import { logLineBytesMax } from '../kubelet/limits.ts';
+import { LogRing } from '../kubelet/log-ring.ts';
 
 const newline = 0x0a;
 

@@ -4,22 +4,27 @@
  */
 
 import { Subscription } from 'rxjs';
-import type { ClusterEvent, LogEntry } from '../cluster/events.ts';
-import type { CallListener } from '../cluster/fabric/bridge.ts';
-import type { ClusterView } from '../cluster/inspection.ts';
-import { masterParts } from '../cluster/options/core/control-plane.ts';
-import { apiServerPath, balancerPath, storePath } from '../cluster/topology/names.ts';
-import { backendMessages } from '../kubernetes/protocol/balancer.ts';
-import { raftMessageOf } from '../lab/engine/core/flood.ts';
-import { isStore, memberOf } from '../lab/replay/core/participants.ts';
-import { operationOf } from '../lab/reports/core/picture/operations.ts';
-import type { ClientOperation, MasterState, Recording, StoreMessage } from '../lab/reports/core/picture/recording.ts';
-import { RecordingBuilder } from '../lab/reports/core/picture/recording-builder.ts';
-import type { SentMessage } from '../runtime/host/inspector.ts';
-import { Universe } from '../runtime/sim/universe.ts';
-import type { StoreLeadership } from '../store/protocol/store.ts';
-import type { Replica } from '../store/replica/replica.ts';
-import type { ReplicaRole } from './core/messages.ts';
+import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
+import type { CallListener } from '../../cluster/fabric/bridge.ts';
+import type { ClusterView } from '../../cluster/inspection.ts';
+import { masterParts } from '../../cluster/options/core/control-plane.ts';
+import { apiServerPath, balancerPath, storePath } from '../../cluster/topology/names.ts';
+import { backendMessages } from '../../kubernetes/protocol/balancer.ts';
+import type { SentMessage } from '../../runtime/host/inspector.ts';
+import { Universe } from '../../runtime/sim/universe.ts';
+import type { StoreLeadership } from '../../store/protocol/store.ts';
+import type { Replica } from '../../store/replica/replica.ts';
+import { raftMessageOf } from '../engine/core/flood.ts';
+import { isStore, memberOf } from '../replay/core/participants.ts';
+import { operationOf } from '../reports/core/picture/operations.ts';
+import type {
+  ClientOperation,
+  MasterState,
+  Recording,
+  ReplicaRole,
+  StoreMessage,
+} from '../reports/core/picture/recording.ts';
+import { RecordingBuilder } from '../reports/core/picture/recording-builder.ts';
 import { FaultTargets } from './fault-targets.ts';
 import { MasterOutages } from './master-outages.ts';
 import { joinSlowCalls } from './slow-calls.ts';

@@ -8,6 +8,8 @@ import { LineDiscipline, type TerminalEvent, withCarriageReturns } from '../../.
 import { Random } from '../../../base/random.ts';
 import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import { sessionChunkBytesMax } from '../../../kubernetes/protocol/session.ts';
+import type { SessionProgram } from '../../../node/containers/fake/session-program.ts';
+import { shellStepsPerTurn } from '../../../node/kubelet/limits.ts';
 import type { Files } from '../../../programs/shell/files.ts';
 import { Interpreter } from '../../../programs/shell/interpreter.ts';
 import { exitCodeOf } from '../../../programs/shell/sh.ts';
@@ -17,10 +19,8 @@ import { type Job, type Task, Tasks } from '../../../programs/shell/tasks.ts';
 import { Interrupted, type Machine, type ShellUser } from '../../../programs/shell/tool.ts';
 import { findTool } from '../../../programs/shell/tools/index.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
-import { shellStepsPerTurn } from '../../kubelet/limits.ts';
 import { shellVariables } from './command.ts';
 import { networkTool } from './network-tools.ts';
-import type { SessionProgram } from './session-program.ts';
 
 export interface ShellContext {
   readonly hostname: string;

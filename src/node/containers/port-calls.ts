@@ -1,7 +1,7 @@
 /** Sends commands to the Programs port and waits for their completion. */
 
-import type { ProgramsCommand, ProgramsEvent } from '../../../kubernetes/ports/programs-port.ts';
-import type { Effect } from '../../../runtime/actor/effect.ts';
+import type { ProgramsCommand, ProgramsEvent } from '../../kubernetes/ports/programs-port.ts';
+import type { Effect } from '../../runtime/actor/effect.ts';
 
 /** The event for a completed command. */
 export type Completion = Extract<ProgramsEvent, { readonly id: number }>;

@@ -1,0 +1,23 @@
+/** The commands that additions implement. The command line itself declares their flags. Each returns its exit code. */
+import { ExtensionPoint } from '../base/extension-point.ts';
+import type { Failure } from '../lab/engine/core/failure.ts';
+import type { CommandContext } from './control.ts';
+import type { Invocation } from './core/invocation.ts';
+import type { OperatorRequest } from './core/lab-operator.ts';
+import type { ReplayRequest } from './core/lab-replay.ts';
+import type { Terminal } from './terminal.ts';
+
+export type AddedInvocation = Extract<Invocation, { readonly type: 'playground' | 'push' | 'image' | 'envtest' }>;
+
+export interface CliAdditions {
+  /** `version` is that of Threemaster. */
+  run(context: CommandContext, invocation: AddedInvocation, version: string): Promise<number>;
+  /** Joins the additions to the lab, before one of its commands runs. */
+  prepareLab(): Promise<unknown>;
+  testOperator(request: OperatorRequest, terminal: Terminal): Promise<number>;
+  replayOperator(failure: Failure, request: ReplayRequest, terminal: Terminal): Promise<number>;
+  /** Resolves with the reason why this machine cannot run Linux containers, or with null. */
+  blockerOfContainers(): Promise<string | null>;
+}
+
+export const cliAdditions = new ExtensionPoint<CliAdditions>();

@@ -1,0 +1,49 @@
+/** What the lab asks of additions in a test with `worker` pods. */
+import { ExtensionPoint } from '../../base/extension-point.ts';
+import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
+import type { SimulatedNetwork } from '../../platform/nodejs/scopes/scope.ts';
+
+export interface LabAdditions {
+  /** Finds out what is in the way of a container before it starts. `images` is the option of the cluster. */
+  checkContainer(
+    container: CheckedContainer,
+    images: Readonly<Record<string, string>>,
+    isSimulated: boolean,
+  ): ContainerCheck;
+  /** Loads the sockets with which the clients of a test reach simulated pods. */
+  loadClientNetwork(): Promise<OpenClientNetwork>;
+}
+
+export const labAdditions = new ExtensionPoint<LabAdditions>();
+
+export interface CheckedContainer {
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: readonly { readonly name: string; readonly value: string }[];
+  readonly workingDirectory: string;
+  readonly hostname: string;
+  readonly image: string;
+  /** The paths of its volumes. */
+  readonly mounts: readonly string[];
+  /** The files of ConfigMaps in these, by their paths. Any other file of a volume is taken to be empty. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The commands of its probes and hooks. */
+  readonly execs: readonly (readonly string[])[];
+}
+
+/** Each text has its remedy. */
+export interface ContainerCheck {
+  /** With one of these, the container does not start. */
+  readonly refusals: readonly string[];
+  /** It starts, but fails if it gets to one of these. */
+  readonly problems: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** `hold` lets simulated time pass until the function that it returns is called. */
+export type OpenClientNetwork = (sockets: ClientSockets, hold: () => () => void) => ClientNetwork;
+
+export interface ClientNetwork extends SimulatedNetwork {
+  /** Drops its sockets without running any code of the client. */
+  abandon(): void;
+}

@@ -1,6 +1,0 @@
-/** A worker thread of Piscina for simulated trials. Static imports would be compiled before the cache is enabled. */
-import { enableCompileCache } from '../platform/nodejs/compile-cache.ts';
-
-enableCompileCache();
-
-export const { recordTrial, runDesign } = await import('./thread-tasks.ts');
