@@ -21,9 +21,9 @@ const eventsStream = 900;
 const stopLatencyMs = 1_000;
 const runMs = 2_000;
 
-/** A runtime whose port answers at once, except that it measures when the test wants it to. */
 const machine = nodeRuntimeMachine(nodeAdditions);
 
+/** A runtime whose port answers at once, except that it measures when the test wants it to. */
 class Bench {
   nowMs = 0;
   /** Bodies by request. */

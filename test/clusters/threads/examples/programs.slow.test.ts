@@ -50,7 +50,7 @@ test.each(programs)(
 test('the examples in the documentation of public calls pass the compiler', async () => {
   const examples = docExamples();
   expect(examples.length).toBeGreaterThan(90);
-  const entries = ['index', 'lab/index', 'lab/vitest'];
+  const entries = ['index', 'lab', 'vitest'];
   const [library, lab] = [
     Object.keys(await import('../../../../src/index.ts')),
     Object.keys(await import('../../../../src/lab.ts')),
