@@ -3,11 +3,12 @@
  * declarations. Arguments: additional folders with thread entries, and `--unless-fresh`, which skips the build if dist/
  * has the same entries and is newer than its sources.
  */
+
 import { copyFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
-import { basename, join, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type BuildOptions, build } from 'esbuild';
+import { build } from 'esbuild';
+import { asModule, asScript, common, lineMax, msgpackrFiles, rxjsFolder } from './build-options.ts';
 import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
 import { completeMark, isFresh } from './fresh-build.ts';
@@ -16,48 +17,6 @@ import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
 import { threadEntries } from './thread-entries.ts';
 import { writeTypes } from './types.ts';
-
-/** Node.js prints the line of an uncaught error before its message. Without a limit, a file can be a single line. */
-const lineMax = 200;
-
-const rxjsFolder = resolve(createRequire(import.meta.url).resolve('rxjs/package.json'), '..');
-
-/**
- * By default, msgpackr loads a native addon in each thread. That takes 10 ms, and only speeds up long lists of strings.
- */
-const msgpackrFiles = resolve(createRequire(import.meta.url).resolve('msgpackr'), '../../index.js');
-
-const common: BuildOptions = {
-  bundle: true,
-  platform: 'node',
-  target: 'node20.19',
-  sourcemap: true,
-  logLevel: 'warning',
-  // The ES module build of RxJS supports tree shaking. By default, the CommonJS build would be used for Node.js.
-  alias: { rxjs: join(rxjsFolder, 'dist/esm/index.js'), msgpackr: msgpackrFiles },
-  // Piscina finds its own worker in its folder, so it is not bundled. It is loaded only when it is needed. No service
-  // of ours needs the loader of proto files.
-  external: ['@napi-rs/nice', 'piscina', '@grpc/proto-loader'],
-};
-
-const asModule: BuildOptions = {
-  ...common,
-  format: 'esm',
-  plugins: [requiredBuiltins],
-  // CommonJS packages expect `require`, which ES modules do not have.
-  banner: {
-    js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);",
-  },
-};
-
-const bundleUrl = "const bundleUrl = require('node:url').pathToFileURL(__filename).href;";
-const asScript: BuildOptions = {
-  ...common,
-  format: 'cjs',
-  outExtension: { '.js': '.cjs' },
-  define: { 'import.meta.url': 'bundleUrl' },
-  banner: { js: bundleUrl },
-};
 
 /** This is a script. A thread that begins with a module has to start the module loader of Node.js first. */
 const workerEntry = 'src/platform/threads/worker-entry.ts';

@@ -1,7 +1,7 @@
 /** Moves the leadership of the store. */
 
+import type { Cluster } from '../../cluster/cluster.ts';
 import { replicaIdOf, storePath } from '../../cluster/topology/names.ts';
-import type { Cluster } from '../../index.ts';
 import { attempt } from './attempt.ts';
 
 /**

@@ -4,7 +4,8 @@
  */
 import { filter, firstValueFrom, map, type Observable, share, timeout } from 'rxjs';
 import { utf8 } from '../../../base/bytes.ts';
-import type { ActorContext, ActorLockHandle } from '../../../index.ts';
+import type { ActorLockHandle } from '../../../cluster/actor-api/context-services.ts';
+import type { ActorContext } from '../../../runtime/spawned/define-actor.ts';
 import { putOperation } from '../../../store/mvcc/transaction.ts';
 import type { WriteOutcome } from '../core/fenced-writes.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import type { Random } from '../../../base/random.ts';
+import { MembershipError } from '../../../cluster/membership/membership-error.ts';
 import { replicaIdOf } from '../../../cluster/topology/names.ts';
-import { MembershipError } from '../../../index.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt } from '../../common/attempt.ts';
 import { Workload } from '../workload.ts';
