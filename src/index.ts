@@ -73,7 +73,6 @@ export {
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
-export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
 export type { ActorInfo } from './cluster/reports/core/actor-tree.ts';
 export type {
@@ -180,6 +179,7 @@ export type { ImageContent, ImageLayer, PushedImage } from './node/images/conten
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/files/text-file.ts';
+export { recoverDataDirectory } from './platform/recovery/recover-directory.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';
 export type { ContainerFiles } from './programs/container/container-files.ts';
 export type {

@@ -5,8 +5,8 @@
  * A single master serves the address itself until its first failure (port-loan.ts).
  */
 import { combineLatest, concat, EMPTY, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
+import type { BalancerArgs } from '../../src/cluster/actor-args/balancer.ts';
 import type { RelayEvent } from '../../src/kubernetes/ports/relay-port.ts';
-import type { BalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';

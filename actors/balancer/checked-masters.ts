@@ -4,10 +4,10 @@
  */
 
 import { BehaviorSubject, defer, map, merge, mergeMap, type Observable, of, repeat, timer } from 'rxjs';
+import type { Master, SimulatedBalancerArgs } from '../../src/cluster/actor-args/balancer.ts';
 import { parseQuery } from '../../src/kubernetes/http/query.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { NonResourceRequest } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { Master, SimulatedBalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
 import { type BalancerProtocol, backendMessages } from '../../src/kubernetes/protocol/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { RoundRobin } from '../../src/node/network/round-robin.ts';

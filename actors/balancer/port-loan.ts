@@ -26,9 +26,9 @@ import {
   tap,
   timer,
 } from 'rxjs';
+import type { BalancerArgs, Master } from '../../src/cluster/actor-args/balancer.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { RelayEvent } from '../../src/kubernetes/ports/relay-port.ts';
-import type { BalancerArgs, Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

@@ -21,9 +21,9 @@ import {
   timer,
 } from 'rxjs';
 import { untilBeat } from '../../src/base/beats.ts';
+import type { Master } from '../../src/cluster/actor-args/balancer.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { RelayCommand } from '../../src/kubernetes/ports/relay-port.ts';
-import type { Master } from '../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayAddress } from '../../src/kubernetes/protocol/gateway.ts';
 import { type BackendState, Backends } from '../../src/node/network/backends.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';

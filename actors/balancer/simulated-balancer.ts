@@ -1,6 +1,6 @@
 /** The balancer of a simulated cluster with the option `loadBalancer`. Its only client is the library. */
 import { map, merge, switchMap } from 'rxjs';
-import type { SimulatedBalancerArgs } from '../../src/kubernetes/protocol/args/balancer.ts';
+import type { SimulatedBalancerArgs } from '../../src/cluster/actor-args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

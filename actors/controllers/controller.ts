@@ -7,10 +7,10 @@
  *               A key that fails or throws returns after a back-off, and the other keys carry on.
  */
 import { filter, map, merge, mergeMap, type Observable } from 'rxjs';
+import { type ControllerArgs, controllersCredentials } from '../../src/cluster/actor-args/controllers.ts';
 import { makeController } from '../../src/control-plane/controllers/registry.ts';
 import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import { type ControllerArgs, controllersCredentials } from '../../src/kubernetes/protocol/args/controllers.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { stopsAtOnce } from '../../src/runtime/actor/inputs.ts';

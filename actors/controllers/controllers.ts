@@ -4,15 +4,15 @@
  */
 
 import { combineLatest, concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';
-import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
-import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import {
   type ControllerArgs,
   type ControllersArgs,
   type ControllersProtocol,
   controllersCredentials,
   controllersElection,
-} from '../../src/kubernetes/protocol/args/controllers.ts';
+} from '../../src/cluster/actor-args/controllers.ts';
+import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
+import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import { ofType, tells } from '../../src/runtime/actor/inputs.ts';
 import { actorAt } from '../../src/runtime/actor/protocol.ts';

@@ -5,6 +5,7 @@
 
 import { catchError, defer, EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
 import { mark } from '../../src/base/marks.ts';
+import type { ControllerArgs } from '../../src/cluster/actor-args/controllers.ts';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
 import { type EventRecord, eventsAfter, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
@@ -12,7 +13,6 @@ import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts'
 import { writeEvent } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { ControllerArgs } from '../../src/kubernetes/protocol/args/controllers.ts';
 import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

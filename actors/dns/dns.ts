@@ -5,9 +5,9 @@
  */
 
 import { delay, EMPTY, filter, map, merge, type Observable, of, share, take } from 'rxjs';
+import type { DnsArgs } from '../../src/cluster/actor-args/dns.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { NameServerCommand, NameServerEvent } from '../../src/kubernetes/ports/name-server-port.ts';
-import type { DnsArgs } from '../../src/kubernetes/protocol/args/dns.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, stopsAtOnce } from '../../src/runtime/actor/inputs.ts';

@@ -3,7 +3,7 @@
  * first one that runs counts as the leader.
  */
 
-import type { EtcdStoreArgs } from '../../src/kubernetes/protocol/args/etcd-store.ts';
+import type { EtcdStoreArgs } from '../../src/cluster/actor-args/etcd-store.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ActorStatus } from '../../src/runtime/actor/failure.ts';
 import type { ReplicaId } from '../../src/store/raft/message.ts';

@@ -7,9 +7,9 @@
  * revision rises without an event for them. Then this actor writes a key of its own, which is the event that they miss.
  */
 import type { MonotonicMs } from '../../src/base/brand.ts';
+import type { EtcdStoreArgs } from '../../src/cluster/actor-args/etcd-store.ts';
 import { readStoredValue } from '../../src/kubernetes/kinds/decoding/foreign-value.ts';
 import { builtInSchemas } from '../../src/kubernetes/kinds/decoding/schema.ts';
-import type { EtcdStoreArgs } from '../../src/kubernetes/protocol/args/etcd-store.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';

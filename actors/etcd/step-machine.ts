@@ -6,8 +6,8 @@
 import type { WallMs } from '../../src/base/brand.ts';
 import { adminGroup, etcdPodUser } from '../../src/base/etcd-service.ts';
 import { fnv1a } from '../../src/base/hash.ts';
+import type { EtcdArgs } from '../../src/cluster/actor-args/etcd.ts';
 import type { PasswordEvent } from '../../src/kubernetes/ports/password-port.ts';
-import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
 import type { EtcdProtocol } from '../../src/kubernetes/protocol/etcd.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { StepMachine } from '../../src/runtime/actor/actor.ts';

@@ -3,7 +3,7 @@
  * the header of every reply.
  */
 
-import type { EtcdArgs } from '../../src/kubernetes/protocol/args/etcd.ts';
+import type { EtcdArgs } from '../../src/cluster/actor-args/etcd.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges, type StreamReader, type SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { SendFailureCode } from '../../src/runtime/actor/failure.ts';

@@ -4,12 +4,12 @@
  */
 
 import type { Random } from '../../src/base/random.ts';
+import type { GatewayArgs } from '../../src/cluster/actor-args/gateway.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import { bodyBytesMax } from '../../src/control-plane/apiserver/objects/limits.ts';
 import type { StatusError } from '../../src/kubernetes/api/status.ts';
 import { requestEntityTooLarge, serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { ListenerEvent } from '../../src/kubernetes/ports/listener-port.ts';
-import type { GatewayArgs } from '../../src/kubernetes/protocol/args/gateway.ts';
 import type { GatewayAddress, GatewayProtocol, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

@@ -1,7 +1,7 @@
 /** Creates the parts of a kubelet from its arguments. */
 import { map } from 'rxjs';
+import type { KubeletArgs } from '../../src/cluster/actor-args/kubelet.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import { Kubelet } from '../../src/node/kubelet/kubelet.ts';
 import { type KubeletLimits, kubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { NodeSituation } from '../../src/node/kubelet/node/node-flows.ts';

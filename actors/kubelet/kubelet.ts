@@ -12,10 +12,10 @@
  * containers.
  */
 import { EMPTY, filter, ignoreElements, merge, mergeMap, type Observable, tap } from 'rxjs';
+import type { KubeletArgs } from '../../src/cluster/actor-args/kubelet.ts';
 import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import { onDemand, silently } from '../../src/kubernetes/informers/operators.ts';
-import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { KubeletProtocol } from '../../src/kubernetes/protocol/kubelet.ts';
 import type { KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';

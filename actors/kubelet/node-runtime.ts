@@ -5,8 +5,8 @@
  * requests about the whole node, and reports the changes of both runtimes.
  */
 
+import type { NodeRuntimeArgs } from '../../src/cluster/actor-args/kubelet.ts';
 import type { ProgramType } from '../../src/kubernetes/ports/programs-port.ts';
-import type { NodeRuntimeArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { RuntimeContainer, RuntimeProtocol, SandboxConfig } from '../../src/kubernetes/protocol/runtime.ts';
 import { type RuntimeHandler, runtimeHandlers } from '../../src/kubernetes/protocol/runtime-handlers.ts';
 import { FakeContainers } from '../../src/node/containers/fake/fake-containers.ts';

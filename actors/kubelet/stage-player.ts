@@ -4,12 +4,12 @@
  */
 import { defer, EMPTY, merge, mergeMap, type Observable, tap } from 'rxjs';
 import { must } from '../../src/base/assert.ts';
+import type { KubeletArgs } from '../../src/cluster/actor-args/kubelet.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import type { Change } from '../../src/kubernetes/informers/informer.ts';
 import { eachOf } from '../../src/kubernetes/informers/operators.ts';
 import type { Pod } from '../../src/kubernetes/kinds/pod/types.ts';
-import type { KubeletArgs } from '../../src/kubernetes/protocol/args/kubelet.ts';
 import type { PodEvent } from '../../src/node/kubelet/context/sync-pass.ts';
 import type { KubeletLimits } from '../../src/node/kubelet/limits.ts';
 import type { AddressPool } from '../../src/node/kubelet/node/address-pool.ts';

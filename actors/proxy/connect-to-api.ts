@@ -1,6 +1,6 @@
 import { map } from 'rxjs';
+import type { ProxyArgs } from '../../src/cluster/actor-args/proxy.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { ProxyArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 /** Connects to the API servers as a network component. `component` is its name. */

@@ -18,8 +18,8 @@ import {
   takeUntil,
   takeWhile,
 } from 'rxjs';
+import type { ProxyInput } from '../../src/cluster/actor-args/proxy.ts';
 import type { DialerCommand, DialerEvent } from '../../src/kubernetes/ports/dialer-port.ts';
-import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { type DialItem, runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
 import { sessionInputTimeoutMs } from '../../src/kubernetes/protocol/session.ts';
 import { podAt } from '../../src/node/network/pod-endpoints.ts';

@@ -22,6 +22,7 @@ import {
   switchMap,
   tap,
 } from 'rxjs';
+import type { IngressArgs } from '../../src/cluster/actor-args/proxy.ts';
 import { nameOf, namespaceOf, objectKey, uidOf } from '../../src/kubernetes/api/object-meta.ts';
 import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
@@ -30,7 +31,6 @@ import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.t
 import type { Ingress, IngressClass } from '../../src/kubernetes/kinds/ingress/types.ts';
 import type { Secret } from '../../src/kubernetes/kinds/secret/strategy.ts';
 import type { HostCertificate, IngressCommand, IngressEvent } from '../../src/kubernetes/ports/ingress-port.ts';
-import type { IngressArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { backendRoutes } from '../../src/node/network/ingress/backends.ts';
 import { certificatesOf } from '../../src/node/network/ingress/certificates.ts';
 import { IngressExchanges } from '../../src/node/network/ingress/exchanges.ts';

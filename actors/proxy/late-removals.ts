@@ -1,7 +1,7 @@
 /** Lets the routes of a proxy lag behind the pods that leave their Services. */
 import { defer, filter, identity, type MonoTypeOperatorFunction, map, merge, mergeMap, of, timer } from 'rxjs';
+import type { ProxyArgs } from '../../src/cluster/actor-args/proxy.ts';
 import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
-import type { ProxyArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { endpointRemovalMs } from '../../src/node/network/limits.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
 import { StaleEndpoints } from '../../src/node/network/stale-endpoints.ts';

@@ -1,13 +1,13 @@
 /** Listens at the addresses of routes. If that fails, writes an event for the Service. */
 
 import { debounceTime, filter, ignoreElements, map, merge, mergeMap, type Observable, share } from 'rxjs';
+import type { ProxyInput } from '../../src/cluster/actor-args/proxy.ts';
 import { uidOf } from '../../src/kubernetes/api/object-meta.ts';
 import { recordEvents } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder, type EventWrite } from '../../src/kubernetes/kinds/event/event-recorder.ts';
 import type { Service } from '../../src/kubernetes/kinds/service/types.ts';
 import type { ForwardCommand, ForwardEvent, HealthCheck } from '../../src/kubernetes/ports/forward-port.ts';
 import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
-import type { ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { eventRetryMs, listenRetryMs } from '../../src/node/network/limits.ts';
 import { hasAddress, refusalToListen } from '../../src/node/network/listening.ts';
 import { plainChanges } from '../../src/node/network/route-feed.ts';

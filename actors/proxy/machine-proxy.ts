@@ -21,10 +21,10 @@ import {
   take,
   withLatestFrom,
 } from 'rxjs';
+import type { ProxyArgs, ProxyInput } from '../../src/cluster/actor-args/proxy.ts';
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import { nameOf } from '../../src/kubernetes/api/object-meta.ts';
 import { noTunnels } from '../../src/kubernetes/ports/routes.ts';
-import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { declaredRoutes, endpointRoutes, type PodState, withTunnels } from '../../src/node/network/distant-pods.ts';
 import { silentAddresses } from '../../src/node/network/listening.ts';

@@ -25,8 +25,8 @@ import {
   take,
   tap,
 } from 'rxjs';
+import type { ProxyArgs, ProxyInput } from '../../src/cluster/actor-args/proxy.ts';
 import { type ConnectionLimits, noTunnels, type RouteChanges } from '../../src/kubernetes/ports/routes.ts';
-import type { ProxyArgs, ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import { machineProxyPath, proxyOf } from '../../src/kubernetes/protocol/proxy.ts';
 import { runtimeOf } from '../../src/kubernetes/protocol/runtime.ts';
 import { chooseConnection, withinLimits } from '../../src/node/network/connection-choice.ts';

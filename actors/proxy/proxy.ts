@@ -4,10 +4,10 @@
  */
 
 import { filter, map, merge, type Observable, ReplaySubject, switchMap } from 'rxjs';
+import type { ProxyArgs, ProxyEvents } from '../../src/cluster/actor-args/proxy.ts';
+import { type ProxyInput } from '../../src/cluster/actor-args/proxy.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { onDemand, whenServing$ } from '../../src/kubernetes/informers/operators.ts';
-import type { ProxyArgs, ProxyEvents } from '../../src/kubernetes/protocol/args/proxy.ts';
-import { type ProxyInput } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { ProxyProtocol } from '../../src/kubernetes/protocol/proxy.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import { type StreamContext } from '../../src/runtime/actor/actor.ts';

@@ -1,7 +1,7 @@
 /** Lets the other machines of the cluster reach the pods of this one. */
 
+import type { TunnelArgs } from '../../src/cluster/actor-args/proxy.ts';
 import type { TunnelCommand, TunnelEvent } from '../../src/kubernetes/ports/tunnel-port.ts';
-import type { TunnelArgs } from '../../src/kubernetes/protocol/args/proxy.ts';
 import type { StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';

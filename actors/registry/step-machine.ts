@@ -1,7 +1,7 @@
 /** The registry actor. It opens its folder, then its listener. It passes all requests to the pure Registry. */
 
+import type { RegistryArgs } from '../../src/cluster/actor-args/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../src/kubernetes/ports/blob-server-port.ts';
-import type { RegistryArgs } from '../../src/kubernetes/protocol/args/registry.ts';
 import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
 import type { RegistryProtocol } from '../../src/kubernetes/protocol/registry.ts';
 import { Registry } from '../../src/node/images/registry.ts';

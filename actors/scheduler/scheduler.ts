@@ -3,6 +3,7 @@
  */
 
 import { map, merge, type Observable, of, Subject, switchMap, take, takeUntil } from 'rxjs';
+import type { SchedulerArgs } from '../../src/cluster/actor-args/scheduler.ts';
 import { compileProfiles, limitsOf } from '../../src/control-plane/scheduler/compile-profiles.ts';
 import { SchedulerConfigurationError } from '../../src/control-plane/scheduler/configuration.ts';
 import { schedulerLimits } from '../../src/control-plane/scheduler/limits.ts';
@@ -10,7 +11,6 @@ import { type ImportedModule, registryWith } from '../../src/control-plane/sched
 import type { DeathWatchProtocol } from '../../src/kubernetes/election/death-watch.ts';
 import { whileLeading$ } from '../../src/kubernetes/election/while-leading.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { SchedulerArgs } from '../../src/kubernetes/protocol/args/scheduler.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { eventsOf, ofType } from '../../src/runtime/actor/inputs.ts';

@@ -6,7 +6,7 @@
 
 import { assert, must } from '../../src/base/assert.ts';
 import { mark } from '../../src/base/marks.ts';
-import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
+import type { StoreArgs } from '../../src/cluster/actor-args/store.ts';
 import type { DiskCommand, DiskEvent } from '../../src/runtime/ports/disk-port.ts';
 import {
   type DirectoryContents,

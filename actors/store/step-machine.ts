@@ -7,7 +7,7 @@
 import { assert, must } from '../../src/base/assert.ts';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { ownBytes } from '../../src/base/bytes.ts';
-import type { StoreArgs } from '../../src/kubernetes/protocol/args/store.ts';
+import type { StoreArgs } from '../../src/cluster/actor-args/store.ts';
 import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ActorStatus } from '../../src/runtime/actor/failure.ts';

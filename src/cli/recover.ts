@@ -1,8 +1,8 @@
 /** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
 
 import { resolve } from 'node:path';
-import { recoverDataDirectory } from '../cluster/recovery/files/recover-directory.ts';
 import type { RecoveryReport } from '../cluster/reports/core/recovery-report.ts';
+import { recoverDataDirectory } from '../platform/recovery/recover-directory.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext, mustRead } from './control.ts';

@@ -1,7 +1,7 @@
 /** `threemaster snapshot restore`: makes a data directory from a snapshot of an etcd. */
 
 import { resolve } from 'node:path';
-import type { RestoreOptions } from '../cluster/recovery/files/restore-snapshot.ts';
+import type { RestoreOptions } from '../platform/recovery/restore-snapshot.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import type { CommandContext } from './control.ts';
 import type { OutputFormat } from './core/invocation.ts';
@@ -16,7 +16,7 @@ export async function restoreFromEtcd(
   output: OutputFormat,
 ): Promise<number> {
   // Loaded only when needed, so that the other commands start faster.
-  const { restoreSnapshot } = await import('../cluster/recovery/files/restore-snapshot.ts');
+  const { restoreSnapshot } = await import('../platform/recovery/restore-snapshot.ts');
   const folder = resolve(dataDirectory);
   const options = { dataDirectory: folder, masters, ...(prefix === undefined ? {} : { prefix }) };
   const restored = await restoreSnapshot(resolve(path), options);

@@ -1,6 +1,7 @@
 /** The entry `threemaster/lab`: experiments with clusters, and checks of the results. */
 
 export type { BugName } from '../base/bugs.ts';
+export type { TimelineEntry } from '../cluster/reports/core/timeline-entry.ts';
 export {
   always,
   type Breach,
@@ -80,7 +81,6 @@ export { again, Run, replay } from './replay/replay.ts';
 export type { LatencySummary } from './reports/core/latencies.ts';
 export type { LabReport } from './reports/core/report.ts';
 export type { Distribution } from './reports/core/statistics.ts';
-export type { TimelineEntry } from './reports/core/timeline/entry.ts';
 export { Timeline, type TimelineOptions } from './reports/timeline.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from './score/core/score-report.ts';
 export { type ScoreOptions, score } from './score/score.ts';

@@ -2,7 +2,7 @@
  * Passes the faults of pods to the ports of this thread. They come through the control of the thread, not as messages,
  * so they also arrive while the actors of these ports are paused or cut off.
  */
-import { noPodFaults, type PodFaults, type RealPod } from '../runtime/ports/pod-faults.ts';
+import { noPodFaults, type PodFaults, type RealPod } from '../kubernetes/ports/pod-faults.ts';
 
 /** Puts faults in force, and then resolves with the pods of the port. Never rejects. */
 type Enforcer = (faults: PodFaults) => Promise<readonly RealPod[]>;

@@ -1,8 +1,9 @@
 /** Pauses and resumes the targets of faults. */
-import type { BalancerArgs } from '../../kubernetes/protocol/args/balancer.ts';
+
 import type { FabricFaults } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
+import type { BalancerArgs } from '../actor-args/balancer.ts';
 import { balancerPath } from '../topology/names.ts';
 import { type MemberTarget, pathsOfTarget } from '../topology/targets.ts';
 

@@ -1,7 +1,7 @@
 /** Describes the events of a cluster in a few words each: faults, elections, and log entries of its actors. */
 import { EMPTY, map, merge, mergeMap, type Observable, of } from 'rxjs';
-import type { TimelineEntry } from '../../lab/reports/core/timeline/entry.ts';
 import type { ClusterEvent, Leadership, LogEntry } from '../events.ts';
+import type { TimelineEntry } from './core/timeline-entry.ts';
 
 type WithoutTime<Entry> = Entry extends unknown ? Omit<Entry, 'atMs'> : never;
 /** An entry of a timeline without its time. */

@@ -1,7 +1,7 @@
 /** The settings and state from which the topology of a cluster is made. */
 
 import { hasShortcut } from '../../base/shortcuts.ts';
-import type { ResolverSettings } from '../../node/names/resolver-file.ts';
+import type { ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
 import type { ActorPlan } from '../../runtime/fabric/topology.ts';
 import type { OperatingSystem } from '../options/environment.ts';

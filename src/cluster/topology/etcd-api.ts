@@ -2,9 +2,9 @@
 import { etcdPort } from '../../base/etcd-service.ts';
 import { addressAt, etcdAddress } from '../../base/service-network.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
-import type { EtcdArgs } from '../../kubernetes/protocol/args/etcd.ts';
 import type { EtcdRoute } from '../../node/network/etcd-routes.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
+import type { EtcdArgs } from '../actor-args/etcd.ts';
 import { type BlueprintOptions, networksOfCluster } from './blueprint.ts';
 import type { EtcdCertificates } from './identity.ts';
 import { bridgePath, etcdPath, listenHost, replicaIdOf, storePath } from './names.ts';

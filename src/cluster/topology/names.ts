@@ -1,7 +1,6 @@
 /** The names of members, and the addresses of their actors. */
 
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
-import { controllersElection } from '../../kubernetes/protocol/args/controllers.ts';
 import type { BalancerProtocol } from '../../kubernetes/protocol/balancer.ts';
 import type { EtcdProtocol } from '../../kubernetes/protocol/etcd.ts';
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
@@ -10,6 +9,7 @@ import type { RegistryProtocol } from '../../kubernetes/protocol/registry.ts';
 import { type ActorPath, actorAt } from '../../runtime/actor/protocol.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
+import { controllersElection } from '../actor-args/controllers.ts';
 import type { NodeNumbers } from './core/node-list.ts';
 
 /** All servers listen on the loopback address. */

@@ -1,5 +1,5 @@
 /** The rows of the timeline of a dashboard. Only the latest are kept. */
-import type { TimelineEntry } from '../../lab/reports/core/timeline/entry.ts';
+import type { TimelineEntry } from '../../cluster/reports/core/timeline-entry.ts';
 import { happeningsKept } from './limits.ts';
 import type { TimelineRow } from './messages.ts';
 

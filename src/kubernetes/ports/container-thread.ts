@@ -3,7 +3,7 @@
  * starts.
  */
 
-import type { PodFaults, PodLocation } from '../../runtime/ports/pod-faults.ts';
+import type { PodFaults, PodLocation } from './pod-faults.ts';
 import type { NameServerAddress, ProgramUser, Uncaught } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 

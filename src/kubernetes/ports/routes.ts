@@ -3,8 +3,8 @@
  * listen for Services.
  */
 
-import { rangeOf } from '../../runtime/ports/pod-faults.ts';
 import type { ConnectionRules } from './connection-rules.ts';
+import { rangeOf } from './pod-faults.ts';
 
 export type RouteProtocol = 'tcp' | 'udp';
 

@@ -1,9 +1,9 @@
 /** What a simulation with the runtime `worker` has in place of the machine's threads, sockets and name server. */
 import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { GrpcEvent } from '../../runtime/ports/grpc-port.ts';
-import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { ListenerEvent } from './listener-port.ts';
 import type { NameAnswer, NameServerEvent, Question } from './name-server-port.ts';
+import type { PodFaults, RealPod } from './pod-faults.ts';
 import type { ProgramsArgs, ProgramsEvent } from './programs-port.ts';
 import type { SocketAddress } from './routes.ts';
 

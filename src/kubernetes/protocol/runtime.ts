@@ -9,7 +9,6 @@
  */
 
 import type { WallMs } from '../../base/brand.ts';
-import type { ResolverSettings } from '../../node/names/resolver-file.ts';
 import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import type {
   ContainerPrivileges,
@@ -22,6 +21,7 @@ import type {
   VolumeContent,
   VolumeFile,
 } from '../ports/programs-port.ts';
+import type { ResolverSettings } from '../ports/resolver-settings.ts';
 import type { RouteChanges } from '../ports/routes.ts';
 
 export type {

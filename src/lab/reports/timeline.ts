@@ -3,6 +3,7 @@
 import { Subscription } from 'rxjs';
 import { type Check, numberFrom, options, trueOrFalse } from '../../base/argument-checks.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { type TimelineEntry, timelineText } from '../../cluster/reports/core/timeline-entry.ts';
 import { eventFeed, type FeedEntry } from '../../cluster/reports/event-feed.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { operationName } from '../../runtime/host/delivery/sent-message.ts';
@@ -10,7 +11,6 @@ import { checkArguments, runningCluster } from '../common/argument-checks.ts';
 import { pictureSvg } from './core/picture/picture.ts';
 import type { Recording } from './core/picture/recording.ts';
 import { runSection } from './core/report-page.ts';
-import { type TimelineEntry, timelineText } from './core/timeline/entry.ts';
 import { mermaidOf } from './core/timeline/mermaid.ts';
 import { perfettoOf } from './core/timeline/perfetto.ts';
 import { reportHtml } from './report-html.ts';

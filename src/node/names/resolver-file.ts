@@ -3,15 +3,7 @@
  * limited to the options that Kubernetes uses.
  * Models kubernetes pkg/kubelet/network/dns/dns.go parseResolvConf.
  */
-
-export interface ResolverSettings {
-  /** The addresses of the name servers. */
-  readonly servers: readonly string[];
-  /** The search domains for short names. */
-  readonly searches: readonly string[];
-  /** For example `ndots:5` and `rotate`. */
-  readonly options: readonly string[];
-}
+import type { ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
 
 export function parseResolverFile(text: string): ResolverSettings {
   const servers: string[] = [];

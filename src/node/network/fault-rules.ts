@@ -3,7 +3,6 @@
  * matches a peer decides, so they go from single addresses to the whole cluster.
  */
 
-import type { Route } from '../../kubernetes/ports/routes.ts';
 import {
   addressOfEnd,
   type Link,
@@ -12,7 +11,8 @@ import {
   type PodFaults,
   PodLinks,
   rangeOf,
-} from '../../runtime/ports/pod-faults.ts';
+} from '../../kubernetes/ports/pod-faults.ts';
+import type { Route } from '../../kubernetes/ports/routes.ts';
 import { blockV4, bothAddresses } from './packet-addresses.ts';
 
 /** A node, and the addresses of what the cluster itself serves. */

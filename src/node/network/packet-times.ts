@@ -1,6 +1,6 @@
 /** How late data arrives over a link with faults. TCP sends lost packets again, so a program sees loss as delay. */
 import type { Random } from '../../base/random.ts';
-import type { PacketFault } from '../../runtime/ports/pod-faults.ts';
+import type { PacketFault } from '../../kubernetes/ports/pod-faults.ts';
 
 /** The first and the longest retransmission timeout of Linux. */
 export const retransmissionMinMs = 200;

@@ -27,7 +27,7 @@ export const nodePlatform: Platform = {
       return pushTo(access?.registry ?? null, name, content, access === null ? null : registryOwner(access));
     },
     async saveSnapshot(cluster, path) {
-      const { saveSnapshot } = await import('../../cluster/recovery/files/save-snapshot.ts');
+      const { saveSnapshot } = await import('../recovery/save-snapshot.ts');
       return saveSnapshot(cluster, cluster.parts.clusterId, path);
     },
     dashboard: async (cluster, options) =>

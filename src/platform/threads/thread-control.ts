@@ -5,12 +5,12 @@
 
 import type { MessagePort } from 'node:worker_threads';
 import type { BugName } from '../../base/bugs.ts';
+import type { PodFaults, RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { DeadLetter } from '../../runtime/host/delivery/dead-letters.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
-import type { PodFaults, RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { MeshEnd } from './mesh.ts';
 import type { PlacementAddress } from './placement-channel.ts';
 import type { ReportEnd } from './report-channel.ts';

@@ -8,7 +8,6 @@ import {
   runStates,
   type ToContainer,
 } from '../../kubernetes/ports/container-thread.ts';
-import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 import {
   isBroken,
   isHealthy,
@@ -16,7 +15,8 @@ import {
   type PacketFault,
   PodLinks,
   type PodLocation,
-} from '../../runtime/ports/pod-faults.ts';
+} from '../../kubernetes/ports/pod-faults.ts';
+import { datagramDelayMs, segmentDelayMs } from '../../node/network/packet-times.ts';
 
 /** A request that needs a reply: the handshake of a connection, or a DNS query. */
 interface RoundTrip {

@@ -6,8 +6,9 @@
 import type { LookupAddress } from 'node:dns';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { NameServerAddress } from '../../kubernetes/ports/programs-port.ts';
+import { type ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
 import { HostsFile } from '../../node/names/hosts-file.ts';
-import { namesToTry, parseResolverFile, type ResolverSettings } from '../../node/names/resolver-file.ts';
+import { namesToTry, parseResolverFile } from '../../node/names/resolver-file.ts';
 
 export type Family = 0 | 4 | 6;
 

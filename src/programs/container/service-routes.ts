@@ -9,6 +9,7 @@ import { isClusterAddress } from '../../base/pod-network.ts';
 import { Random } from '../../base/random.ts';
 import { isPermitted, unlimited } from '../../kubernetes/ports/connection-rules.ts';
 import type { ContainerStartup, Dial, FromContainer, ToContainer } from '../../kubernetes/ports/container-thread.ts';
+import { machineHost } from '../../kubernetes/ports/pod-faults.ts';
 import {
   noTunnels,
   type Route,
@@ -18,7 +19,6 @@ import {
   tunnelTo,
 } from '../../kubernetes/ports/routes.ts';
 import { admits, RouteTable } from '../../node/network/route-table.ts';
-import { machineHost } from '../../runtime/ports/pod-faults.ts';
 
 type Endpoints = readonly SocketAddress[];
 

@@ -1,6 +1,7 @@
 /** DNS questions for tools: all types of records, names in the notation of users, and the name that was found. */
 import dns from 'node:dns';
-import { namesToTry, parseResolverFile, type ResolverSettings } from '../../node/names/resolver-file.ts';
+import { type ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
+import { namesToTry, parseResolverFile } from '../../node/names/resolver-file.ts';
 import type { Container } from '../container/container.ts';
 
 export interface FoundNames {

@@ -8,12 +8,12 @@
 
 import type { Observable } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
+import type { PodFaults, RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { ActorSpec } from '../host/cell.ts';
 import type { HostFaults } from '../host/faults/host-faults.ts';
 import type { FaultRule } from '../host/faults/link-faults.ts';
 import type { HostReport } from '../host/host-report.ts';
 import type { ThreadEvent } from '../host/thread-event.ts';
-import type { PodFaults, RealPod } from '../ports/pod-faults.ts';
 import type { FabricEnvironment } from './environment.ts';
 
 export interface ThreadPlan {

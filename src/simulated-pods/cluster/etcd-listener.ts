@@ -1,6 +1,7 @@
 /** The Grpc port of a simulated master: the server of real threads on the simulated network, without TLS. */
 import { createServer, type Server } from 'node:net';
 import { adminGroup, etcdAdminName, etcdPodUser } from '../../base/etcd-service.ts';
+import { addressOfEnd } from '../../kubernetes/ports/pod-faults.ts';
 import {
   type ConnectionHandlers,
   GrpcServer,
@@ -8,7 +9,6 @@ import {
   type Peer,
 } from '../../platform/io/etcd/grpc-server.ts';
 import type { GrpcCommand, GrpcEvent } from '../../runtime/ports/grpc-port.ts';
-import { addressOfEnd } from '../../runtime/ports/pod-faults.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { startsHttp2 } from '../protocols/http2/frame-reader.ts';
 

@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { must } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { Random } from '../../base/random.ts';
+import { podEnd, type RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import {
   messageBytesMax,
   type ProgramSpec,
@@ -20,7 +21,6 @@ import { openProject } from '../../platform/io/programs/image-project.ts';
 import { probeNetwork } from '../../platform/io/programs/network-probe.ts';
 import { type SimulatedImage, simulatedImageOf } from '../../platform/io/programs/simulated-images.ts';
 import type { SignalEffect } from '../../programs/shell/process.ts';
-import { podEnd, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 import { ContainerFiles } from '../nodejs/files/container-files.ts';
 import { putFile } from '../nodejs/files/project-files.ts';

@@ -1,7 +1,7 @@
 /** What the simulated ports of one cluster share. */
 import type { Random } from '../../base/random.ts';
+import type { PodFaults } from '../../kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
-import type { PodFaults } from '../../runtime/ports/pod-faults.ts';
 import type { PodSimulation } from '../nodejs/event-loop.ts';
 import type { NetworkHost } from '../os/network/network.ts';
 import type { NodeRoutes } from './node-routes.ts';

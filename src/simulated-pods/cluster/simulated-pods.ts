@@ -4,6 +4,7 @@
  */
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
 import type { SimulatedPods, SocketClient, SocketCommand } from '../../kubernetes/ports/simulated-pods.ts';
 import { inNextTurn } from '../../platform/nodejs/scopes/real-work.ts';
@@ -12,7 +13,6 @@ import { undoChangesOfPods } from '../../platform/nodejs/scopes/shared-objects.t
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Port } from '../../runtime/actor/port.ts';
 import type { ScopeSimulation } from '../../runtime/ports/actor-scopes.ts';
-import { isBroken, noPodFaults, type PodFaults, type RealPod } from '../../runtime/ports/pod-faults.ts';
 import type { SimulatedThread } from '../../runtime/sim/simulated-thread.ts';
 import type { Universe } from '../../runtime/sim/universe.ts';
 import type { PodSimulation } from '../nodejs/event-loop.ts';

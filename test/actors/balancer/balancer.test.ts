@@ -5,9 +5,9 @@
 import { type Observable, of } from 'rxjs';
 import { expect, test } from 'vitest';
 import { balancerActor } from '../../../actors/balancer/balancer.ts';
+import type { BalancerArgs } from '../../../src/cluster/actor-args/balancer.ts';
 import type { RelayCommand, RelayEvent } from '../../../src/kubernetes/ports/relay-port.ts';
 import type { ApiServerProtocol } from '../../../src/kubernetes/protocol/apiserver.ts';
-import type { BalancerArgs } from '../../../src/kubernetes/protocol/args/balancer.ts';
 import type { GatewayProtocol } from '../../../src/kubernetes/protocol/gateway.ts';
 import type { Actor } from '../../../src/runtime/actor/actor.ts';
 import type { OpenPort } from '../../../src/runtime/actor/port.ts';

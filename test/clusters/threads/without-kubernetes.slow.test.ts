@@ -4,8 +4,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster, recoverDataDirectory, textOf } from '../../../src/index.ts';
+import { restoreSnapshot } from '../../../src/platform/recovery/restore-snapshot.ts';
 import { CommandLine } from '../../support/command.ts';
 import { client } from './model-actors.ts';
 

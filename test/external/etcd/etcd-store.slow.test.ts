@@ -3,8 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { restoreSnapshot } from '../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster, type ClusterOptions, textOf } from '../../../src/index.ts';
+import { restoreSnapshot } from '../../../src/platform/recovery/restore-snapshot.ts';
 import { EtcdServers, hasEtcd } from './etcd-servers.ts';
 
 const configMap = (name: string): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });

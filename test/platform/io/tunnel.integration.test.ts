@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ClusterCertificates } from '../../../src/cluster/topology/identity.ts';
 import type { ForwardEvent } from '../../../src/kubernetes/ports/forward-port.ts';
+import { noPodFaults } from '../../../src/kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../src/kubernetes/ports/routes.ts';
 import type { TunnelCommand, TunnelEvent } from '../../../src/kubernetes/ports/tunnel-port.ts';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
@@ -20,7 +21,6 @@ import { mapPodPorts } from '../../../src/platform/nodejs/sockets/port-mapping.t
 import { makePrivate } from '../../../src/platform/nodejs/sockets/private-ports.ts';
 import { PortTable } from '../../../src/platform/system/port-table.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
-import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 import { freePort } from '../../support/free-port.ts';
 import { has } from '../../support/needs.ts';
 

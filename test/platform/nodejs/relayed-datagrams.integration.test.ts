@@ -4,12 +4,12 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { noPodFaults } from '../../../src/kubernetes/ports/pod-faults.ts';
 import { readRelayedDatagram, relayHeader } from '../../../src/node/network/relayed-datagram.ts';
 import { tcpPrototype, udpPrototype } from '../../../src/platform/nodejs/sockets/socket-handles.ts';
 import { leadToServices } from '../../../src/platform/nodejs/worker-pods/service-connections.ts';
 import { ContainerFaults } from '../../../src/programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../src/programs/container/service-routes.ts';
-import { noPodFaults } from '../../../src/runtime/ports/pod-faults.ts';
 
 const pod = { host: '127.70.1.2', port: 53 };
 const other = { host: '127.70.1.3', port: 53 };

@@ -2,7 +2,7 @@
  * Finds the pods with real programs that a fault applies to, and those among them on which it cannot be enforced. A
  * blocker is the reason for that, and an end is one side of a link, as fault rules name it.
  */
-import { isWithin } from '../../../runtime/actor/address.ts';
+
 import {
   addressOfEnd,
   isHealthy,
@@ -11,7 +11,8 @@ import {
   type PacketRule,
   podEnd,
   type RealPod,
-} from '../../../runtime/ports/pod-faults.ts';
+} from '../../../kubernetes/ports/pod-faults.ts';
+import { isWithin } from '../../../runtime/actor/address.ts';
 
 type Rule = PacketRule & { readonly duplicate?: number; readonly reorder?: number };
 

@@ -1,7 +1,7 @@
 /** Places the entries of a timeline between the messages of the same run. */
 
+import type { TimelineEntry } from '../../../cluster/reports/core/timeline-entry.ts';
 import { countUpTo } from '../../common/core/collections.ts';
-import type { TimelineEntry } from '../../reports/core/timeline/entry.ts';
 import { pathOfTarget } from './participants.ts';
 import type { RunEvent, RunRecord } from './run-message.ts';
 

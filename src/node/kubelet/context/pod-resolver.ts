@@ -5,7 +5,7 @@
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod, PodDnsConfig } from '../../../kubernetes/kinds/pod/types.ts';
 import { clusterDomain } from '../../../kubernetes/kinds/service/domain.ts';
-import type { ResolverSettings } from '../../names/resolver-file.ts';
+import type { ResolverSettings } from '../../../kubernetes/ports/resolver-settings.ts';
 
 export interface NodeResolver {
   /** Addresses of the cluster's name server. */

@@ -2,8 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { Random } from '../../../base/random.ts';
+import type { PacketFault } from '../../../kubernetes/ports/pod-faults.ts';
 import { segmentDelayMs } from '../../../node/network/packet-times.ts';
-import type { PacketFault } from '../../../runtime/ports/pod-faults.ts';
 import { waitingBytesMax } from './limits.ts';
 
 interface Segment {

@@ -4,7 +4,7 @@
  * short connections, whose cost is mostly the creation of objects.
  */
 import type { Socket } from 'node:net';
-import { isHealthy, type Link, type PacketFault } from '../../../runtime/ports/pod-faults.ts';
+import { isHealthy, type Link, type PacketFault } from '../../../kubernetes/ports/pod-faults.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { FaultyDirection } from './faulty-direction.ts';
 import { halfOpenSilenceMs } from './limits.ts';

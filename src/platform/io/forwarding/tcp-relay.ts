@@ -3,9 +3,9 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';
 import { isClusterAddress } from '../../../base/pod-network.ts';
+import { cutLink, healthyLink, isBroken, type Link, PodLinks } from '../../../kubernetes/ports/pod-faults.ts';
 import type { RelayCommand, RelayEvent } from '../../../kubernetes/ports/relay-port.ts';
 import type { Port, PortFaults } from '../../../runtime/actor/port.ts';
-import { cutLink, healthyLink, isBroken, type Link, PodLinks } from '../../../runtime/ports/pod-faults.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { currentPodFaults, followPodFaults } from '../../pod-fault-board.ts';
 import { closeAfterAccepting, type Listening, listenAt } from '../sockets/listening.ts';

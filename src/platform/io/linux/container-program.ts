@@ -8,9 +8,9 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, readFileSync, rmSync, watch } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerLimits } from '../../../node/oci/resources.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { ChildStreams } from '../programs/child-streams.ts';
 import {
   exitCodes,

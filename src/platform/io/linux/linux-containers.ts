@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { threadId } from 'node:worker_threads';
+import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type {
   CniSettings,
   ContainerPrivileges,
@@ -28,7 +29,6 @@ import {
 } from '../../../node/oci/resources.ts';
 import { type BindMount, type ProcessPlan, processOf, specificationOf } from '../../../node/oci/specification.ts';
 import { findUser, type ProcessUser } from '../../../node/oci/users.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { HostPorts } from '../forwarding/host-ports.ts';
 import type { ImageStore, StoredImage } from '../images/image-store.ts';

@@ -5,11 +5,11 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as setTimeoutAsync } from 'node:timers/promises';
+import { noPodFaults, type PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import { noTunnels, type RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import { type NodeAddresses } from '../../../node/network/fault-rules.ts';
 import { type PacketRulesInput, type PodLink, packetRules } from '../../../node/network/packet-rules.ts';
 import { RefusedRules } from '../../../node/network/refused-rules.ts';
-import { noPodFaults, type PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
 
 /** The rules are written at most once in this time. */

@@ -3,7 +3,8 @@
 import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { parseResolverFile, type ResolverSettings } from '../../../node/names/resolver-file.ts';
+import { type ResolverSettings } from '../../../kubernetes/ports/resolver-settings.ts';
+import { parseResolverFile } from '../../../node/names/resolver-file.ts';
 import { system } from '../../system/system.ts';
 
 /** Returns the settings in resolv.conf. Windows does not have this file, but tells Node.js its name servers. */

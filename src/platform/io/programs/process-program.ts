@@ -6,8 +6,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { emptyBytes } from '../../../base/bytes.ts';
+import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../kubernetes/ports/programs-port.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { signalTree, startTree } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
 import { ChildStreams } from './child-streams.ts';

@@ -1,7 +1,7 @@
 /** Puts the faults of pods in force for the programs of one node, and reports the pods that they cannot reach. */
 
+import type { PodFaults, RealPod } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramSpec, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
-import type { PodFaults, RealPod } from '../../../runtime/ports/pod-faults.ts';
 import { currentPodFaults, followPodFaults } from '../../pod-fault-board.ts';
 import type { ProgramRuntime } from './program-runtime.ts';
 import type { RunningProgram } from './running-program.ts';

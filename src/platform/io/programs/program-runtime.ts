@@ -3,6 +3,7 @@
  * this, and a line in `program-runtimes.ts`.
  */
 
+import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type {
   ProgramSpec,
   ProgramsCommand,
@@ -11,7 +12,6 @@ import type {
   SandboxSpec,
 } from '../../../kubernetes/ports/programs-port.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import type { PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import type { ImageStore } from '../images/image-store.ts';
 import type { ProgramFolders } from './folders.ts';
 import type { Guard } from './guard.ts';

@@ -1,8 +1,8 @@
 /** The interface between the port and a running program, for all types of programs. */
 
+import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramLimits, ProgramReading, Uncaught } from '../../../kubernetes/ports/programs-port.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 
 /** The events of a program. The last one is either `startFailed` or `exited`. */
 export interface ProgramListener {

@@ -2,9 +2,9 @@
 
 import { emptyBytes } from '../../../base/bytes.ts';
 import { LineDiscipline, type TerminalEvent, withCarriageReturns } from '../../../base/line-discipline.ts';
+import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramLimits } from '../../../kubernetes/ports/programs-port.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { typeaheadBytesMax } from './limits.ts';
 import type { ProgramListener, ProgramUsage, RunningProgram } from './running-program.ts';
 

@@ -1,6 +1,6 @@
 /** The processes and threads that the module of a `worker` container has started. */
 import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
-import type { PartialMisses } from '../../../runtime/ports/pod-faults.ts';
+import type { PartialMisses } from '../../../kubernetes/ports/pod-faults.ts';
 import { signalGroup } from '../../system/processes.ts';
 import { system } from '../../system/system.ts';
 import type { Guard } from './guard.ts';

@@ -11,9 +11,15 @@ import {
   type NetworkNotice,
   type ProbeReply,
 } from '../../../kubernetes/ports/container-thread.ts';
+import {
+  isBroken,
+  type Link,
+  type PodFaults,
+  PodLinks,
+  type PodLocation,
+} from '../../../kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { TunnelCredentials } from '../../../kubernetes/ports/tunnel-port.ts';
-import { isBroken, type Link, type PodFaults, PodLinks, type PodLocation } from '../../../runtime/ports/pod-faults.ts';
 import { reset } from '../../nodejs/sockets/resets.ts';
 import { followPodFaults } from '../../pod-fault-board.ts';
 import { connectEndpoint } from '../forwarding/endpoint-connection.ts';

@@ -1,8 +1,8 @@
 /** A container whose first process is the shell. That has one thread, and each process of Node.js another. */
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';
 import type { ChildRequest, ProcessMessage } from '../../../kubernetes/ports/container-thread.ts';
+import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
-import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { exitCodes, type ProgramListener, type ProgramUsage } from './running-program.ts';
 import type { ForegroundProgram } from './terminal-program.ts';
 import type { ThreadListener, WorkerProgram } from './worker-program.ts';

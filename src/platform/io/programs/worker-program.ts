@@ -13,8 +13,8 @@ import {
   runStates,
   type ToContainer,
 } from '../../../kubernetes/ports/container-thread.ts';
+import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { RouteChanges, SocketAddress } from '../../../kubernetes/ports/routes.ts';
-import type { PartialMisses, PodFaults } from '../../../runtime/ports/pod-faults.ts';
 import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { endpointConnectMs } from '../forwarding/limits.ts';
 import { faultWaitMs, firstTurnWaitMs, killWaitMs, measureWaitMs, workerHeapMbMin } from './limits.ts';

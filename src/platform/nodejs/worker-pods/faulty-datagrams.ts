@@ -1,9 +1,9 @@
 /** Loses and delays the datagrams of this thread as the faults of its pod say. */
 
 import { inUsualNotation } from '../../../kubernetes/ports/connection-rules.ts';
+import { healthyLink, isHealthy, type Link } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import type { ServiceRoutes } from '../../../programs/container/service-routes.ts';
-import { healthyLink, isHealthy, type Link } from '../../../runtime/ports/pod-faults.ts';
 import { replace } from '../patch.ts';
 import type { SocketEnd, UdpHandle } from '../sockets/socket-handles.ts';
 

@@ -3,8 +3,8 @@
  * past all sockets, so they wait before they are handed to it.
  */
 import type { ResolverOptions } from 'node:dns';
+import { nameServerEnd } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
-import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
 import { requireInternals } from '../internals.ts';
 import { replace } from '../patch.ts';
 

@@ -15,10 +15,10 @@ import { performance } from 'node:perf_hooks';
 import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import { inUsualNotation } from '../../../kubernetes/ports/connection-rules.ts';
 import type { Dial } from '../../../kubernetes/ports/container-thread.ts';
+import type { Link, PodLinks } from '../../../kubernetes/ports/pod-faults.ts';
 import { routeKey, type SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { connectTimeoutMs, type ServiceRoutes } from '../../../programs/container/service-routes.ts';
-import type { Link, PodLinks } from '../../../runtime/ports/pod-faults.ts';
 import { replace } from '../patch.ts';
 import { isPrivatePort } from '../sockets/private-ports.ts';
 import {

@@ -4,9 +4,9 @@
  */
 import type { Random } from '../../../base/random.ts';
 import type { NameAnswer, Question } from '../../../kubernetes/ports/name-server-port.ts';
+import { healthyLink, type Link, linkBetween, type PacketRule } from '../../../kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { datagramDelayMs, segmentDelayMs } from '../../../node/network/packet-times.ts';
-import { healthyLink, type Link, linkBetween, type PacketRule } from '../../../runtime/ports/pod-faults.ts';
 import { PortTable } from './port-table.ts';
 
 /**

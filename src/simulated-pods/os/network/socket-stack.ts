@@ -1,9 +1,9 @@
 /** The sockets of one simulated process, as its kernel has them. They work while the process is paused. */
 
 import { assert } from '../../../base/assert.ts';
+import { nameServerEnd } from '../../../kubernetes/ports/pod-faults.ts';
 import type { RouteProtocol, SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';
-import { nameServerEnd } from '../../../runtime/ports/pod-faults.ts';
 import { canonical, destinationOf, isIpv6, isLoopback, isWildcard, shownBy, sourceFor } from './ip-address.ts';
 import type { Network, NetworkHost } from './network.ts';
 import type { BindError, Binding, BindRequest, PortTable } from './port-table.ts';

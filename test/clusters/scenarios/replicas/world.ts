@@ -5,7 +5,7 @@
 
 import { must } from '../../../../src/base/assert.ts';
 import { Random } from '../../../../src/base/random.ts';
-import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
+import type { StoreArgs } from '../../../../src/cluster/actor-args/store.ts';
 import { actorAt } from '../../../../src/runtime/actor/protocol.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
 import type { FaultRule } from '../../../../src/runtime/host/faults/link-faults.ts';

@@ -1,8 +1,8 @@
 /** Three replicas of the real store for simulated API servers, each on its own thread. */
 
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
+import type { StoreArgs } from '../../../../src/cluster/actor-args/store.ts';
 import { timingProfiles } from '../../../../src/cluster/options/timing.ts';
-import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';
 import { defineRole, type Role } from '../../../../src/runtime/actor/role.ts';
 import type { Universe } from '../../../../src/runtime/sim/universe.ts';

@@ -9,6 +9,8 @@ import { controllersActor } from '../../../../actors/controllers/controllers.ts'
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
 import { must } from '../../../../src/base/assert.ts';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
+import type { ControllersArgs } from '../../../../src/cluster/actor-args/controllers.ts';
+import type { StoreArgs } from '../../../../src/cluster/actor-args/store.ts';
 import { controllerNames } from '../../../../src/control-plane/controllers/names.ts';
 import { namespaceResource } from '../../../../src/control-plane/controllers/resources.ts';
 import type { GroupVersionResource } from '../../../../src/kubernetes/api/group-version.ts';
@@ -16,8 +18,6 @@ import type { AnyObject, KubeObject } from '../../../../src/kubernetes/api/objec
 import type { RequestSubject } from '../../../../src/kubernetes/client/api-client.ts';
 import { openNoDocuments } from '../../../../src/kubernetes/ports/document-port.ts';
 import type { ApiResponse, ResourceRequest } from '../../../../src/kubernetes/protocol/apiserver.ts';
-import type { ControllersArgs } from '../../../../src/kubernetes/protocol/args/controllers.ts';
-import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import { openSimulatedAuthority } from '../../../../src/kubernetes/simulated-ports/simulated-authority.ts';
 import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/kubernetes/simulated-ports/simulated-crypto.ts';
 import type { StepMachine } from '../../../../src/runtime/actor/actor.ts';

@@ -11,6 +11,9 @@ import { nodeRuntimeMachine } from '../../../../actors/kubelet/node-runtime.ts';
 import { schedulerActor } from '../../../../actors/scheduler/scheduler.ts';
 import { storeMachine } from '../../../../actors/store/step-machine.ts';
 import { ownBytes, utf8Text } from '../../../../src/base/bytes.ts';
+import type { KubeletArgs, NodeRuntimeArgs } from '../../../../src/cluster/actor-args/kubelet.ts';
+import type { SchedulerArgs } from '../../../../src/cluster/actor-args/scheduler.ts';
+import type { StoreArgs } from '../../../../src/cluster/actor-args/store.ts';
 import type { KubeObject } from '../../../../src/kubernetes/api/object-meta.ts';
 import type { PatchType } from '../../../../src/kubernetes/api/request.ts';
 import type { Event } from '../../../../src/kubernetes/kinds/event/types.ts';
@@ -23,9 +26,6 @@ import type {
   Credentials,
   ResourceRequest,
 } from '../../../../src/kubernetes/protocol/apiserver.ts';
-import type { KubeletArgs, NodeRuntimeArgs } from '../../../../src/kubernetes/protocol/args/kubelet.ts';
-import type { SchedulerArgs } from '../../../../src/kubernetes/protocol/args/scheduler.ts';
-import type { StoreArgs } from '../../../../src/kubernetes/protocol/args/store.ts';
 import type { SessionInputOutcome } from '../../../../src/kubernetes/protocol/session.ts';
 import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/kubernetes/simulated-ports/simulated-crypto.ts';
 import { fastKubeletLimits, type KubeletLimits } from '../../../../src/node/kubelet/limits.ts';

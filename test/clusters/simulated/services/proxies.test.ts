@@ -1,6 +1,7 @@
 /** The messages of proxies to the port that listens for Services and to each other, and their events for users. */
 import { expect, test } from 'vitest';
 import { proxyActor } from '../../../../actors/proxy/proxy.ts';
+import type { ProxyArgs } from '../../../../src/cluster/actor-args/proxy.ts';
 import {
   endpointSliceResource,
   eventResource,
@@ -10,7 +11,6 @@ import {
 } from '../../../../src/control-plane/controllers/resources.ts';
 import type { ForwardCommand, ForwardEvent } from '../../../../src/kubernetes/ports/forward-port.ts';
 import type { Route } from '../../../../src/kubernetes/ports/routes.ts';
-import type { ProxyArgs } from '../../../../src/kubernetes/protocol/args/proxy.ts';
 import { defineRole } from '../../../../src/runtime/actor/role.ts';
 import { service, slice } from '../../../node/network/services.ts';
 import { SimulatedCluster } from '../controllers/simulated-cluster.ts';

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseCommandLine } from '../../../../src/cli/core/command-line.ts';
-import { restoreSnapshot } from '../../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster, recoverDataDirectory } from '../../../../src/index.ts';
+import { restoreSnapshot } from '../../../../src/platform/recovery/restore-snapshot.ts';
 import { contentsOf, type DirectoryName, unpack } from '../../../support/fixtures/data-directories/directories.ts';
 import { type Image, readImage, stateOf, writeImage } from './images.ts';
 

@@ -1,8 +1,8 @@
 /** Three members of a real etcd, and three masters, with the few actions for which `etcdctl` has no command. */
 import { join } from 'node:path';
 import { must } from '../../../../src/base/assert.ts';
-import { restoreSnapshot } from '../../../../src/cluster/recovery/files/restore-snapshot.ts';
 import { Cluster } from '../../../../src/index.ts';
+import { restoreSnapshot } from '../../../../src/platform/recovery/restore-snapshot.ts';
 import { EtcdServers } from '../etcd-servers.ts';
 
 /** Members have numbers, in the order in which they were added. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { nodeRuntimeRole } from '../../../../actors/kubelet/main.ts';
 import { utf8Text } from '../../../../src/base/bytes.ts';
 import { defaultPodNetwork } from '../../../../src/base/pod-network.ts';
-import type { NodeRuntimeArgs } from '../../../../src/kubernetes/protocol/args/kubelet.ts';
+import type { NodeRuntimeArgs } from '../../../../src/cluster/actor-args/kubelet.ts';
 import type {
   ContainerConfig,
   RuntimeContainer,

@@ -1,7 +1,7 @@
 /** Draws a timeline as a Mermaid sequence diagram, which GitHub and others show in Markdown. */
 
+import type { TimelineEntry } from '../../../../cluster/reports/core/timeline-entry.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
-import type { TimelineEntry } from './entry.ts';
 
 /** The limit for arrows. Longer diagrams are unreadable, and Mermaid refuses texts of more than 50,000 characters. */
 const stepsMax = 300;

@@ -4,8 +4,8 @@
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU.
  */
 
+import type { TimelineEntry } from '../../../../cluster/reports/core/timeline-entry.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
-import type { TimelineEntry } from './entry.ts';
 
 type TraceEvent = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 /** The arguments of a gateway. */
 
-import type { ApiServerRef } from '../apiserver.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 
 export interface GatewayArgs {
   readonly apiServer: ApiServerRef;

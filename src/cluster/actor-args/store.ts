@@ -1,10 +1,10 @@
 /** The arguments of a store replica. */
 
-import type { StoreRef } from '../../../store/protocol/store.ts';
-import type { ReplicaId } from '../../../store/raft/message.ts';
-import type { RaftTiming } from '../../../store/raft/timing.ts';
-import type { ReplicaSettings } from '../../../store/replica/replica-options.ts';
-import type { StartIntent } from '../../../store/replica/replica-start.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
+import type { ReplicaId } from '../../store/raft/message.ts';
+import type { RaftTiming } from '../../store/raft/timing.ts';
+import type { ReplicaSettings } from '../../store/replica/replica-options.ts';
+import type { StartIntent } from '../../store/replica/replica-start.ts';
 
 export interface StoreArgs {
   readonly clusterId: string;

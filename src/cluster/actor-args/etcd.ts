@@ -1,10 +1,10 @@
 /** The arguments of the server of etcd's API. */
 
-import type { ActorPath } from '../../../runtime/actor/protocol.ts';
-import type { EtcdMember } from '../../../store/etcd/header.ts';
-import type { StoreRef } from '../../../store/protocol/store.ts';
-import type { ReplicaId } from '../../../store/raft/message.ts';
-import type { MembershipProtocol } from '../membership.ts';
+import type { MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
+import type { ActorPath } from '../../runtime/actor/protocol.ts';
+import type { EtcdMember } from '../../store/etcd/header.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
+import type { ReplicaId } from '../../store/raft/message.ts';
 
 export interface EtcdArgs {
   readonly clusterId: string;

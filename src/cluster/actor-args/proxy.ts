@@ -1,14 +1,14 @@
-import type { ShortcutSettings } from '../../../base/shortcuts.ts';
-import type { MachineAddress } from '../../../node/network/distant-pods.ts';
-import type { EtcdRoute } from '../../../node/network/etcd-routes.ts';
-import type { ProxyLocation, PublishedPort, RouteOptions } from '../../../node/network/service-routes.ts';
-import type { Input } from '../../../runtime/actor/input.ts';
-import type { DialerEvent } from '../../ports/dialer-port.ts';
-import type { ForwardEvent } from '../../ports/forward-port.ts';
-import type { TunnelCommand, TunnelCredentials } from '../../ports/tunnel-port.ts';
-import type { ApiServerRef } from '../apiserver.ts';
-import type { BalancerRef } from '../balancer.ts';
-import type { ProxyProtocol } from '../proxy.ts';
+import type { ShortcutSettings } from '../../base/shortcuts.ts';
+import type { DialerEvent } from '../../kubernetes/ports/dialer-port.ts';
+import type { ForwardEvent } from '../../kubernetes/ports/forward-port.ts';
+import type { TunnelCommand, TunnelCredentials } from '../../kubernetes/ports/tunnel-port.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { BalancerRef } from '../../kubernetes/protocol/balancer.ts';
+import type { ProxyProtocol } from '../../kubernetes/protocol/proxy.ts';
+import type { MachineAddress } from '../../node/network/distant-pods.ts';
+import type { EtcdRoute } from '../../node/network/etcd-routes.ts';
+import type { ProxyLocation, PublishedPort, RouteOptions } from '../../node/network/service-routes.ts';
+import type { Input } from '../../runtime/actor/input.ts';
 
 /** The events of the ports of a proxy. */
 export interface ProxyEvents {

@@ -4,25 +4,25 @@
  */
 
 import { createHash } from 'node:crypto';
-import { kubernetesKeys } from '../../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
-import { writeDurably } from '../../../platform/io/disk/durable-file.ts';
-import { isNoSpace } from '../../../platform/io/disk/no-space.ts';
-import { prepareOutputFile } from '../../../platform/io/files/output-file.ts';
-import { draftPath } from '../../../platform/io/files/spare-paths.ts';
-import type { StoreClient } from '../../../store/client/store-client.ts';
-import type { StoreRequestError } from '../../../store/client/store-request-error.ts';
-import { defaultEtcdPrefix, KeySpace } from '../../../store/etcd/client/key-space.ts';
-import { ownerBytes, ownerKey } from '../../../store/etcd/client/suitability.ts';
-import { snapshotFile } from '../../../store/etcd/snapshot-file.ts';
-import { type KeyValue, noLease } from '../../../store/mvcc/key-value.ts';
-import { type Lease } from '../../../store/mvcc/lease-table.ts';
-import { type Backup, readBackup } from '../../../store/replica/backup.ts';
-import { leaseTtlSecondsMin } from '../../../store/replica/limits.ts';
-import { furthestAmong } from '../../../store/replica/member-plan.ts';
-import type { StoreReply, StoreStatus } from '../../../store/replica/store-request.ts';
-import { ClusterOptionsError } from '../../options/options.ts';
-import type { SavedSnapshot } from '../../reports/core/recovery-report.ts';
-import { storePath } from '../../topology/names.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import type { SavedSnapshot } from '../../cluster/reports/core/recovery-report.ts';
+import { storePath } from '../../cluster/topology/names.ts';
+import { kubernetesKeys } from '../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
+import type { StoreClient } from '../../store/client/store-client.ts';
+import type { StoreRequestError } from '../../store/client/store-request-error.ts';
+import { defaultEtcdPrefix, KeySpace } from '../../store/etcd/client/key-space.ts';
+import { ownerBytes, ownerKey } from '../../store/etcd/client/suitability.ts';
+import { snapshotFile } from '../../store/etcd/snapshot-file.ts';
+import { type KeyValue, noLease } from '../../store/mvcc/key-value.ts';
+import { type Lease } from '../../store/mvcc/lease-table.ts';
+import { type Backup, readBackup } from '../../store/replica/backup.ts';
+import { leaseTtlSecondsMin } from '../../store/replica/limits.ts';
+import { furthestAmong } from '../../store/replica/member-plan.ts';
+import type { StoreReply, StoreStatus } from '../../store/replica/store-request.ts';
+import { writeDurably } from '../io/disk/durable-file.ts';
+import { isNoSpace } from '../io/disk/no-space.ts';
+import { prepareOutputFile } from '../io/files/output-file.ts';
+import { draftPath } from '../io/files/spare-paths.ts';
 
 interface SnapshotSources {
   readonly store: StoreClient;

@@ -1,9 +1,9 @@
 /** The arguments of the balancer. */
 
-import type { LoadBalancerOptions } from '../../../node/network/round-robin.ts';
-import type { ActorPath } from '../../../runtime/actor/protocol.ts';
-import type { ApiServerRef } from '../apiserver.ts';
-import type { GatewayProtocol } from '../gateway.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
+import type { LoadBalancerOptions } from '../../node/network/round-robin.ts';
+import type { ActorPath } from '../../runtime/actor/protocol.ts';
 
 export interface Master {
   readonly name: string;

@@ -5,7 +5,7 @@
  *
  * In rules, a pod is the path `NODE/pods/ADDRESS`. So a rule for a node also applies to its pods.
  */
-import { isWithin, memberOf } from '../actor/address.ts';
+import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 
 /** What happens to the packets in one direction. */
 export interface PacketFault {

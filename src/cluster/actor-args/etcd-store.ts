@@ -1,6 +1,6 @@
 /** The arguments of a master's store if an etcd has the data. */
-import type { GrpcCredentials } from '../../../runtime/ports/grpc-client-port.ts';
-import type { ReplicaId } from '../../../store/raft/message.ts';
+import type { GrpcCredentials } from '../../runtime/ports/grpc-client-port.ts';
+import type { ReplicaId } from '../../store/raft/message.ts';
 
 export interface EtcdStoreArgs {
   readonly id: ReplicaId;

@@ -1,8 +1,8 @@
 /** The arguments of the name server. */
 
-import type { NameServerAddress } from '../../ports/programs-port.ts';
-import type { ApiServerRef } from '../apiserver.ts';
-import type { BalancerRef } from '../balancer.ts';
+import type { NameServerAddress } from '../../kubernetes/ports/programs-port.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { BalancerRef } from '../../kubernetes/protocol/balancer.ts';
 
 /** `port` is the port that pods know. It was free a moment ago. */
 export interface DnsArgs extends NameServerAddress {

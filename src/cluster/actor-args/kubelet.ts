@@ -1,15 +1,15 @@
 /** The arguments of a kubelet. */
 
-import type { ShortcutSettings } from '../../../base/shortcuts.ts';
-import type { ImageProfiles } from '../../../node/containers/fake/container-profile.ts';
-import type { NotSimulated } from '../../../node/kubelet/context/pod-context.ts';
-import type { NodeResolver } from '../../../node/kubelet/context/pod-resolver.ts';
-import type { KubeletLimits } from '../../../node/kubelet/limits.ts';
-import type { NodeDescription } from '../../../node/kubelet/node/node-object.ts';
-import type { ProgramsArgs } from '../../ports/programs-port.ts';
-import type { ApiServerRef } from '../apiserver.ts';
-import type { RuntimeRef } from '../runtime.ts';
-import type { RuntimeHandler } from '../runtime-handlers.ts';
+import type { ShortcutSettings } from '../../base/shortcuts.ts';
+import type { ProgramsArgs } from '../../kubernetes/ports/programs-port.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { RuntimeRef } from '../../kubernetes/protocol/runtime.ts';
+import type { RuntimeHandler } from '../../kubernetes/protocol/runtime-handlers.ts';
+import type { ImageProfiles } from '../../node/containers/fake/container-profile.ts';
+import type { NotSimulated } from '../../node/kubelet/context/pod-context.ts';
+import type { NodeResolver } from '../../node/kubelet/context/pod-resolver.ts';
+import type { KubeletLimits } from '../../node/kubelet/limits.ts';
+import type { NodeDescription } from '../../node/kubelet/node/node-object.ts';
 
 export interface KubeletArgs extends ShortcutSettings {
   readonly node: Partial<NodeDescription> & Pick<NodeDescription, 'name' | 'address'>;

@@ -1,11 +1,11 @@
 /** The arguments of a scheduler. */
 
-import type { SchedulerConfiguration } from '../../../control-plane/scheduler/configuration.ts';
-import type { SchedulerLimits } from '../../../control-plane/scheduler/limits.ts';
-import type { CompiledModule } from '../../../runtime/ports/modules-port.ts';
-import type { StoreRef } from '../../../store/protocol/store.ts';
-import type { LeaderSettings } from '../../election/leader-settings.ts';
-import type { ApiServerRef } from '../apiserver.ts';
+import type { SchedulerConfiguration } from '../../control-plane/scheduler/configuration.ts';
+import type { SchedulerLimits } from '../../control-plane/scheduler/limits.ts';
+import type { LeaderSettings } from '../../kubernetes/election/leader-settings.ts';
+import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
+import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 
 /** The arguments of a scheduler. Paths are in order of preference: those of the same master come first. */
 export interface SchedulerArgs extends LeaderSettings {

@@ -1,13 +1,13 @@
 /** The arguments of a master's controllers. */
 
-import type { ShortcutSettings } from '../../../base/shortcuts.ts';
-import type { ControllerSettings } from '../../../control-plane/controllers/registry.ts';
-import type { ActorPath, Protocol } from '../../../runtime/actor/protocol.ts';
-import type { StoreRef } from '../../../store/protocol/store.ts';
-import type { DeathWatchProtocol } from '../../election/death-watch.ts';
-import type { LeaderSettings } from '../../election/leader-settings.ts';
-import type { Authority, CertificateArgs } from '../../ports/certificate-port.ts';
-import type { ApiServerRef, Credentials, Fence } from '../apiserver.ts';
+import type { ShortcutSettings } from '../../base/shortcuts.ts';
+import type { ControllerSettings } from '../../control-plane/controllers/registry.ts';
+import type { DeathWatchProtocol } from '../../kubernetes/election/death-watch.ts';
+import type { LeaderSettings } from '../../kubernetes/election/leader-settings.ts';
+import type { Authority, CertificateArgs } from '../../kubernetes/ports/certificate-port.ts';
+import type { ApiServerRef, Credentials, Fence } from '../../kubernetes/protocol/apiserver.ts';
+import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
+import type { StoreRef } from '../../store/protocol/store.ts';
 
 export interface ControllersArgs extends LeaderSettings {
   /** Paths of API servers. The server of the same master comes first. */

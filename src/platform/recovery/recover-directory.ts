@@ -2,21 +2,27 @@
 
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { argumentProblem, numberFrom, options as optionsOf } from '../../../base/argument-checks.ts';
-import { replicaFolder } from '../../../base/data-layout.ts';
-import { withStoppedCluster } from '../../../platform/data-directory/data-folder.ts';
-import { explainFullDisk } from '../../../platform/data-directory/full-disk.ts';
-import { changePorts } from '../../../platform/data-directory/identity.ts';
-import { unlistedMasters } from '../../../platform/data-directory/log-checks.ts';
-import { replicaFilesIn } from '../../../platform/data-directory/replica-files.ts';
-import { recoveryChecks } from '../../cluster-calls.ts';
-import { ClusterOptionsError } from '../../options/options.ts';
-import type { RecoveryOptions, RecoveryReport } from '../../reports/core/recovery-report.ts';
-import { lacksKubernetes, MemberList, type MemberListRecord } from '../../topology/member-list.ts';
-import { replicaIdOf } from '../../topology/names.ts';
-import { chooseFormerQuota } from '../quota-choice.ts';
-import { readLogs } from '../stored-logs.ts';
-import { inheritPorts, planRecovery, refuseIfStartable, replaceMasters, reportRecovery } from '../survivor.ts';
+import { argumentProblem, numberFrom, options as optionsOf } from '../../base/argument-checks.ts';
+import { replicaFolder } from '../../base/data-layout.ts';
+import { recoveryChecks } from '../../cluster/cluster-calls.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
+import { chooseFormerQuota } from '../../cluster/recovery/quota-choice.ts';
+import { readLogs } from '../../cluster/recovery/stored-logs.ts';
+import {
+  inheritPorts,
+  planRecovery,
+  refuseIfStartable,
+  replaceMasters,
+  reportRecovery,
+} from '../../cluster/recovery/survivor.ts';
+import type { RecoveryOptions, RecoveryReport } from '../../cluster/reports/core/recovery-report.ts';
+import { lacksKubernetes, MemberList, type MemberListRecord } from '../../cluster/topology/member-list.ts';
+import { replicaIdOf } from '../../cluster/topology/names.ts';
+import { withStoppedCluster } from '../data-directory/data-folder.ts';
+import { explainFullDisk } from '../data-directory/full-disk.ts';
+import { changePorts } from '../data-directory/identity.ts';
+import { unlistedMasters } from '../data-directory/log-checks.ts';
+import { replicaFilesIn } from '../data-directory/replica-files.ts';
 
 const optionsCheck = optionsOf({ ...recoveryChecks, formerQuotaBytes: numberFrom(1) });
 

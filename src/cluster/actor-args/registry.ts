@@ -1,7 +1,7 @@
 /** The arguments of the registry. */
 
-import type { RegistrySettings } from '../../../node/images/registry.ts';
-import type { BlobServerArgs } from '../../ports/blob-server-port.ts';
+import type { BlobServerArgs } from '../../kubernetes/ports/blob-server-port.ts';
+import type { RegistrySettings } from '../../node/images/registry.ts';
 
 export interface RegistryArgs extends RegistrySettings, BlobServerArgs {
   readonly host: string;
