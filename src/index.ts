@@ -198,7 +198,8 @@ export type { SlownessOptions } from './runtime/fabric/slowdown.ts';
 export type { FaultRule } from './runtime/host/faults/link-faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
 export type { ActorStream } from './runtime/spawned/actor-stream.ts';
-export type { CustomActor, CustomActorContext, CustomEffect } from './runtime/spawned/context-types.ts';
+export type { CustomEffect } from './runtime/spawned/custom-effect.ts';
+export type { CustomActor, CustomActorContext } from './runtime/spawned/define-actor.ts';
 export {
   type ActorBehaviour,
   type ActorContext,

@@ -8,6 +8,7 @@
 
 import { untilBeat } from '../../src/base/beats.ts';
 import { hasShortcut } from '../../src/base/shortcuts.ts';
+import { admitFaultPlan } from '../../src/cluster/faults/core/plan-objects/admission.ts';
 import { Cacher, contactTimer } from '../../src/control-plane/apiserver/background/cacher.ts';
 import { definitionTimer } from '../../src/control-plane/apiserver/background/definitions/crd-controller.ts';
 import { Liveness } from '../../src/control-plane/apiserver/background/liveness.ts';
@@ -74,7 +75,7 @@ export const apiServerMachine: StepMachine<ApiServerSettings, ApiServerState, Ap
 
 function init(settings: ApiServerSettings, context: ActorContext): ApiServerState {
   const { monotonicMs, wallMs, random } = context;
-  const environment = makeEnvironment(settings, random, { monotonicMs, wallMs });
+  const environment = makeEnvironment(settings, random, { monotonicMs, wallMs }, admitFaultPlan);
   context.exposed?.set(environment, 'apiserver');
   const exchanges = new Exchanges();
   const runner = new FlowRunner(exchanges);

@@ -1,11 +1,15 @@
 /** The store of a master whose data are in an etcd, on a real thread with a gRPC client. */
 
 import { openGrpcClient } from '../../src/platform/io/etcd/grpc-client.ts';
-import { defineRole } from '../../src/runtime/actor/role.ts';
+import { defineRole, type Role } from '../../src/runtime/actor/role.ts';
+import { etcdMember } from '../../src/store/protocol/etcd-member.ts';
 import { etcdStoreMachine } from './step-machine.ts';
 
-export const etcdStoreRole = defineRole({
-  name: 'etcdStore',
-  machine: etcdStoreMachine,
-  ports: { grpc: openGrpcClient },
-});
+export const etcdStoreRole: Role = {
+  ...defineRole({
+    name: 'etcdStore',
+    machine: etcdStoreMachine,
+    ports: { grpc: openGrpcClient },
+  }),
+  grpcPeer: etcdMember,
+};

@@ -1,7 +1,7 @@
 /** `threemaster start --config`: the options in a file count as flags that come before those of the command line. */
 import type { ClusterOptions } from '../cluster/options/options.ts';
 import { nodeEnvironment } from '../platform/cluster/node-system.ts';
-import type { StartRequest } from './core/invocation.ts';
+import type { StartRequest } from './core/start-request.ts';
 import { keptOptions } from './kept-options.ts';
 import { libraryOptions } from './library-options.ts';
 import type { ServeOrder } from './start.ts';

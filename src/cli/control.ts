@@ -18,7 +18,7 @@ import { CommandError } from './command-error.ts';
 import { ControlClient, FrozenError } from './control-client.ts';
 import { actorsReport } from './core/actors-report.ts';
 import type { ControlCommand, PlainCommand } from './core/control.ts';
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
 import { type ProcessEnd, ProcessEnder } from './end-process.ts';
 import type { ClusterRecord, Home } from './home.ts';

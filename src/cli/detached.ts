@@ -8,7 +8,7 @@ import { open } from 'node:fs/promises';
 import { logLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { plainMessageOf } from './plain-errors.ts';
 import { earlyEndText } from './standby/core/rules.ts';

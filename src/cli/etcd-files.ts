@@ -3,7 +3,7 @@
 import type { EtcdOptions } from '../cluster/options/etcd-options.ts';
 import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
-import type { EtcdRequest } from './core/invocation.ts';
+import type { EtcdRequest } from './core/start-request.ts';
 
 /** Throws CommandError if a file cannot be read. */
 export async function readEtcdOptions({

@@ -12,7 +12,8 @@ import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { ask, type CommandContext } from './control.ts';
 import type { ControlCommand } from './core/control.ts';
-import type { FaultsRequest, OutputFormat } from './core/invocation.ts';
+import type { FaultsRequest } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { printResult } from './terminal.ts';
 
 const readyPlans: ReadonlyMap<string, FaultPlan> = new Map(Object.entries(readyFaultPlans));

@@ -9,7 +9,7 @@ import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import { ControlClient } from './control-client.ts';
 import type { ImageRequest } from './core/image-commands.ts';
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import type { Home } from './home.ts';
 import { printResult, type Terminal } from './terminal.ts';
 

@@ -4,7 +4,7 @@ import { type MasterGroup, mastersOf } from '../cluster/options/core/control-pla
 import { collect, type NamesWith, type Rows } from '../cluster/options/core/row.ts';
 import { startOptions } from '../cluster/options/core/table.ts';
 import { clusterWideOptions } from '../cluster/options/join-options.ts';
-import type { StartRequest } from './core/invocation.ts';
+import type { StartRequest } from './core/start-request.ts';
 
 type Transient = NamesWith<typeof startOptions, { flag: { isTransient: true } }>;
 type Defaults = Required<Pick<StartRequest, 'masters' | 'nodes' | 'profile'>>;

@@ -6,7 +6,7 @@ import type { ClusterOptions } from '../cluster/options/options.ts';
 import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
-import type { EtcdRequest, StartRequest } from './core/invocation.ts';
+import type { EtcdRequest, StartRequest } from './core/start-request.ts';
 import { readEtcdOptions } from './etcd-files.ts';
 import { type KeptOptions, transientOptions } from './kept-options.ts';
 

@@ -5,8 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { plainLine, readLogLine } from '../cluster/reports/log-lines.ts';
 import { CommandError } from './command-error.ts';
 import { type CommandContext, mustRead } from './control.ts';
-import type { LogsRequest, OutputFormat } from './core/invocation.ts';
+import type { LogsRequest } from './core/invocation.ts';
 import { concerns, LogSources } from './core/log-sources.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { absenceReport } from './core/reports.ts';
 import type { ClusterRecord, Home } from './home.ts';
 

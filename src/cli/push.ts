@@ -6,7 +6,8 @@ import { isProcessRunning } from '../platform/data-directory/process-identity.ts
 import { CommandError } from './command-error.ts';
 import type { CommandContext } from './control.ts';
 import { ControlClient } from './control-client.ts';
-import type { OutputFormat, PushRequest } from './core/invocation.ts';
+import type { PushRequest } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { printResult } from './terminal.ts';
 
 /** Pushes an image. Returns the exit code. Throws CommandError if the push fails. */

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { RestoreOptions } from '../platform/recovery/restore-snapshot.ts';
 import { typedWord } from '../platform/system/user-shell.ts';
 import type { CommandContext } from './control.ts';
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { printResult } from './terminal.ts';
 
 const shownMax = 10;

@@ -7,7 +7,7 @@ import { Cluster, nodePlatform } from '../platform/cluster/node-platform.ts';
 import { openThreadBackend } from '../platform/cluster/thread-backend.ts';
 import { blockerOfContainers } from '../platform/io/linux/node-namespaces.ts';
 import { CommandError } from './command-error.ts';
-import type { StartRequest } from './core/invocation.ts';
+import type { StartRequest } from './core/start-request.ts';
 import type { Home } from './home.ts';
 import type { KeptOptions } from './kept-options.ts';
 

@@ -1,7 +1,7 @@
 /**
  * The output of commands. Results go to standard output, in the chosen format. Everything else goes to standard error.
  */
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { visibleJson, visibleText } from './core/visible-text.ts';
 
 export interface Terminal {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '../cluster/reports/core/cluster-status.ts';
 import { type CommandContext, mustRead } from './control.ts';
 import { ControlClient, FrozenError } from './control-client.ts';
-import type { OutputFormat } from './core/invocation.ts';
+import type { OutputFormat } from './core/output-format.ts';
 import { absenceReport } from './core/reports.ts';
 import { visibleText } from './core/visible-text.ts';
 import { fitted, watchReport, withColors, withoutPositions } from './core/watch-report.ts';

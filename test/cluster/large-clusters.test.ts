@@ -1,9 +1,9 @@
 /** The timings and addresses of clusters with many nodes. */
 import { expect, test } from 'vitest';
 import { isInDefaultPodNetwork, podNetworksOf } from '../../src/base/pod-network.ts';
+import { checkOptions } from '../../src/cluster/options/check-options.ts';
 import { nodesMax } from '../../src/cluster/options/core/table.ts';
 import { kubeletLimitsOf } from '../../src/cluster/options/large-clusters.ts';
-import { checkOptions } from '../../src/cluster/options/options.ts';
 import { missingNodes } from '../../src/cluster/reports/node-readiness.ts';
 import { NodeMemory } from '../../src/control-plane/controllers/nodelifecycle/memory.ts';
 import { allocateRange } from '../../src/control-plane/controllers/nodelifecycle/pod-range.ts';

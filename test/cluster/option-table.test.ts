@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseCommandLine } from '../../src/cli/core/command-line.ts';
-import type { StartRequest } from '../../src/cli/core/invocation.ts';
+import type { StartRequest } from '../../src/cli/core/start-request.ts';
 import { type KeptOptions, keptOptions, transientOptions } from '../../src/cli/kept-options.ts';
 import { clusterOptions } from '../../src/cluster/options/core/table.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../src/cluster/options/options.ts';

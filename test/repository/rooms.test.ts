@@ -3,7 +3,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { code, fileRule, matches, rule, type TextFile } from './rule.ts';
+import { code, fileRule, importsOf, matches, rule, type TextFile } from './rule.ts';
 
 interface Room {
   readonly layer: number;
@@ -35,11 +35,6 @@ function roomOf(file: string): string | undefined {
   const core = holding.find((room) => room.endsWith(allCores) && file.includes('/core/'));
   // A folder inside a room may be a room of its own.
   return core ?? longest(holding.filter((room) => !room.endsWith(allCores)));
-}
-
-function importsOf(text: string): string[] {
-  const pattern = /(?:^|\n)\s*(?:import|export)\s(?:[^'";]*?\sfrom\s)?'([^']+)'|\bimport\('([^']+)'\)/g;
-  return [...text.matchAll(pattern)].map((match) => (match[1] ?? match[2]) as string);
 }
 
 function packageName(specifier: string): string {

@@ -77,3 +77,9 @@ export function matches(text: string, pattern: RegExp): string[] {
 export function code(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');
 }
+
+/** Returns the specifiers of all imports and re-exports, including dynamic imports. */
+export function importsOf(text: string): string[] {
+  const pattern = /(?:^|\n)\s*(?:import|export)\s(?:[^'";]*?\sfrom\s)?'([^']+)'|\bimport\('([^']+)'\)/g;
+  return [...text.matchAll(pattern)].map((match) => (match[1] ?? match[2]) as string);
+}

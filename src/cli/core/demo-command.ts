@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { startOptions } from '../../cluster/options/core/table.ts';
 import { choice, count } from '../../cluster/options/core/value-types.ts';
-import type { EtcdRequest } from './invocation.ts';
 import { addOptionFlags } from './option-flags.ts';
+import type { EtcdRequest } from './start-request.ts';
 
 /** The arguments of `threemaster demo`. */
 export interface DemoRequest {

@@ -1,7 +1,5 @@
 /** The commands of the command line, with their arguments. */
 
-import type { FlagValues } from '../../cluster/options/core/row.ts';
-import type { startOptions } from '../../cluster/options/core/table.ts';
 import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 import type { StandbyRequest } from '../standby/core/standby-command.ts';
 import type { ControlCommand, PlainCommand } from './control.ts';
@@ -9,28 +7,8 @@ import type { DemoRequest } from './demo-command.ts';
 import type { ImageRequest } from './image-commands.ts';
 import type { LabRequest } from './lab-commands.ts';
 import type { LockRequest } from './lock-command.ts';
-
-export type OutputFormat = 'text' | 'json';
-
-/**
- * The options of `threemaster start`. An undefined field has the value of the last start of that cluster, or else the
- * default.
- */
-export type StartRequest = FlagValues<typeof startOptions> & {
-  /** The cluster that this machine joins. An empty token is read from the environment. */
-  readonly join?: JoinRequest;
-};
-
-/** The etcd that has the data. Files are PEM files. */
-export type EtcdRequest = NonNullable<StartRequest['etcd']>;
-
-/** The cluster to join, and what `threemaster token` has printed there. */
-interface JoinRequest {
-  readonly server: string;
-  readonly token: string;
-  readonly caCertHash?: string;
-  readonly certificateKey?: string;
-}
+import type { OutputFormat } from './output-format.ts';
+import type { StartRequest } from './start-request.ts';
 
 /** The arguments of `threemaster push`. */
 export interface PushRequest {

@@ -2,9 +2,9 @@
 import type { Command } from 'commander';
 import { startOptions } from '../../cluster/options/core/table.ts';
 import { count } from '../../cluster/options/core/value-types.ts';
-import type { StartRequest } from './invocation.ts';
 import type { Common } from './member-commands.ts';
 import { addOptionFlags } from './option-flags.ts';
+import type { StartRequest } from './start-request.ts';
 
 interface JoinCommandOptions extends Common {
   readonly server: string;

@@ -8,7 +8,7 @@ import { waitUntil } from '../../waiting/wait-until.ts';
 import { logIn } from '../background.ts';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../control.ts';
-import type { OutputFormat } from '../core/invocation.ts';
+import type { OutputFormat } from '../core/output-format.ts';
 import { socketFolder } from '../envtest/sockets.ts';
 import { printResult } from '../terminal.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';

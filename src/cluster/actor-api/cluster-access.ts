@@ -12,6 +12,7 @@ import type { OpenServices, ServicesHost } from '../../runtime/spawned/services.
 import type { SpawnedArgs } from '../../runtime/spawned/spawned-args.ts';
 import type { ActorHold } from '../../store/client/actor-locks.ts';
 import { StoreAccess, type StoreAccessArgs } from '../../store/client/store-access.ts';
+import { isBuiltIn } from '../topology/core/built-in-paths.ts';
 import { builtInRequestProblem } from './built-in-requests.ts';
 import type { ActorLockHandle, ContextServices } from './context-services.ts';
 
@@ -37,7 +38,7 @@ export const openClusterAccess: OpenServices = (context, host) => {
       traced(() => access.withApi$(access.stored.locks.leadership$(name, withoutIndex(options)))),
     lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, withoutIndex(options)))),
   };
-  return { members, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
+  return { members, isBuiltIn, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
 };
 
 class ClusterAccess {

@@ -4,6 +4,7 @@ import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
 import type { Messenger } from '../../runtime/spawned/actor-ref.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import { isBuiltIn } from '../topology/core/built-in-paths.ts';
 import type { ProgramClient } from './program-client.ts';
 
 export function programMessenger(program: Bridge, client: ProgramClient, refTo: Messenger['refTo']): Messenger {
@@ -17,6 +18,7 @@ export function programMessenger(program: Bridge, client: ProgramClient, refTo: 
     drive: (promise) => fabric.drive(promise),
     observable: (source$) => fabric.observable(source$),
     owns: () => true,
+    isBuiltIn,
     supervisor: program.path,
     refTo,
     wrongArgument: (message) => new ClusterOptionsError(message),

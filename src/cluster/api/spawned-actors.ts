@@ -18,14 +18,14 @@ import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
 import { askStart, type Messenger, startErrorOf } from '../../runtime/spawned/actor-ref.ts';
 import { type ActorDefinition, askTimeoutMs } from '../../runtime/spawned/define-actor.ts';
-import { addressOf, type DefinitionAddress } from '../../runtime/spawned/definitions.ts';
+import { addressOf } from '../../runtime/spawned/definitions.ts';
 import {
   type ChildOptions,
   nameProblem,
   sharedThreadName,
   topLevelPolicyOf,
 } from '../../runtime/spawned/spawn-options.ts';
-import { spawnedRoleName } from '../../runtime/spawned/spawned-args.ts';
+import { type DefinitionAddress, spawnedRoleName } from '../../runtime/spawned/spawned-args.ts';
 import { notAnActor } from '../../runtime/spawned/spawned-code.ts';
 import type { ClusterArgs } from '../actor-api/cluster-access.ts';
 import type { ClusterEvent } from '../events.ts';

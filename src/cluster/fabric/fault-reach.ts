@@ -7,15 +7,25 @@ import { ClusterOptionsError } from '../options/options.ts';
 import { type Conversation, conversationsOf } from '../topology/conversations.ts';
 import { apiServerPath, balancerPath, controllersPath, storePath } from '../topology/names.ts';
 import { findTarget, pathsOfTarget } from '../topology/targets.ts';
-import type { Faults } from './faults.ts';
+import type { ChildFaults } from './child-faults.ts';
 import { processOf } from './link-ends.ts';
+import type { LinkFaults } from './link-faults.ts';
+import type { PodFaults } from './pod-faults.ts';
+
+/** The other parts of `Faults`. */
+interface Others {
+  readonly children: ChildFaults;
+  readonly links: LinkFaults;
+  readonly pods: PodFaults;
+  downParts(name: string): readonly string[];
+}
 
 /** Each method whose name begins with `of` returns why a fault has no effect now, or null if it can have one. */
 export class FaultReach {
   readonly #launcher: Launcher;
-  readonly #faults: Pick<Faults, 'children' | 'downParts' | 'links' | 'pods'>;
+  readonly #faults: Others;
 
-  constructor(launcher: Launcher, faults: Pick<Faults, 'children' | 'downParts' | 'links' | 'pods'>) {
+  constructor(launcher: Launcher, faults: Others) {
     this.#launcher = launcher;
     this.#faults = faults;
   }

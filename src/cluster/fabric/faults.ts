@@ -1,18 +1,19 @@
 /** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
 
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric, FaultExpiry } from '../../runtime/fabric/fabric.ts';
+import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
-import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
 import { fullDisksOf } from '../../runtime/host/faults/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
+import { etcdMember } from '../../store/protocol/etcd-member.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { replacedError } from '../topology/member-list.ts';
 import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { ChildFaults } from './child-faults.ts';
+import type { FaultExpiry } from './cluster-fabric.ts';
 import { FaultReach } from './fault-reach.ts';
 import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { LinkFaults } from './link-faults.ts';

@@ -7,9 +7,9 @@
  *   masters run one at a time, and so do those of each node. A fault is a step, so it can hit in a change's waits.
  * - `close` refuses all later steps and changes, and interrupts the waits.
  */
-import type { Fabric, ScheduledTask } from '../../runtime/fabric/fabric.ts';
 import type { WaitClock } from '../../waiting/deadline.ts';
 import { ClusterOptionsError } from '../options/options.ts';
+import type { ClusterFabric, ScheduledTask } from './cluster-fabric.ts';
 
 /** The name of a call, or a function that returns its error if the cluster stops. */
 type Refusal = string | (() => Error);
@@ -18,7 +18,7 @@ type Refusal = string | (() => Error);
 type Queues = Map<string, Promise<void>>;
 
 export class LifecycleQueue implements WaitClock {
-  readonly #fabric: Fabric;
+  readonly #fabric: ClusterFabric;
   readonly #steps: Queues = new Map();
   readonly #changes: Queues = new Map();
   readonly #calls = new Set<Promise<unknown>>();
@@ -26,7 +26,7 @@ export class LifecycleQueue implements WaitClock {
   readonly #interrupts = new Set<() => void>();
   #isClosed = false;
 
-  constructor(fabric: Fabric) {
+  constructor(fabric: ClusterFabric) {
     this.#fabric = fabric;
   }
 

@@ -3,10 +3,11 @@ import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
-import type { Faults } from './faults.ts';
+import type { ChildFaults } from './child-faults.ts';
 import { resolveForPods, resolveRule, withHomes } from './link-ends.ts';
 import type { FaultyClient, FaultyClients } from './member-faults.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
+import type { PodFaults } from './pod-faults.ts';
 
 interface LinkFaultSources {
   readonly fabric: Fabric;
@@ -18,7 +19,16 @@ interface LinkFaultSources {
   readonly tcpMembers: () => readonly string[];
 }
 
-type Others = Pick<Faults, 'children' | 'pods' | 'reach' | 'assertEnd'>;
+/** The other parts of `Faults`. */
+interface Others {
+  readonly children: ChildFaults;
+  readonly pods: PodFaults;
+  readonly reach: {
+    assertLinks(rules: readonly FaultRule[]): void;
+    ofAbsentLinks(rules: readonly FaultRule[]): string | null;
+  };
+  assertEnd(name: string): void;
+}
 
 export class LinkFaults {
   readonly #sources: LinkFaultSources;

@@ -6,9 +6,8 @@
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
-import type { Fabric, FaultExpiry } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
-import type { SlownessOptions } from '../../runtime/fabric/slowdown.ts';
+import type { Slowness, SlownessOptions } from '../../runtime/fabric/slowdown.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { ClusterEvent } from '../events.ts';
@@ -17,10 +16,11 @@ import { type MemberList, replacedError } from '../topology/member-list.ts';
 import { storePath } from '../topology/names.ts';
 import { findTarget, frontsOf, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
 import { unblockThread } from './blocked-threads.ts';
-import type { Faults } from './faults.ts';
+import type { ChildFaults } from './child-faults.ts';
+import type { ClusterFabric, FaultExpiry } from './cluster-fabric.ts';
 import type { LifecycleQueue } from './lifecycle-queue.ts';
 import { pauseTargets, resumeTargets, sharedPauses, wholeThreadsOf } from './pauses.ts';
-import type { PodPause } from './pod-faults.ts';
+import type { PodFaults, PodPause } from './pod-faults.ts';
 
 /** The name for pausing all members together, as if their machine were suspended. */
 export const wholeCluster = 'cluster';
@@ -40,7 +40,7 @@ export interface FaultyClient {
 export type FaultyClients = ReadonlyMap<string, FaultyClient>;
 
 export interface MemberFaultSources {
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly launcher: Launcher;
   readonly emit: (event: ClusterEvent) => void;
   /** True if the masters have a store of their own. */
@@ -63,10 +63,26 @@ export interface RestartOptions extends KillOptions {
   readonly reportedName?: string;
 }
 
+/** The other parts of `Faults`, which describes these methods. */
+interface Others {
+  readonly children: ChildFaults;
+  readonly pods: PodFaults;
+  target(name: string): MemberTarget;
+  partsOf(name: string): readonly string[];
+  residentsOf(member: string): readonly string[];
+  nodesIn(names: readonly string[]): readonly string[];
+  isRunning(name: string): boolean;
+  hasEnded(path: string): Promise<boolean>;
+  expire(expiry: FaultExpiry): void;
+  slowdownOf(names: readonly string[], slowness: Slowness): Partial<HostFaults>;
+  addToHosts(faults: Partial<HostFaults>): Promise<void>;
+  endOnHosts(faults: Partial<HostFaults>): Promise<void>;
+}
+
 export class MemberFaults {
   readonly #sources: MemberFaultSources;
-  readonly #faults: Faults;
-  readonly #fabric: Fabric;
+  readonly #faults: Others;
+  readonly #fabric: ClusterFabric;
   readonly #launcher: Launcher;
   /** The pauses of pods that calls have begun. A fault plan ends its own. */
   readonly #podPauses = new Set<PodPause>();
@@ -83,7 +99,7 @@ export class MemberFaults {
   readonly #timers = { pause: new Map<string, number>(), slow: new Map<string, number>() };
   #lastTimer = 0;
 
-  constructor(sources: MemberFaultSources, faults: Faults) {
+  constructor(sources: MemberFaultSources, faults: Others) {
     this.#sources = sources;
     this.#faults = faults;
     this.#fabric = sources.fabric;

@@ -3,7 +3,6 @@
 import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
 import { StoreClient } from '../../store/client/store-client.ts';
 import type { Revision } from '../../store/mvcc/key-value.ts';
@@ -12,6 +11,7 @@ import { waitUntil } from '../../waiting/wait-until.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import type { Faults } from '../fabric/faults.ts';
 import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type FaultyClients, wholeCluster, wholeProgram } from '../fabric/member-faults.ts';
@@ -42,7 +42,7 @@ import { readFaultPlan } from './plan-text.ts';
 const namesShown = 6;
 
 export interface FaultPlanSources {
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly faults: Faults;
   readonly clients: FaultyClients;
   /** Returns the names of the spawned actors. */

@@ -9,8 +9,8 @@
 import { filter, NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ClusterEvent } from '../events.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import { aimedAt } from './core/actions.ts';
 import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
 import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
@@ -24,7 +24,7 @@ export interface FaultRunSources {
   readonly plan: PlannedFaults;
   /** The number of the run in its cluster. */
   readonly number: number;
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly injector: FaultInjector;
   readonly occurrences$: (trigger: Trigger) => Observable<Occurrence>;
   readonly emit: (event: ClusterEvent) => void;

@@ -1,7 +1,7 @@
 /** Tells outages that no cluster could avoid from those that it should have survived. */
 
-import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
 import { isCut } from '../../runtime/host/faults/link-faults.ts';
+import { etcdMember } from '../../store/protocol/etcd-member.ts';
 import type { FaultView } from '../fabric/faults.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 

@@ -8,9 +8,9 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { CustomResourceDefinition } from '../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { EventRecorder } from '../../kubernetes/kinds/event/event-recorder.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ApiClient } from '../api/api-client.ts';
 import { waitForObject } from '../api/waits.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError } from './core/plan-error.ts';
 import { faultPlanDefinition, faultPlanResource } from './core/plan-objects/definition.ts';
@@ -28,7 +28,7 @@ import { StatusWriter } from './status-writer.ts';
 
 export interface PlanObjectsSources {
   readonly api: ApiClient;
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly plans: Pick<FaultPlans, 'run'>;
   readonly recorder: EventRecorder;
   readonly nodes: () => readonly string[];

@@ -3,6 +3,7 @@
  * so they end at the same moments as in the original.
  */
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
+import type { ScheduledTask } from '../fabric/cluster-fabric.ts';
 
 interface Wait {
   readonly end: () => void;
@@ -10,14 +11,14 @@ interface Wait {
 }
 
 export class PlanWaits {
-  readonly #fabric: FabricClock;
+  readonly #fabric: FabricClock<ScheduledTask>;
   readonly #plan: number;
   readonly #open = new Map<string, Wait>();
   /** The open waits of the original, which have timers already. */
   readonly #planned: Set<string>;
 
   /** `plan` is the number of the plan in its cluster, and `planned` has the open waits of the original. */
-  constructor(fabric: FabricClock, plan: number, planned: readonly string[]) {
+  constructor(fabric: FabricClock<ScheduledTask>, plan: number, planned: readonly string[]) {
     this.#fabric = fabric;
     this.#plan = plan;
     this.#planned = new Set(planned);

@@ -1,8 +1,9 @@
 /** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
 
-import type { Fabric, FabricEvents } from '../../runtime/fabric/fabric.ts';
+import type { FabricEvents } from '../../runtime/fabric/fabric.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import type { Bridge } from '../fabric/bridge.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
 import type { DataFolder, ReplicaFiles } from '../topology/data-folder.ts';
 import type { ClusterIdentity } from '../topology/identity.ts';
@@ -17,7 +18,7 @@ export interface Backend {
   readonly machine: number;
   /** True if this machine joins the cluster of another one. */
   readonly isInvited: boolean;
-  openFabric(bridge: Bridge, events: FabricEvents): Promise<Fabric>;
+  openFabric(bridge: Bridge, events: FabricEvents): Promise<ClusterFabric>;
   /** Takes what these masters need on a real machine. */
   claim?(roster: MemberList): Promise<MachineParts>;
   /** Waits for the listeners, and writes the kubeconfig. */

@@ -6,12 +6,12 @@
 import { must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { Launcher } from '../../runtime/fabric/launcher.ts';
 import { ThreadSupervisor } from '../../runtime/fabric/thread-supervisor.ts';
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import { PublishedPorts } from '../api/published-ports.ts';
 import { Bridge } from '../fabric/bridge.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import { MemberRequests } from '../membership/member-requests.ts';
 import type { CheckedOptions } from '../options/options.ts';
@@ -25,16 +25,16 @@ import { bridgePath, etcdPath, gatewayPath, ownThread } from '../topology/names.
 import { designNode } from '../topology/nodes.ts';
 import type { MachineParts } from './backend.ts';
 import { type ListenerRef, Listeners } from './listeners.ts';
-import type { Platform } from './platform.ts';
 import { RunningCluster } from './running-cluster.ts';
+import type { RunningPlatform } from './running-platform.ts';
 
 export interface ClusterFoundation {
-  readonly platform: Platform;
+  readonly platform: RunningPlatform<RunningCluster>;
   readonly options: CheckedOptions;
   readonly seed: number;
   /** For the requests of user code. */
   readonly random: Random;
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly bridge: Bridge;
   readonly folder: DataFolder;
   readonly roster: MemberList;

@@ -9,14 +9,13 @@ import { reloadingActorFile } from '../../runtime/spawned/definitions.ts';
 import { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { hasCondition } from '../api/waits.ts';
 import { Bridge } from '../fabric/bridge.ts';
+import { checkOptions, checkStartOptions } from '../options/check-options.ts';
 import { hasPart, type MasterOptions, masterParts } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
 import {
   type CheckedOptions,
   type ClusterOptions,
   ClusterOptionsError,
-  checkOptions,
-  checkStartOptions,
   type StartOptions,
 } from '../options/options.ts';
 import type { DataFolder } from '../topology/data-folder.ts';

@@ -14,14 +14,14 @@ import { nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts'
 import { StatusError } from '../../kubernetes/api/status.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import type { ApiClient } from '../api/api-client.ts';
+import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 
 export interface NodeGroupsOptions {
   readonly groups: readonly NodeGroup[];
   readonly timing: NodeGroupTiming;
-  readonly fabric: Fabric;
+  readonly fabric: ClusterFabric;
   readonly api: ApiClient;
   readonly members: () => readonly GroupMember[];
   readonly add: (group: string) => Promise<unknown>;

@@ -3,11 +3,12 @@ import { argumentProblem, type Schema } from '../../base/argument-checks.ts';
 import { isJsonObject } from '../../kubernetes/api/json/json.ts';
 import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import type { SourceNode } from '../../kubernetes/api/yaml/source-tree.ts';
+import { checkOptions } from './check-options.ts';
 import { checkScheduler } from './check-scheduler.ts';
 import { configShape } from './config-schema.ts';
 import { type Environment, needed, type OperatingSystem } from './environment.ts';
 import { isFile } from './manifest.ts';
-import { type ClusterOptions, ClusterOptionsError, checkOptions } from './options.ts';
+import { type ClusterOptions, ClusterOptionsError } from './options.ts';
 import { documentCharactersMax, keysNamedIn, SingleDocument } from './yaml-file.ts';
 
 type Values = Readonly<Record<string, unknown>>;

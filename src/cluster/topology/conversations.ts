@@ -4,7 +4,7 @@ import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
 import { type ActorPlan, spawnedEntry } from '../../runtime/fabric/topology.ts';
-import { etcdMember } from '../../runtime/host/faults/faulty-calls.ts';
+import { etcdMember } from '../../store/protocol/etcd-member.ts';
 import { storePath } from './names.ts';
 
 /** One direction between two actors. */

@@ -1,7 +1,8 @@
 /** Experiments that measure what happens in clusters when the leading master fails. */
 
+import { checkAgainstTable } from '../../cluster/options/check-options.ts';
 import { mastersOf } from '../../cluster/options/core/control-plane.ts';
-import { ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
+import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { timingOf } from '../../cluster/options/timing.ts';
 import { checkArguments } from '../common/argument-checks.ts';
 import { runWork } from '../engine/run-trial.ts';

@@ -1,9 +1,9 @@
 /** Judges the crashes of the user's actors. An actor may leave the error of a fault to its supervisor. */
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
+import { isBuiltIn } from '../../cluster/topology/core/built-in-paths.ts';
 import { exceptionLogMessage } from '../../kubernetes/protocol/contained-exception.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import { isBuiltIn } from '../../runtime/spawned/messages.ts';
 import { isCausedByFault } from '../common/attempt.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { namesInText } from './core/names.ts';

@@ -7,7 +7,8 @@
 import { writeFile } from 'node:fs/promises';
 import { ReplaySubject } from 'rxjs';
 import { Cluster } from '../../cluster/cluster.ts';
-import { type ClusterOptions, ClusterOptionsError, checkAgainstTable } from '../../cluster/options/options.ts';
+import { checkAgainstTable } from '../../cluster/options/check-options.ts';
+import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
 import { RunRecorder } from '../../dashboard/run-recorder.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { checkArguments } from '../common/argument-checks.ts';

@@ -1,6 +1,6 @@
 /** Health checks of Services, and the events about addresses at which nodes cannot listen. */
 
-import type { Occurrence } from '../../kubernetes/kinds/event/event-recorder.ts';
+import type { Occurrence } from '../../kubernetes/kinds/event/event-correlator.ts';
 import { needsHealthPort } from '../../kubernetes/kinds/service/needs.ts';
 import type { Service } from '../../kubernetes/kinds/service/types.ts';
 import { type HealthCheck, healthAddress } from '../../kubernetes/ports/forward-port.ts';

@@ -4,8 +4,8 @@
  */
 import { dirname } from 'node:path';
 import { must } from '../../base/assert.ts';
-import type { Serving } from '../../cluster/lifecycle/platform.ts';
 import type { RunningCluster } from '../../cluster/lifecycle/running-cluster.ts';
+import type { Serving } from '../../cluster/lifecycle/running-platform.ts';
 import { checkApiServerOptions } from '../../cluster/options/api-server-options.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { balancerPath, gatewayPath } from '../../cluster/topology/names.ts';

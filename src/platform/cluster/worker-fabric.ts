@@ -5,10 +5,11 @@ import { defer, finalize, type Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { BugName } from '../../base/bugs.ts';
+import type { ClusterFabric, ScheduledTask } from '../../cluster/fabric/cluster-fabric.ts';
 import { noPodFaults, type PodFaults, type RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
-import type { Fabric, FabricEvents, LinkEnd, ScheduledTask, ThreadPlan } from '../../runtime/fabric/fabric.ts';
+import type { FabricEvents, LinkEnd, ThreadPlan } from '../../runtime/fabric/fabric.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/faults/host-faults.ts';
@@ -67,7 +68,7 @@ function nodesHeapMb({ entry, members }: ThreadPlan): number | undefined {
   return entry === 'node' && members >= manyNodes ? nodesBaseHeapMb + nodeHeapMb * members : undefined;
 }
 
-export class WorkerFabric implements Fabric {
+export class WorkerFabric implements ClusterFabric {
   readonly environment = nodeEnvironment;
   readonly #options: WorkerFabricOptions;
   readonly #world: ThreadWorld;

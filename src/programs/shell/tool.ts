@@ -10,7 +10,8 @@ import type { Process } from './process.ts';
 import type { Dialect, ShellState } from './shell-state.ts';
 import { BrokenPipe, type Reader, type Streams, sourceOf, type Writer, writerTo } from './streams.ts';
 import type { Script } from './syntax.ts';
-import type { Task, Tasks } from './tasks.ts';
+import type { Tasks } from './task-runner.ts';
+import type { Task } from './tasks.ts';
 
 /** The user of a container, as its security context names it. */
 export interface ShellUser {

@@ -7,7 +7,8 @@
 import type { Container } from '../container/container.ts';
 import type { ContainerFiles } from '../container/container-files.ts';
 import { type Reader, readAll, Source, type Streams, type Writer } from '../shell/streams.ts';
-import type { Task, Tasks } from '../shell/tasks.ts';
+import type { Tasks } from '../shell/task-runner.ts';
+import type { Task } from '../shell/tasks.ts';
 import { openWriter, type ToolCall } from '../shell/tool.ts';
 import type { ConditionVariable } from './condition-variable.ts';
 

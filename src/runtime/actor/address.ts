@@ -1,6 +1,6 @@
 /**
  * Addresses of actors. A path is a place, and an incarnation is one incarnation of the actor at that place
- * (docs/reference/actors.md). A path looks like `master-0/store`. Its first segment is the member, which users kill,
+ * (docs/reference/actors.md). A path looks like `shop/cart`. Its first segment is the member, which users kill,
  * pause and partition.
  */
 import { assert } from '../../base/assert.ts';
@@ -35,7 +35,7 @@ export function pathOnMember(path: string, member: string): string {
   return `${member}${path.slice(memberOf(path).length)}`;
 }
 
-/** Returns whether `path` equals `scope` or lies below it: `master-0` covers `master-0/store`. */
+/** Returns whether `path` equals `scope` or lies below it: `shop` covers `shop/cart`. */
 export function isWithin(path: string, scope: string): boolean {
   return path === scope || (path.length > scope.length && path.startsWith(scope) && path[scope.length] === '/');
 }

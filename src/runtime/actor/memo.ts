@@ -1,6 +1,6 @@
 /**
- * A cache for results of pure functions, shared by the actors of one thread. Many controllers watch the same
- * pods, and without the cache each of them would parse each event.
+ * A cache for results of pure functions, shared by the actors of one thread. Many actors watch the same
+ * objects, and without the cache each of them would parse each event.
  *
  * A result is deeply frozen and depends only on its key. So actors still share nothing that can change. See
  * docs/internals/adr/0014-one-parse-per-thread.md.
@@ -8,7 +8,7 @@
  * Several actors can also receive views of the same bytes. `ofBytes` finds the result for such a view without reading
  * the bytes again. It is kept as long as their batch.
  *
- * Other results are kept as long as an actor holds them. So controllers that list the same pods at different times have
+ * Other results are kept as long as an actor holds them. So actors that list the same objects at different times have
  * one copy of each.
  */
 import { assert } from '../../base/assert.ts';

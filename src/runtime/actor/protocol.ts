@@ -1,10 +1,10 @@
 /**
- * The types for protocols. A protocol in src/kubernetes/protocol declares three maps. The types in this file derive the
+ * The types for protocols. A protocol declares three maps. The types in this file derive the
  * bodies of messages from them. Bodies are plain data with a `type`. The address of an actor carries its protocol, so
  * the compiler checks each message from its sender (messages.ts) to its receiver (input.ts).
  *
- *   interface StoreProtocol extends Protocol {
- *     tells: { raft: RaftMessage };
+ *   interface TableProtocol extends Protocol {
+ *     tells: { put: Row };
  *     asks: { range: { request: RangeRequest; reply: RangeReply } };
  *     streams: { watch: { request: WatchRequest; item: WatchItem } };
  *   }

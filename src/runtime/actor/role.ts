@@ -11,6 +11,8 @@ export interface Role {
   /** Starts an incarnation of the actor. Throws to refuse the start. */
   readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
+  /** The name by which fault rules know the server that the port `grpc` calls. Without it, no faults reach the calls. */
+  readonly grpcPeer?: string;
   /**
    * True for the actors of users. Messages wait while one of them restarts or is paused, and watchers see `restarting`.
    * The senders to a built-in actor get `noSuchActor` at once instead, so that they can fail over.

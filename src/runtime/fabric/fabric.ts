@@ -8,7 +8,6 @@
 
 import type { Observable } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
-import type { PodFaults, RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { ActorSpec } from '../host/cell.ts';
 import type { HostFaults } from '../host/faults/host-faults.ts';
 import type { FaultRule } from '../host/faults/link-faults.ts';
@@ -23,7 +22,7 @@ export interface ThreadPlan {
    * simulation through `simulatedRoles`.
    */
   readonly entry: string;
-  /** The number of masters or nodes whose actors the thread runs. */
+  /** The number of members whose actors the thread runs. */
   readonly members: number;
   readonly memoryLimitMb?: number;
   /** Spawned actors whose messages wait on the thread until `startActors` or `killActor`. */
@@ -35,26 +34,13 @@ export interface LinkEnd {
   readonly paths: readonly string[];
 }
 
-/** The end of the `forMs` of a pause or slowdown. `timer` tells it from those of other calls. */
-export interface FaultExpiry {
-  readonly type: 'expireFault';
-  readonly fault: 'pause' | 'slow';
-  readonly member: string;
-  readonly timer: number;
-}
-
-/** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
-export type ScheduledTask =
-  | FaultExpiry
+/** A delayed task of the runtime, as data, so that forks of a simulation can do it too. */
+export type RuntimeTask =
   /** A spawned actor has escalated a crash of this incarnation. */
   | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
-  /** A wait of a fault plan is over. */
-  | { readonly type: 'faultPlan'; readonly plan: number; readonly wait: string }
   | { readonly type: 'startThread'; readonly thread: string }
   | { readonly type: 'startChildThread'; readonly name: string; readonly asker: string }
-  | { readonly type: 'lookAtChildThreads' }
-  | { readonly type: 'finishMasters' }
-  | { readonly type: 'lookAfterNodeGroups' };
+  | { readonly type: 'lookAtChildThreads' };
 
 export interface FabricEvents {
   /** Called for each event on a thread, and for each message while messages are observed. */
@@ -98,7 +84,7 @@ export interface FabricThreads {
   threads(): readonly string[];
 }
 
-/** Pauses threads and actors, and disturbs their links, clocks, disks and pods. */
+/** Pauses threads and actors, and disturbs their links, clocks and disks. */
 export interface FabricFaults {
   suspendActor(thread: string, path: string): Promise<void>;
   resumeActor(thread: string, path: string): Promise<void>;
@@ -116,15 +102,10 @@ export interface FabricFaults {
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
   setHostFaults(faults: HostFaults): Promise<void>;
-  /**
-   * Replaces the faults of real programs on these threads, and on those that start later. Resolves when they are in
-   * force, with the pods of these threads. For one that is paused or does not respond, these are the last known ones.
-   */
-  setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]>;
 }
 
-/** The time of a cluster: real or simulated. */
-export interface FabricClock {
+/** The time of a cluster: real or simulated. `Task` describes the delayed tasks that higher layers add. */
+export interface FabricClock<Task = never> {
   wallMs(): WallMs;
   /** Returns the time for deadlines. It stops while the whole cluster is paused. */
   monotonicMs(): number;
@@ -140,7 +121,7 @@ export interface FabricClock {
    * Calls `run` after `delayMs` of the fabric's time. The returned function cancels the call. `task` describes the
    * task for forks of the cluster. Tasks without it belong to the program, and forks do not repeat them.
    */
-  after(delayMs: number, run: () => void, task?: ScheduledTask): () => void;
+  after(delayMs: number, run: () => void, task?: RuntimeTask | Task): () => void;
   /** Like `after`, for reports. It does not change a simulated run, and does not keep the process alive. */
   inBackground(delayMs: number, run: () => void): () => void;
   /**
@@ -159,7 +140,7 @@ export interface FabricClock {
   observable<T>(source$: Observable<T>): Observable<T>;
 }
 
-export interface Fabric extends FabricThreads, FabricFaults, FabricClock {
+export interface Fabric<Task = never> extends FabricThreads, FabricFaults, FabricClock<Task> {
   /** That of the thread on which the program and the library run. */
   readonly environment: FabricEnvironment;
   /**

@@ -14,7 +14,6 @@ import {
   type AreLinked,
   actorsOf,
   linksBetween,
-  type MemberList,
   spawnedEntry,
   type ThreadDesign,
   type Topology,
@@ -360,7 +359,7 @@ export class Launcher {
    * Sends new args to the running actors whose args depend on the `changed` lists. Other actors get them when they
    * start.
    */
-  async reconfigure(...changed: readonly MemberList[]): Promise<void> {
+  async reconfigure(...changed: readonly string[]): Promise<void> {
     await this.#reconfigure(({ follows }) => follows !== undefined && changed.includes(follows));
   }
 

@@ -7,21 +7,16 @@ import { memberOf } from '../actor/address.ts';
 import type { Supervision } from '../actor/supervision.ts';
 import type { ActorSpec } from '../host/cell.ts';
 
-/**
- * A list in the args of an actor that can change while the actor is running: the replicas of the store, or the masters
- * that serve.
- */
-export type MemberList = 'replicas' | 'masters';
-
 export interface ActorPlan {
   readonly path: string;
   readonly role: string;
   /** Returns the args as plain data. Called at each start, because some args differ after the first start. */
   readonly args: (start: 'first' | 'again') => unknown;
   /**
-   * The list that the args contain. When the list changes, the actor gets new args through the input `reconfigured`.
+   * The name of a list of members that the args contain. When the list changes (`Launcher.reconfigure`), the actor gets
+   * new args through the input `reconfigured`.
    */
-  readonly follows?: MemberList;
+  readonly follows?: string;
   readonly supervision?: Supervision;
   /** How the actor imitates a process. */
   readonly process?: Pick<ActorSpec, 'startupMs' | 'usesTcp'>;

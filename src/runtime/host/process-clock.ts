@@ -1,7 +1,7 @@
 /**
  * The monotonic time of a process, which advances only while the process runs. If a laptop sleeps, a virtual machine is
  * paused, a container is frozen or a debugger stops at a breakpoint, all threads stop at once. If that time counted,
- * each thread would regard the others as failed: the stores would elect leaders, leases would expire, and nodes would
+ * each thread would regard the others as failed: elections would begin, leases would expire, and members would
  * count as lost. If a single thread is blocked, the time of the others continues, so they still notice it.
  *
  * Threads get no notice of a standstill. So every thread notes when it last ran and when its next timer is due. If no

@@ -5,7 +5,7 @@ const rangeMs = { min: 1_000, max: 600_000 };
 
 /** The distinct durations, rounded up to whole seconds. */
 export interface SeenTimeouts {
-  /** The timeouts of pods and actors, and of requests to the cluster. */
+  /** The timeouts of programs and actors, and of requests to the cluster. */
   readonly ofProgramMs: readonly number[];
   /** The timeouts that the test's clients have set. */
   readonly ofClientsMs: readonly number[];

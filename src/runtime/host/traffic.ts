@@ -1,4 +1,4 @@
-/** How the envelopes of a simulation describe what its pods do. No actor gets them: they are only for inspectors. */
+/** How the envelopes of a simulation describe what programs do. No actor gets them: they are only for inspectors. */
 import { type Envelope, operation } from './delivery/envelope.ts';
 
 /** A connection whose protocol has sessions. The connections of each client are numbered from 1. */
@@ -18,16 +18,16 @@ export interface Blockers {
 
 export interface Traffic {
   /**
-   * A `request` of HTTP/1.1, to etcd or to PostgreSQL is an ask, and its `response` a reply. The others are tells: a
+   * A `request` of HTTP/1.1, of gRPC or to a database is an ask, and its `response` a reply. The others are tells: a
    * later part of a `body`, the `bytes` of another protocol, the end of a `connection`, and a `note` about what happens
-   * within a pod.
+   * within a program.
    */
   readonly type: 'request' | 'response' | 'body' | 'bytes' | 'connection' | 'note';
-  /** Such as `POST /charges`, `etcd Put seats/7`, `201`, `ECONNRESET` or `log`. */
+  /** Such as `POST /charges`, `201`, `ECONNRESET` or `log`. */
   readonly head: string;
   /** What triggers call it, if that is not its head. Like the head it is redacted, because plans and reports get it. */
   readonly name?: string;
-  /** Its name before the redaction. Triggers are compared with this too, and nothing may show or store it. */
+  /** Its name before the redaction. Triggers are compared with this too, and nothing may show or save it. */
   readonly sentName?: string;
   /** The connection that carries it, or on whose behalf a server does what a note says. */
   readonly connection?: Connection | undefined;

@@ -48,7 +48,7 @@ export interface Leak {
   /**
    * `timing` and `randomness` are warnings, mostly that a seed may not repeat. An `escape` is out of reach of faults.
    * After a `halt`, a real server does not run as it would in a cluster, so no failure says anything. Each
-   * `notice` is about something else that a pod lacks, so all of them are reported.
+   * `notice` is about something else that a simulated process lacks, so all of them are reported.
    */
   readonly type: 'timing' | 'randomness' | 'escape' | 'halt' | 'notice';
   /** The file and line of the call. */

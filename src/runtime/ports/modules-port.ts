@@ -29,8 +29,8 @@ export interface Link {
   readonly isPerSimulation?: true;
   /** Set for a file of one of the user's `sharedPackages`. */
   readonly isShared?: true;
-  /** Set for a file of a package that simulated threads share, but pods in simulation do not. */
-  readonly isPerPod?: true;
+  /** Set for a file of a package that simulated threads share, but simulated processes do not. */
+  readonly isPerProcess?: true;
 }
 
 /** One file of the user, as the source of a function that creates an instance of it. */

@@ -227,7 +227,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Its time stands still, so that the store can never rely on the kernel's writeback. */
+/** Its time stands still, so that an actor can never rely on the kernel's writeback. */
 function emptyVolume(): Volume {
   return new Volume({ device: 1, medium: 'disk', nowMs: () => 0, createdAtMs: 0 });
 }

@@ -9,12 +9,12 @@ import { sleep } from './actor-messenger.ts';
 import { type Messenger, refTo } from './actor-ref.ts';
 import { callSiteOf, markCallSite, traced } from './call-sites.ts';
 import type { ChildSpawner } from './child-spawner.ts';
-import type { CustomActorContext, CustomEffect } from './context-types.ts';
-import type { ActorDefinition, AskOptions } from './define-actor.ts';
+import type { CustomEffect } from './custom-effect.ts';
+import type { ActorDefinition, AskOptions, CustomActorContext } from './define-actor.ts';
 import { askTimeoutMs } from './define-actor.ts';
 import type { Handlers } from './handlers.ts';
-import { checkEffect, checkRequest, isBuiltIn } from './messages.ts';
-import type { ContextServices, Services } from './services.ts';
+import { checkEffect, checkRequest } from './messages.ts';
+import type { BuiltIns, ContextServices, Services } from './services.ts';
 import type { SpawnedArgs } from './spawned-args.ts';
 
 export interface ContextParts {
@@ -41,7 +41,7 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
     );
   const actor = (to: string): object => {
     requireArgument('actor: name', text('the name of an actor'), to);
-    if (!isBuiltIn(to)) return refTo(messenger, to);
+    if (!services.isBuiltIn(to)) return refTo(messenger, to);
     const ask = (type: string, request: unknown, { timeoutMs = askTimeoutMs }: AskOptions = {}): Promise<unknown> =>
       firstValueFrom(ask$({ to, body: { type, request }, timeoutMs }));
     return { ...refTo(messenger, to), ask };
@@ -61,7 +61,7 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
       requireArgument('sleep: durationMs', number, durationMs);
       await sleep(scheduler, durationMs);
     },
-    log: (message, fields = {}) => emit(outgoing({ type: 'log', level: 'info', message, fields })),
+    log: (message, fields = {}) => emit(outgoing({ type: 'log', level: 'info', message, fields }, services)),
     actor: actor as CustomActorContext['actor'],
     spawn: spawn as CustomActorContext['spawn'],
     stop,
@@ -74,12 +74,12 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
 }
 
 /** Returns an effect as it is sent. Throws if it is none: actors in plain JavaScript can emit anything. */
-export function outgoing(effect: CustomEffect): Effect {
+export function outgoing(effect: CustomEffect, builtIns: BuiltIns): Effect {
   if (!effectTypes.has((effect as CustomEffect | null)?.type))
     throw new TypeError(
       `an actor emits effects of type log, send or reply, not ${shown(effect)}: add ignoreElements() to streams that emit no effects`,
     );
-  checkEffect(effect);
+  checkEffect(effect, builtIns);
   if (effect.type !== 'send') return effect;
   const { type, message } = effect.body;
   const body = markCallSite({ type, message: encodePayload(message, 'tell: message') }, callSiteOf(effect.body));
@@ -89,7 +89,7 @@ export function outgoing(effect: CustomEffect): Effect {
 /** Built-in actors exchange plain data, and spawned ones encoded payloads. */
 function reply$<Reply>({ ask$ }: StreamContext, messenger: Messenger, query: AskRequest<Reply>): Observable<Reply> {
   const { type, request } = query.body;
-  if (isBuiltIn(query.to)) return ask$({ ...query, body: markCallSite({ type, request }) });
+  if (messenger.isBuiltIn(query.to)) return ask$({ ...query, body: markCallSite({ type, request }) });
   const body = markCallSite({ type, request: encodePayload(request, 'ask$: request') });
   return ask$({ ...query, body }).pipe(map((reply) => decodePayload(reply, messenger.refTo) as Reply));
 }

@@ -8,9 +8,14 @@ import type { AskOutcome } from '../actor/flow.ts';
 import type { AskRequest } from '../actor/messages.ts';
 import { type Messenger, refTo } from './actor-ref.ts';
 import type { Publisher } from './publication.ts';
+import type { BuiltIns } from './services.ts';
 import type { SpawnedArgs } from './spawned-args.ts';
 
-export function actorMessenger(context: StreamContext<SpawnedArgs>, publisher: Publisher): Messenger {
+export function actorMessenger(
+  context: StreamContext<SpawnedArgs>,
+  publisher: Publisher,
+  { isBuiltIn }: BuiltIns,
+): Messenger {
   const messenger: Messenger = {
     tell: (to, body) => publisher.emit({ type: 'send', to, body, overflow: 'queue' }),
     ask: (to, body, timeoutMs) => askOutcome(context, { to, body, timeoutMs }),
@@ -20,6 +25,7 @@ export function actorMessenger(context: StreamContext<SpawnedArgs>, publisher: P
     drive: (promise) => promise,
     observable: (source$) => source$,
     owns: (path) => parentOf(path) === context.self.path,
+    isBuiltIn,
     supervisor: context.args.supervisor,
     refTo: (path) => refTo(messenger, path),
     wrongArgument: (message) => new ArgumentError(message),

@@ -13,10 +13,11 @@ import { actorStream, type StreamEnd } from './actor-stream.ts';
 import { markCallSite, traced } from './call-sites.ts';
 import { callOptions } from './checked-calls.ts';
 import { type ActorRef, type AskOptions, askTimeoutMs } from './define-actor.ts';
-import { checkSpawned, isBuiltIn } from './messages.ts';
+import { checkSpawned } from './messages.ts';
+import type { BuiltIns } from './services.ts';
 
 /** How the holder of a reference reaches other actors. */
-export interface Messenger extends Pick<StreamEnd, 'downstream' | 'drive' | 'observable'> {
+export interface Messenger extends BuiltIns, Pick<StreamEnd, 'downstream' | 'drive' | 'observable'> {
   tell(to: string, body: SpawnedBody): void;
   ask(to: string, body: SpawnedBody, timeoutMs: number): Promise<AskOutcome<unknown>>;
   stream$(source: StreamSource<unknown>): Observable<unknown>;
@@ -36,10 +37,10 @@ const askOptions = callOptions({ timeoutMs: number });
 
 /** The methods need no `this`, so that they can be destructured. */
 export function refTo(messenger: Messenger, to: string): ActorRef {
-  const isSpawned = !isBuiltIn(to);
+  const isSpawned = !messenger.isBuiltIn(to);
   const payload = (call: string, type: unknown, value: unknown, options?: unknown): unknown => {
     try {
-      if (!isSpawned) checkSpawned(to, call);
+      if (!isSpawned) checkSpawned(to, call, messenger);
       requireArgument('type', messageType, type);
       requireArgument('options', askOptions, options);
       return encodePayload(value, call === 'tell' || call === 'send' ? 'message' : 'request');
@@ -95,7 +96,7 @@ export function startErrorOf(outcome: AskOutcome<unknown> | undefined): Error | 
  * the actor may still be about to start it again, so the request goes there next.
  */
 async function stopActor(messenger: Messenger, path: string): Promise<void> {
-  checkSpawned(path, 'stop');
+  checkSpawned(path, 'stop', messenger);
   const body = stopRequest(path, messenger.owns(path));
   for (const to of [path, parentOf(path) ?? messenger.supervisor]) {
     const outcome = await messenger.ask(to, body, askTimeoutMs);

@@ -6,14 +6,7 @@ import { callback, requireArgument, textMatching } from '../../base/argument-che
 import { currentEvaluationKey, type Evaluation, type ImportedModule } from '../ports/modules-port.ts';
 import type { ActorBehaviour, ActorContext, ActorDefinition } from './define-actor.ts';
 import { nativeDefinitions, type Position, recordNativeDefinition } from './native-definitions.ts';
-
-/** Plain data that identifies a definition in every instance of its module. */
-export interface DefinitionAddress {
-  /** The URL of the module. */
-  readonly module: string;
-  /** Absent for the default export. */
-  readonly position?: Position;
-}
+import type { DefinitionAddress } from './spawned-args.ts';
 
 /** What `defineActor` was called with. The position is null if no other instance of the module has the definition. */
 interface Origin {

@@ -6,7 +6,7 @@ import { decodePayload, encodePayload } from '../actor/payloads.ts';
 import { Source } from '../actor/source.ts';
 import { describeError, type ThrownError } from '../actor/thrown.ts';
 import { isPromise, streamed } from './behaviour.ts';
-import type { CustomEffect } from './context-types.ts';
+import type { CustomEffect } from './custom-effect.ts';
 import type { ActorBehaviour, MessageHandlers } from './define-actor.ts';
 import { Publication, type Publisher } from './publication.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The messages of spawned actors. Other spawned actors get any payload. The API servers and the stores of the cluster
- * get only requests that they understand.
+ * The messages of spawned actors. Other spawned actors get any payload. Built-in actors get only requests that they
+ * understand.
  */
 import {
   ArgumentError,
@@ -12,8 +12,8 @@ import {
   text,
 } from '../../base/argument-checks.ts';
 import type { AskRequest } from '../actor/messages.ts';
-import type { CustomEffect } from './context-types.ts';
-import type { Services } from './services.ts';
+import type { CustomEffect } from './custom-effect.ts';
+import type { BuiltIns, Services } from './services.ts';
 
 const actorName = text('the name of an actor');
 const query = fields({
@@ -24,28 +24,23 @@ const query = fields({
 const message = fields({ to: actorName, body: fields({ type: text() }) });
 const checks: Readonly<Record<CustomEffect['type'], Check>> = { send: message, reply: fields({}), log: plainData };
 
-/** Returns whether a path belongs to a part of a master or a node, or to the machine or program around them. */
-export function isBuiltIn(path: string): boolean {
-  return /^((master|node)-\d+|machine|main)\//.test(path);
-}
-
 /** Throws an ArgumentError if the request cannot be asked. */
 export function checkRequest(asked: AskRequest, services: Services): void {
   const problem = query(asked);
   if (problem !== null) throw new ArgumentError(describeProblem('the argument of ask$', problem));
   const { to, body } = asked;
-  const wrong = isBuiltIn(to) ? services.requestProblem(to, body) : null;
+  const wrong = services.isBuiltIn(to) ? services.requestProblem(to, body) : null;
   if (wrong !== null) throw new ArgumentError(`invalid request to ${to}: ${wrong}`);
 }
 
 /** Throws an ArgumentError if the effect is malformed or goes to an actor of the cluster itself. */
-export function checkEffect(effect: CustomEffect): void {
+export function checkEffect(effect: CustomEffect, builtIns: BuiltIns): void {
   const problem = checks[effect.type](effect);
   if (problem !== null) throw new ArgumentError(describeProblem(`the effect ${effect.type}`, problem));
-  if (effect.type === 'send') checkSpawned(effect.to, 'tell');
+  if (effect.type === 'send') checkSpawned(effect.to, 'tell', builtIns);
 }
 
 /** Throws an ArgumentError if `to` is an actor of the cluster itself. */
-export function checkSpawned(to: string, call: string): void {
+export function checkSpawned(to: string, call: string, { isBuiltIn }: BuiltIns): void {
   if (isBuiltIn(to)) throw new ArgumentError(`${to} is a built-in actor: ${call} can only reach spawned actors`);
 }

@@ -1,4 +1,4 @@
-/** What higher layers add to the context of a spawned actor, such as the store and the Kubernetes API. */
+/** What higher layers add to the context of a spawned actor. */
 import type { Observable } from 'rxjs';
 import type { StreamContext } from '../actor/actor.ts';
 import type { Effect } from '../actor/effect.ts';
@@ -9,7 +9,12 @@ import type { SpawnedArgs } from './spawned-args.ts';
 // biome-ignore lint/suspicious/noEmptyInterface: a type alias cannot be merged.
 export interface ContextServices {}
 
-export interface Services {
+export interface BuiltIns {
+  /** Returns whether a path belongs to an actor of the cluster itself, and not to a spawned one. */
+  readonly isBuiltIn: (path: string) => boolean;
+}
+
+export interface Services extends BuiltIns {
   /** Its getters are copied to the context, so a service that is never used costs nothing. */
   readonly members: ContextServices;
   /** Returns why a built-in actor would not understand a request, or null. */

@@ -1,6 +1,6 @@
 /** The arguments with which the runtime starts a spawned actor. */
 import type { CompiledModule, ModulesArgs } from '../ports/modules-port.ts';
-import type { DefinitionAddress } from './definitions.ts';
+import { type Position } from './native-definitions.ts';
 
 export const spawnedRoleName = 'spawned';
 
@@ -12,7 +12,7 @@ export interface SpawnedArgs extends ModulesArgs {
   readonly definition: DefinitionAddress | null;
   /** The encoded value of `context.args`. */
   readonly args: unknown;
-  /** The master or node on which the actor lives. */
+  /** The member on which the actor lives. */
   readonly member?: string | undefined;
   /** The path of the actor that supervises the top-level actors. */
   readonly supervisor: string;
@@ -25,4 +25,12 @@ export interface OwnArgs extends Pick<SpawnedArgs, 'definition' | 'args'> {
 
 export function childArgs(parent: SpawnedArgs, { modules: [{ url }], definition, args }: OwnArgs): SpawnedArgs {
   return { ...parent, modules: [{ ...parent.modules[0], url }], definition, args };
+}
+
+/** Plain data that identifies a definition in every instance of its module. */
+export interface DefinitionAddress {
+  /** The URL of the module. */
+  readonly module: string;
+  /** Absent for the default export. */
+  readonly position?: Position;
 }

@@ -18,8 +18,7 @@ import { actorMessenger } from './actor-messenger.ts';
 import { Admission } from './admission.ts';
 import { checkBehaviour, isPromise, resultsOf$ } from './behaviour.ts';
 import { ChildSpawner } from './child-spawner.ts';
-import type { CustomActor, CustomActorContext } from './context-types.ts';
-import type { ActorDefinition } from './define-actor.ts';
+import type { ActorDefinition, CustomActor, CustomActorContext } from './define-actor.ts';
 import { findDefinition } from './definitions.ts';
 import { type HandlerHost, Handlers, type Message } from './handlers.ts';
 import type { OpenServices, Services } from './services.ts';
@@ -46,7 +45,6 @@ export class SpawnedCode {
   constructor(context: StreamContext<SpawnedArgs>, openServices: OpenServices, perform: (effect: Effect) => void) {
     const emit = (effect: Effect): void => (this.#state === 'ended' ? undefined : perform(effect));
     const host: HandlerHost = { emit, crash: this.crash, refTo: (path) => messenger.refTo(path), downstream: null };
-    const messenger = actorMessenger(context, host);
     this.#context = context;
     this.#emit = emit;
     this.#handlers = new Handlers(host);
@@ -56,6 +54,7 @@ export class SpawnedCode {
       emit,
     );
     this.#services = openServices(context, { emit, keep: (work$) => this.#keep(work$) });
+    const messenger = actorMessenger(context, host, this.#services);
     const assertRunning = (): void => this.#signal().throwIfAborted();
     const { self, args } = context;
     this.#children = new ChildSpawner({ path: self.path, member: args.member, messenger, emit, assertRunning });
@@ -115,7 +114,7 @@ export class SpawnedCode {
     if (typeof actor === 'function') {
       const effects$ = from(actor(this.#userContext()));
       this.#started();
-      this.#keep(effects$.pipe(map((effect) => this.#emit(outgoing(effect)))));
+      this.#keep(effects$.pipe(map((effect) => this.#emit(outgoing(effect, this.#services)))));
       return this.#admission.open(Infinity);
     }
     const result = actor.start(this.#userContext());

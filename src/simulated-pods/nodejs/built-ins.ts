@@ -3,43 +3,22 @@ import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { sep } from 'node:path';
 import { PassThrough } from 'node:stream';
-import type { ContainerModules } from '../../platform/io/user-modules/container/container-modules.ts';
-import type { SimulatedProcess } from '../../platform/nodejs/scopes/simulated-process.ts';
 import { broadcastChannelClass } from './broadcast-channel.ts';
 import { moduleTable } from './built-in-table.ts';
+import type { ContainerParts } from './container-parts.ts';
 import { simulatedContexts } from './contexts.ts';
-import { type ContainerFiles } from './files/container-files.ts';
-import { Descriptors, type FileListener } from './files/descriptors.ts';
+import { Descriptors } from './files/descriptors.ts';
 import { FsCalls } from './files/fs-calls.ts';
-import { type FsTiming, fsModule } from './files/fs-module.ts';
+import { fsModule } from './files/fs-module.ts';
 import * as machine from './machine-values.ts';
 import { realModule, viewOf, watchingClasses } from './module-views.ts';
 import { datagramModule } from './net/datagrams.ts';
 import { dnsModule } from './net/names.ts';
-import type { ProcessNetwork } from './net/process-network.ts';
 import { inAnotherPod, notSimulated, refusals } from './not-simulated.ts';
 import { observedConnect, observerClass, ownChannels, ownHooks, ownPromiseHooks } from './observers.ts';
 import { processModule } from './process-module.ts';
 import { threadStreamClass } from './thread-stream.ts';
 import { ownDeprecate } from './warnings.ts';
-
-export interface ContainerParts extends FileListener, FsTiming {
-  readonly process: SimulatedProcess;
-  readonly pid: number;
-  /** Resolves with the next part of the standard input, or with null at its end. */
-  readonly readInput: () => Promise<Uint8Array | null>;
-  readonly hostname: string;
-  readonly address: string;
-  readonly argv: string[];
-  readonly execArgv: string[];
-  readonly modules: ContainerModules;
-  readonly loadAddOn: (url: string) => object;
-  readonly files: ContainerFiles;
-  readonly network: ProcessNetwork;
-  readonly activeResources: () => string[];
-  /** Sends a signal to the process itself. */
-  readonly raise: (signal: string) => void;
-}
 
 type Create = (parts: ContainerParts) => object;
 

@@ -5,7 +5,7 @@ import { Readable, Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { envFileLoader, signalName } from '../../platform/nodejs/pod-process.ts';
 import type { SimulatedProcess } from '../../platform/nodejs/scopes/simulated-process.ts';
-import type { ContainerParts } from './built-ins.ts';
+import type { ContainerParts } from './container-parts.ts';
 import type { ContainerFiles } from './files/container-files.ts';
 import { checkArguments } from './files/fs-checks.ts';
 import { type Mode, modeOf } from './files/fs-values.ts';

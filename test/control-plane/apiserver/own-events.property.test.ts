@@ -4,7 +4,8 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import { EventRecorder, type Occurrence } from '../../../src/kubernetes/kinds/event/event-recorder.ts';
+import { type Occurrence } from '../../../src/kubernetes/kinds/event/event-correlator.ts';
+import { EventRecorder } from '../../../src/kubernetes/kinds/event/event-recorder.ts';
 import { KindStrategy } from '../../../src/kubernetes/kinds/strategy.ts';
 import { type Ask, Harness, type Tree } from './harness.ts';
 

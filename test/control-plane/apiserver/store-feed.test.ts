@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
+import { admitFaultPlan } from '../../../src/cluster/faults/core/plan-objects/admission.ts';
 import { makeEnvironment } from '../../../src/control-plane/apiserver/background/make-environment.ts';
 import { StoreFeed } from '../../../src/control-plane/apiserver/objects/cache/store-feed.ts';
 import type { ApiServerSettings } from '../../../src/control-plane/apiserver/objects/settings.ts';
@@ -33,7 +34,7 @@ function created(name: string, revision: number): Event {
 
 test('a fragmented revision is published once complete, and restarts after a replica switch', () => {
   const stamp = { monotonicMs: 0 as MonotonicMs, wallMs: 0 as WallMs };
-  const environment = makeEnvironment(settings, new Random(1), stamp);
+  const environment = makeEnvironment(settings, new Random(1), stamp, admitFaultPlan);
   const { cache, catalog } = environment;
   cache.replace([], 4);
   const { stored } = catalog.mustServe({ group: '', version: 'v1', resource: 'configmaps' });

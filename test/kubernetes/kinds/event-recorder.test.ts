@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';
-import { EventCorrelator } from '../../../src/kubernetes/kinds/event/event-correlator.ts';
-import { EventRecorder, type Occurrence } from '../../../src/kubernetes/kinds/event/event-recorder.ts';
+import { EventCorrelator, type Occurrence } from '../../../src/kubernetes/kinds/event/event-correlator.ts';
+import { EventRecorder } from '../../../src/kubernetes/kinds/event/event-recorder.ts';
 
 const object = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', namespace: 'default', uid: 'u1' } };
 const occurrence = (message: string): Occurrence => ({

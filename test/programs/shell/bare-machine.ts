@@ -3,7 +3,7 @@
  */
 
 import type { WallMs } from '../../../src/base/brand.ts';
-import type { Tasks } from '../../../src/programs/shell/tasks.ts';
+import type { Tasks } from '../../../src/programs/shell/task-runner.ts';
 import { type Machine, rootUser } from '../../../src/programs/shell/tool.ts';
 
 export function bareMachine(tasks: Tasks): Machine {

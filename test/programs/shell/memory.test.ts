@@ -8,7 +8,8 @@ import { MemoryFiles } from '../../../src/programs/shell/memory-files.ts';
 import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tree.ts';
 import { ShellState } from '../../../src/programs/shell/shell-state.ts';
 import { Pipe, readerOf, writerTo } from '../../../src/programs/shell/streams.ts';
-import { type Job, Tasks } from '../../../src/programs/shell/tasks.ts';
+import { Tasks } from '../../../src/programs/shell/task-runner.ts';
+import { type Job } from '../../../src/programs/shell/tasks.ts';
 import { bareMachine } from './bare-machine.ts';
 
 /** A shell amid a script. */

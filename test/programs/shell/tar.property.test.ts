@@ -15,7 +15,7 @@ import { MemoryFiles } from '../../../src/programs/shell/memory-files.ts';
 import { MemoryStore, memoryFolder } from '../../../src/programs/shell/memory-tree.ts';
 import { ShellState } from '../../../src/programs/shell/shell-state.ts';
 import { readerOf, writerTo } from '../../../src/programs/shell/streams.ts';
-import { Tasks } from '../../../src/programs/shell/tasks.ts';
+import { Tasks } from '../../../src/programs/shell/task-runner.ts';
 import { has } from '../../support/needs.ts';
 import { bareMachine } from './bare-machine.ts';
 

@@ -1,8 +1,9 @@
 /** Calls to an etcd under the faults of links: nothing gets through a cut, and streams have no gaps. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { etcdMember, withFaultyCalls } from '../../../src/runtime/host/faults/faulty-calls.ts';
+import { withFaultyCalls } from '../../../src/runtime/host/faults/faulty-calls.ts';
 import { FaultPlane, type FaultRule } from '../../../src/runtime/host/faults/link-faults.ts';
+import { etcdMember } from '../../../src/store/protocol/etcd-member.ts';
 
 const path = 'master-0/store';
 const isolated: FaultRule[] = [
@@ -21,7 +22,12 @@ function openClient() {
       answer = emit;
       return { handle: (each) => void sent.push(`${each.type} ${each.call}`), close: () => {} };
     },
-    { plane, nowMs: () => world.nowMs, after: (ms, run) => void world.timers.push({ atMs: world.nowMs + ms, run }) },
+    {
+      plane,
+      peer: etcdMember,
+      nowMs: () => world.nowMs,
+      after: (ms, run) => void world.timers.push({ atMs: world.nowMs + ms, run }),
+    },
   );
   const client = open((event) => told.push(`${event.type} ${event.call} ${event.isSent ?? ''}`.trim()), { path }, null);
   const pass = (ms: number): void => {

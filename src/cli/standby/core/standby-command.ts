@@ -1,6 +1,6 @@
 /** `threemaster standby`, and what it prints. */
 import { Argument, type Command } from 'commander';
-import type { OutputFormat } from '../../core/invocation.ts';
+import type { OutputFormat } from '../../core/output-format.ts';
 
 export type StandbyRequest = 'status' | 'on' | 'off';
 

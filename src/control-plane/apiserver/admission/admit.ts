@@ -19,7 +19,6 @@ import type { Call } from '../objects/calls/call.ts';
 import { isAdmissionOn } from '../objects/flag-settings.ts';
 import type { ServedResource } from '../objects/storage/stored-resource.ts';
 import type { AdmissionEnvironment } from './environment.ts';
-import { admitFaultPlan } from './fault-plan.ts';
 import { admitIngress } from './ingress-class.ts';
 import { admitClaimLimits, checkPodLimits, setDefaultLimits } from './limit-range.ts';
 import { taintNewNode } from './node-taint.ts';
@@ -63,7 +62,7 @@ export function* admitNew(
       if (isAdmissionOn(environment, 'DefaultIngressClass')) admitIngress(environment, object as Ingress);
       return;
     case 'threemaster.dev/faultplans':
-      admitFaultPlan(object);
+      environment.admitFaultPlan(object);
   }
 }
 

@@ -1,4 +1,6 @@
 /** The state with which changes are admitted. */
+
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import type { AccessEnvironment } from '../access/environment.ts';
 import type { AuditNotes } from './audit-notes.ts';
 import type { Policies } from './policies/policies.ts';
@@ -8,4 +10,6 @@ export interface AdmissionEnvironment extends AccessEnvironment {
   readonly policies: Policies;
   readonly webhooks: AdmissionWebhooks;
   readonly auditNotes: AuditNotes;
+  /** Throws StatusError if a new FaultPlan cannot be run. The cluster provides it, because it defines the plans. */
+  readonly admitFaultPlan: (object: AnyObject) => void;
 }

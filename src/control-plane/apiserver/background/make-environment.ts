@@ -33,7 +33,12 @@ import { OpenapiDescriptions } from '../requests/handlers/openapi-descriptions.t
 import { HealthMetrics } from '../requests/metrics/health-metrics.ts';
 import { RequestMetrics } from '../requests/metrics/request-metrics.ts';
 
-export function makeEnvironment(settings: ApiServerSettings, random: Random, stamp: ClockReading): RequestEnvironment {
+export function makeEnvironment(
+  settings: ApiServerSettings,
+  random: Random,
+  stamp: ClockReading,
+  admitFaultPlan: RequestEnvironment['admitFaultPlan'],
+): RequestEnvironment {
   const features = new Features(settings.flags);
   const prefixOf = settings.usesEtcd === true ? kubernetesPrefix : storagePrefix;
   const catalog = new Catalog(servedRegistry(settings.flags, settings.flags?.isAlone), prefixOf, features);
@@ -59,6 +64,7 @@ export function makeEnvironment(settings: ApiServerSettings, random: Random, sta
     policies: new Policies(cache, catalog),
     audit,
     auditNotes: new AuditNotes(audit),
+    admitFaultPlan,
     signatures: new Signatures(),
     verifiedTokens: new VerifiedTokens(),
     webhookClient: new WebhookClient(),

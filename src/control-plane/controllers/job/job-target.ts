@@ -10,15 +10,9 @@ import { countCommon, countIndexes, parseIndexes } from '../../../kubernetes/kin
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { judgeFailure } from './failure-policy.ts';
+import type { JobTarget } from './interim-condition.ts';
 import { hasFailed, isIndexed } from './pods.ts';
 import type { Tally } from './tally.ts';
-
-/** The interim condition of a Job that is about to finish. */
-export interface JobTarget {
-  readonly type: 'FailureTarget' | 'SuccessCriteriaMet';
-  readonly reason: string;
-  readonly message: string;
-}
 
 export const completionsReached: JobTarget = {
   type: 'SuccessCriteriaMet',

@@ -28,14 +28,8 @@ import {
 import { createdEvent, deletedEvent, podFailure, podFailureEvent, slowlyStarted } from '../pod-control.ts';
 import { isActive, isTerminating } from '../pod-state.ts';
 import { jobResource, podResource } from '../resources.ts';
-import {
-  completionsReached,
-  deadlineInMs,
-  isJobFinished,
-  type JobTarget,
-  targetOf,
-  withJobCondition,
-} from './job-target.ts';
+import { type JobTarget } from './interim-condition.ts';
+import { completionsReached, deadlineInMs, isJobFinished, targetOf, withJobCondition } from './job-target.ts';
 import { type PodChange, type PodView, podChange } from './manage.ts';
 import {
   hasFailed,

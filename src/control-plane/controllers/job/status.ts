@@ -10,7 +10,8 @@ import { type Condition, isConditionTrue } from '../../../kubernetes/kinds/condi
 import { formatIndexes } from '../../../kubernetes/kinds/job/indexes.ts';
 import type { Job, JobStatus } from '../../../kubernetes/kinds/job/types.ts';
 import { isReady } from '../pod-state.ts';
-import { isJobFinished, type JobTarget, withJobCondition } from './job-target.ts';
+import { type JobTarget } from './interim-condition.ts';
+import { isJobFinished, withJobCondition } from './job-target.ts';
 import type { PodView } from './manage.ts';
 import { isIndexed, isTracked } from './pods.ts';
 import type { Tally } from './tally.ts';

@@ -19,7 +19,7 @@ import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { uncountedPodsMax } from '../limits.ts';
 import { judgeFailure } from './failure-policy.ts';
-import type { JobTarget } from './job-target.ts';
+import type { JobTarget } from './interim-condition.ts';
 import {
   hasFailed,
   hasSucceeded,

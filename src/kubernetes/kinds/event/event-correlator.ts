@@ -5,7 +5,6 @@
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../api/object-meta.ts';
-import type { Occurrence } from './event-recorder.ts';
 
 /** From this number of different messages on, similar events are combined. */
 const similarMax = 10;
@@ -92,4 +91,13 @@ function remember<Value>(map: Map<string, Value>, key: string, value: Value, isA
     map.delete(oldestKey);
   }
   map.set(key, value);
+}
+
+export interface Occurrence {
+  readonly object: KubeObject;
+  /** The part of the object that the event concerns. Empty for the whole object. */
+  readonly fieldPath: string;
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
 }

@@ -8,6 +8,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import type { Random } from '../../../base/random.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../api/object-meta.ts';
+import type { Occurrence } from './event-correlator.ts';
 import { EventCorrelator } from './event-correlator.ts';
 import type { Event, ObjectReference } from './types.ts';
 
@@ -15,15 +16,6 @@ export interface EventSource {
   readonly component: string;
   /** The name of the node. Empty for components of the control plane. */
   readonly host: string;
-}
-
-export interface Occurrence {
-  readonly object: KubeObject;
-  /** The part of the object that the event concerns. Empty for the whole object. */
-  readonly fieldPath: string;
-  readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
-  readonly message: string;
 }
 
 /** An Event as it should be in the API. */

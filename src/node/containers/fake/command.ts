@@ -14,7 +14,8 @@ import { isBash, shellArguments } from '../../../programs/shell/sh.ts';
 import { ShellState } from '../../../programs/shell/shell-state.ts';
 import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
 import { ShellSyntaxError } from '../../../programs/shell/syntax.ts';
-import { breath, type Job, Tasks } from '../../../programs/shell/tasks.ts';
+import { Tasks } from '../../../programs/shell/task-runner.ts';
+import { breath, type Job } from '../../../programs/shell/tasks.ts';
 import { Interrupted, type Machine, rootUser, type ShellUser, type Tool } from '../../../programs/shell/tool.ts';
 import { dryRunBytesMax, dryRunStepsMax } from '../../kubelet/limits.ts';
 

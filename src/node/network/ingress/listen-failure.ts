@@ -1,5 +1,5 @@
 /** Tells the users of an Ingress why it is not at the usual port, which `kubectl get ingress` shows in any case. */
-import type { Occurrence } from '../../../kubernetes/kinds/event/event-recorder.ts';
+import type { Occurrence } from '../../../kubernetes/kinds/event/event-correlator.ts';
 import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
 
 export interface ListenFailure {

@@ -46,9 +46,9 @@ export function resolveLink(specifier: string, parent: string, kind: ImportKind)
   const link = { specifier, loader: isImported ? 'import' : 'require', url } as const;
   const importer = pathOf(parent);
   if (isThreemasterFile(path) || isThreemasterFile(importer) || isAmong(['threemaster'], name, path)) return link;
-  if (isAmong(alwaysShared, name, path)) return { ...link, isPerPod: true };
+  if (isAmong(alwaysShared, name, path)) return { ...link, isPerProcess: true };
   return isAmong(sharedPackagesOf(importer), name, path)
-    ? { ...link, isShared: true, isPerPod: true }
+    ? { ...link, isShared: true, isPerProcess: true }
     : { ...link, isPerSimulation: true };
 }
 

@@ -1,7 +1,7 @@
 /**
- * Applies the faults of links to calls that leave the cluster for an etcd. The etcd counts as a member with the name
- * `etcd`. The guarantees of the GrpcClient port still hold: the messages of a stream arrive in order and without a gap,
- * so a stream that has lost one of them fails.
+ * Applies the faults of links to gRPC calls that leave the cluster. The server counts as a member. The guarantees of
+ * the GrpcClient port still hold: the messages of a stream arrive in order and without a gap, so a stream that has lost
+ * one of them fails.
  */
 import type { OpenPort, Port } from '../../actor/port.ts';
 import type { GrpcClientCommand, GrpcClientEvent } from '../../ports/grpc-client-port.ts';
@@ -9,20 +9,19 @@ import type { FaultPlane } from './link-faults.ts';
 
 export interface FaultyCallsOptions {
   readonly plane: FaultPlane;
+  /** The name of the server in fault rules. */
+  readonly peer: string;
   /** Runs a function after a delay in the time of the host. */
   readonly after: (delayMs: number, run: () => void) => void;
   readonly nowMs: () => number;
 }
-
-/** The name of the etcd in fault rules. */
-export const etcdMember = 'etcd';
 
 /** The time until a lost message is noticed. */
 const silenceMs = 1_000;
 const unavailable = 14;
 const message = 'the connection is interrupted (injected fault)';
 
-/** Returns a function that opens a client of an etcd with the faults of the host. */
+/** Returns a function that opens a gRPC client with the faults of the host. */
 export function withFaultyCalls(open: OpenPort, options: FaultyCallsOptions): OpenPort {
   return (emit, self, args) => new FaultyCalls(self.path, options, emit, (onEvent) => open(onEvent, self, args));
 }
@@ -59,7 +58,7 @@ class FaultyCalls implements Port {
       this.#lost.delete(command.call);
       return this.#later('out', 0, pass);
     }
-    const { copies, delayMs } = this.#options.plane.judge(this.#path, etcdMember, false);
+    const { copies, delayMs } = this.#options.plane.judge(this.#path, this.#options.peer, false);
     // After a loss was noticed, there is no connection, and so nothing is sent.
     if (copies === 0) return this.#lose(command.call, !this.#isBroken);
     this.#isBroken = false;
@@ -74,7 +73,7 @@ class FaultyCalls implements Port {
   #take(event: GrpcClientEvent): void {
     const { call } = event;
     if (this.#lost.has(call)) return;
-    const { copies, delayMs } = this.#options.plane.judge(etcdMember, this.#path, false);
+    const { copies, delayMs } = this.#options.plane.judge(this.#options.peer, this.#path, false);
     if (copies > 0) {
       return this.#later('back', delayMs, () => {
         if (!this.#lost.has(call)) this.#emit(event);

@@ -19,9 +19,9 @@ export interface DiskFault {
   readonly failure: number;
 }
 
-/** Returns the path by which a fault names the volumes of a pod in simulation, or those of all pods of a node. */
-export function volumesOf(node: string, podUid?: string): string {
-  return podUid === undefined ? `${node}/volumes` : `${node}/volumes/${podUid}`;
+/** Returns the path by which a fault names the simulated volumes of one owner on a member, or all of them. */
+export function volumesOf(member: string, owner?: string): string {
+  return owner === undefined ? `${member}/volumes` : `${member}/volumes/${owner}`;
 }
 
 /** Returns the members whose actors have disks that these faults fill. */
@@ -151,7 +151,7 @@ class FaultyDisk implements Port {
   release(): void {
     const faults = this.#around.faults();
     const isFull = faults.some((fault) => fault.isFull);
-    // A failure that has waited until its fault is over does not happen. Nobody would restart the store after it.
+    // A failure that has waited until its fault is over does not happen. Nobody would restart the actor after it.
     if (faults.every(({ failure }) => failure === 0) && this.#waiting.some((each) => each.failure === failureMessage)) {
       this.#isBroken = false;
       for (const each of this.#waiting) each.failure = null;

@@ -252,12 +252,13 @@ export class Lifecycle {
     };
   }
 
-  #withFaults(port: string, open: OpenPort): OpenPort {
+  #withFaults({ grpcPeer }: Role, port: string, open: OpenPort): OpenPort {
     if (port === diskPort) return this.disks.around(open);
-    if (port !== callsPort) return open;
+    if (port !== callsPort || grpcPeer === undefined) return open;
     const { kernel, faults } = this.#options;
     return withFaultyCalls(open, {
       plane: faults,
+      peer: grpcPeer,
       nowMs: () => kernel.stamp.monotonicMs,
       after: kernel.betweenTurns.after,
     });
@@ -308,7 +309,7 @@ export class Lifecycle {
         kernel.deliver(cell, { type: 'io', port, event });
         this.#world.wake();
       };
-      const opened = this.#withFaults(port, open)(emit, cell.self, spec.args);
+      const opened = this.#withFaults(role, port, open)(emit, cell.self, spec.args);
       const close = (isKilled?: boolean): void => {
         isOpen = false;
         opened.close(isKilled);

@@ -4,7 +4,7 @@ import type { FileInode, FolderInode, Inode } from './inode.ts';
 export interface Caller {
   /** The machine whose page cache gets the change. */
   readonly machine: string;
-  /** To whom a loss is reported, such as a pod. */
+  /** To whom a loss is reported, such as the owner of a volume. */
   readonly owner: string;
   /** The time on the clock of the machine. */
   readonly wallMs: number;

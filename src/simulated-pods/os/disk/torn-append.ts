@@ -1,6 +1,6 @@
 /**
- * Draws what a power failure leaves of a folder of logs, whose files only grow. It is meant for the store, whose
- * recovery must cope with any cut: unlike a disk, it also tears an append within a sector. It reorders nothing.
+ * Draws what a power failure leaves of a folder of logs, whose files only grow. It is meant for a write-ahead log,
+ * whose recovery must cope with any cut: unlike a disk, it also tears an append within a sector. It reorders nothing.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';

@@ -12,13 +12,9 @@ import { describe, expect, test, vi } from 'vitest';
 import { compileModule } from '../../../../src/platform/io/user-modules/compile.ts';
 import { instantiateModule } from '../../../../src/platform/io/user-modules/instantiate.ts';
 import type { ActorDefinition } from '../../../../src/runtime/spawned/define-actor.ts';
-import {
-  addressOf,
-  type DefinitionAddress,
-  defineActor,
-  findDefinition,
-} from '../../../../src/runtime/spawned/definitions.ts';
+import { addressOf, defineActor, findDefinition } from '../../../../src/runtime/spawned/definitions.ts';
 import { type Position } from '../../../../src/runtime/spawned/native-definitions.ts';
+import { type DefinitionAddress } from '../../../../src/runtime/spawned/spawned-args.ts';
 import { type Files, linkPackages, temporaryProject } from './projects.ts';
 
 type Exported = Readonly<Record<string, unknown>> & { readonly all: () => ActorDefinition[] };

@@ -1,7 +1,7 @@
 /** The events of a running FaultPlan: about the plan, and about the nodes and pods that its faults affect. */
 
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
-import type { Occurrence } from '../../../../kubernetes/kinds/event/event-recorder.ts';
+import type { Occurrence } from '../../../../kubernetes/kinds/event/event-correlator.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
 import { readPodChoice } from '../pod-targets.ts';
 import { type FaultProgress, faultProblem } from '../report.ts';

@@ -28,12 +28,13 @@ import { hasParameter } from '../../../../kubernetes/http/query.ts';
 import { decodeCustom } from '../../../../kubernetes/kinds/customresource/decode.ts';
 import { type Decoded, decodeObject } from '../../../../kubernetes/kinds/decoding/decode.ts';
 import { decodeProtobuf } from '../../../../kubernetes/kinds/decoding/decode-protobuf.ts';
+import type { Schemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
 import { builtInSchemas } from '../../../../kubernetes/kinds/decoding/schema.ts';
 import { deleteOptionsOfBody } from '../../../../kubernetes/kinds/delete-options.ts';
 import type { RequestBody, ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { AuditLog } from '../audit/audit-log.ts';
 import { type Selection, selectionOf } from '../cache/selection.ts';
 import { duplicateFields } from '../changes/duplicate-fields.ts';
-import type { ObjectEnvironment } from '../environment.ts';
 import { bodyBytesMax } from '../limits.ts';
 import type { ServedResource } from '../storage/stored-resource.ts';
 import { type Form, formOf } from './form.ts';
@@ -47,6 +48,12 @@ export interface Call {
    * Handlers add warnings for the client here. Absent for requests of the cluster's own actors, which ignore warnings.
    */
   readonly warnings?: Set<string>;
+}
+
+/** The part of the `ObjectEnvironment` that the decoding of bodies needs. */
+export interface DecodingEnvironment {
+  readonly schemas: Schemas;
+  readonly audit: AuditLog | null;
 }
 
 const deleteOptionsKind = { group: '', version: 'v1', kind: 'DeleteOptions' };
@@ -73,7 +80,7 @@ export function currentBody(call: Call): RequestBody {
 
 /** Decodes a JSON tree as an object of the served version. Throws StatusError BadRequest. */
 export function decodeServedObject(
-  { schemas }: ObjectEnvironment,
+  { schemas }: DecodingEnvironment,
   { info, custom }: ServedResource,
   tree: Json,
   mode: FieldValidationMode,
@@ -94,7 +101,7 @@ function fractionsOf({ request: { body }, warnings }: Call): ReadonlyMap<string,
 
 /** Decodes the body as an object of the resource. Throws StatusError BadRequest. */
 export function decodeBody(
-  environment: ObjectEnvironment,
+  environment: DecodingEnvironment,
   call: Call,
   tree: Json,
   mode: FieldValidationMode,
@@ -114,7 +121,7 @@ export function decodeBody(
  * BadRequest.
  */
 export function decodeBodyAs(
-  environment: ObjectEnvironment,
+  environment: DecodingEnvironment,
   call: Call,
   kind: GroupVersionKind,
   tree: Json,
@@ -209,7 +216,7 @@ export function callSelection(call: Call, options: ListOptions): Selection {
 }
 
 /** Returns the options of a deletion from the body, or from the query if there is no body. */
-export function callDeleteOptions(environment: ObjectEnvironment, call: Call): DeleteOptions {
+export function callDeleteOptions(environment: DecodingEnvironment, call: Call): DeleteOptions {
   const { body } = call.request;
   if (body === null || body.bytes.length === 0) return deleteOptions(call.request);
   const options = deleteOptionsOfBody(bodyOf(call, deleteOptionsKind), environment.schemas);

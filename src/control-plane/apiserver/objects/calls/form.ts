@@ -14,11 +14,18 @@ import { type IncludeObject, isMetadataForm, type OutputForm } from '../../../..
 import type { Table } from '../../../../kubernetes/api/table.ts';
 import { partialMetadata } from '../../../../kubernetes/api/table.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
+import type { ColumnTable } from '../../../../kubernetes/kinds/columns/table.ts';
+import type { ClockReading } from '../../../../runtime/actor/input.ts';
 import { onlyMetadata, withoutManagedFields, withoutType, withResourceVersion } from '../cache/splice.ts';
 import type { CacheEvent } from '../cache/watch-cache.ts';
 import { toServed } from '../catalog/conversion.ts';
-import type { ObjectEnvironment } from '../environment.ts';
 import type { ServedResource } from '../storage/stored-resource.ts';
+
+/** The part of the `ObjectEnvironment` that tables need. */
+export interface TableEnvironment {
+  readonly columns: ColumnTable;
+  readonly stamp: ClockReading;
+}
 
 export interface Form {
   readonly served: ServedResource;
@@ -44,7 +51,7 @@ export function formOfLaterEvents(form: Form): Form {
 }
 
 /** Returns one object in a form. `bytes` come from the cache. */
-export function rendered(environment: ObjectEnvironment, form: Form, bytes: Uint8Array): Uint8Array {
+export function rendered(environment: TableEnvironment, form: Form, bytes: Uint8Array): Uint8Array {
   const { served, output } = form;
   if (output === 'object') return wholeObject(served, bytes);
   if (output === 'lean') return withoutManagedFields(wholeObject(served, bytes));
@@ -61,7 +68,7 @@ function isAsStored(served: ServedResource): boolean {
 }
 
 /** Renders an object as a table, or only its metadata. */
-function summary(environment: ObjectEnvironment, form: Form, object: AnyObject): Uint8Array {
+function summary(environment: TableEnvironment, form: Form, object: AnyObject): Uint8Array {
   if (form.output === 'metadata') return utf8(jsonText(partialMetadata(object)));
   const { resourceVersion = '' } = object.metadata;
   return utf8(jsonText(tableOf(environment, form, [object], { resourceVersion })));
@@ -77,7 +84,7 @@ function wholeObject(served: ServedResource, bytes: Uint8Array): Uint8Array {
  * Kubernetes does.
  */
 export function* renderedList(
-  environment: ObjectEnvironment,
+  environment: TableEnvironment,
   form: Form,
   items: readonly Uint8Array[],
   metadata: ListMeta,
@@ -103,7 +110,7 @@ export function* renderedList(
 }
 
 function* renderedTable(
-  environment: ObjectEnvironment,
+  environment: TableEnvironment,
   form: Form,
   items: readonly Uint8Array[],
   metadata: ListMeta,
@@ -119,7 +126,7 @@ function* renderedTable(
 }
 
 export function eventFrame(
-  environment: ObjectEnvironment,
+  environment: TableEnvironment,
   form: Form,
   type: WatchEventType,
   event: CacheEvent,
@@ -127,12 +134,7 @@ export function eventFrame(
   return watchFrame(type, renderedEvent(environment, form, type, event));
 }
 
-function renderedEvent(
-  environment: ObjectEnvironment,
-  form: Form,
-  type: WatchEventType,
-  event: CacheEvent,
-): Uint8Array {
+function renderedEvent(environment: TableEnvironment, form: Form, type: WatchEventType, event: CacheEvent): Uint8Array {
   const { served, output } = form;
   const isTable = output === 'table' && isAsStored(served);
   if (!isTable || type === 'DELETED' || event.entry === null) return rendered(environment, form, bytesOf(event, type));
@@ -186,7 +188,7 @@ function listHead(kind: GroupVersionKind, metadata: ListMeta): Uint8Array {
 }
 
 export function tableOf(
-  environment: ObjectEnvironment,
+  environment: TableEnvironment,
   { served, includeObject, hasColumns }: Form,
   objects: readonly AnyObject[],
   metadata: ListMeta,

@@ -23,7 +23,8 @@ import { restStrategyOf } from '../../../../kubernetes/kinds/strategies.ts';
 import { KindStrategy } from '../../../../kubernetes/kinds/strategy.ts';
 import { registryPrefix, type StoragePrefix, storagePrefix } from '../storage/storage-prefix.ts';
 import { decodeKeyText, type ServedResource, type StoredResource } from '../storage/stored-resource.ts';
-import { CustomResources, type DefinitionSource } from './custom-resources.ts';
+import { CustomResources } from './custom-resources.ts';
+import { type DefinitionSource } from './custom-versions.ts';
 
 /** The changes for the cache when a definition changes. */
 export interface CatalogChange {

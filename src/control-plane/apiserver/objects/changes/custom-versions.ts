@@ -9,7 +9,7 @@ import type { Versions } from '../../../../kubernetes/api/managed-fields/update.
 import { objectOf } from '../../../../kubernetes/api/object-tree.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { CustomVersion } from '../../../../kubernetes/kinds/customresource/version.ts';
-import type { StoredCustom } from '../catalog/custom-resources.ts';
+import type { StoredCustom } from '../catalog/custom-versions.ts';
 import type { ServedShapes } from '../catalog/served-shapes.ts';
 
 /** The version of a manager has been removed from the definition, or its schema does not fit the converted object. */

@@ -7,7 +7,7 @@
 import { utf8 } from '../../../../base/bytes.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
 import type { KindStrategy } from '../../../../kubernetes/kinds/strategy.ts';
-import type { ServedCustom, StoredCustom } from '../catalog/custom-resources.ts';
+import type { ServedCustom, StoredCustom } from '../catalog/custom-versions.ts';
 
 /** A resource in the version in which it is stored. The keys of all its objects have one prefix. */
 export interface StoredResource {

@@ -5,12 +5,12 @@ import type { Preload } from '../../../../kubernetes/ports/container-thread.ts';
 import type { CompiledFile, CompiledModule } from '../../../../runtime/ports/modules-port.ts';
 import type { SimulatedProcess } from '../../../nodejs/scopes/simulated-process.ts';
 import { compileModule } from '../compile.ts';
-import { FileInstance } from '../file-instance.ts';
+import type { FileInstance } from '../file-instance.ts';
 import type { Importer } from '../file-scope.ts';
 import { generatorsOf } from '../generated-code.ts';
 import { asNamespace, type Exports } from '../interop.ts';
 import { type FileFunction, filesOfModule, functionOf, type Parent, packageFiles } from '../module-files.ts';
-import { ModuleGraph } from '../module-graph.ts';
+import { type GraphContainer, ModuleGraph } from '../module-graph.ts';
 import { pathOf } from '../module-url.ts';
 import { isEsModule } from '../project.ts';
 import { AddOns, type Refuse } from './add-ons.ts';
@@ -30,7 +30,7 @@ interface Place {
   readonly graph: Importer;
 }
 
-export class ContainerModules {
+export class ContainerModules implements GraphContainer {
   readonly instances = new Map<string, FileInstance>();
   readonly sources: ContainerSources;
   readonly addOns: AddOns;
@@ -86,7 +86,6 @@ export class ContainerModules {
     return graph.import(specifier, file);
   }
 
-  /** Makes the `module` of a file an instance of the container's class. */
   adopt(module: object, file: CompiledFile, graph: Importer): CommonJsModule {
     const own = Object.setPrototypeOf(module, this.module.class.prototype) as CommonJsModule;
     Reflect.deleteProperty(own, 'require');
@@ -148,7 +147,7 @@ export class ContainerModules {
     const file = compiledSource(`${pathToFileURL(path).href}?compiled`, source);
     module.filename ??= path;
     if (file.format !== 'commonjs') {
-      module.exports = graph.requireInstance(new FileInstance(file, graph));
+      module.exports = graph.requireFile(file);
       return;
     }
     const load = (specifier: unknown): Promise<Exports> => graph.import(String(specifier), file);

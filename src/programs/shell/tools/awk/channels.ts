@@ -5,7 +5,7 @@ import { heldBytesMax } from '../../limits.ts';
 import { Held, type Reader, readerOf, readLine, readText, writerTo } from '../../streams.ts';
 import { ended, type Task } from '../../tasks.ts';
 import { openReader, openWriter } from '../../tool.ts';
-import type { AwkMachine } from './machine.ts';
+import type { Evaluator } from './evaluator.ts';
 import type { Expression } from './syntax.ts';
 import { asNumber, asText, fromOutside } from './values.ts';
 
@@ -27,7 +27,7 @@ interface HeldText {
 const openMax = 64;
 
 export class Channels {
-  readonly #machine: AwkMachine;
+  readonly #machine: Evaluator;
   readonly #operands: readonly string[];
   #at = 0;
   #hasRead = false;
@@ -36,7 +36,7 @@ export class Channels {
   readonly #sinks = new Map<string, Sink>();
   readonly #held = new WeakMap<Source, HeldText>();
 
-  constructor(machine: AwkMachine, operands: readonly string[]) {
+  constructor(machine: Evaluator, operands: readonly string[]) {
     this.#machine = machine;
     this.#operands = operands;
   }

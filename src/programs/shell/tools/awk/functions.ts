@@ -1,7 +1,8 @@
 /** The built-in functions of awk. */
 import type { Task } from '../../tasks.ts';
 import { UnsupportedError, UsageError } from '../../tool.ts';
-import type { AwkMachine } from './machine.ts';
+import type { Channels } from './channels.ts';
+import type { Evaluator } from './evaluator.ts';
 import type { AssignmentTarget, Expression } from './syntax.ts';
 import { asNumber, asText, formatText, fromOutside, type Value } from './values.ts';
 
@@ -30,7 +31,11 @@ const ofTexts: Readonly<Record<string, (texts: readonly string[], values: readon
 const record: AssignmentTarget = { type: 'field', index: { type: 'number', value: 0 } };
 
 /** Calls a function. Throws if it does not exist. */
-export function* callFunction(machine: AwkMachine, name: string, args: readonly Expression[]): Task<Value> {
+export function* callFunction(
+  machine: Evaluator & { readonly channels: Channels },
+  name: string,
+  args: readonly Expression[],
+): Task<Value> {
   switch (name) {
     case 'length':
       return yield* length(machine, args[0]);
@@ -70,13 +75,13 @@ export function* callFunction(machine: AwkMachine, name: string, args: readonly 
 }
 
 /** Returns the length of a string or an array. */
-function* length(machine: AwkMachine, arg: Expression | undefined): Task<number> {
+function* length(machine: Evaluator, arg: Expression | undefined): Task<number> {
   if (arg === undefined) return machine.record.text.length;
   const array = arg.type === 'variable' ? machine.variables.cell(arg.name).array : null;
   return array === null ? asText(yield* machine.evaluate(arg)).length : array.size;
 }
 
-function* split(machine: AwkMachine, [text, array, separator]: readonly Expression[]): Task<number> {
+function* split(machine: Evaluator, [text, array, separator]: readonly Expression[]): Task<number> {
   if (text === undefined || array?.type !== 'variable') throw new UsageError('split: a text and an array');
   const { variables, patterns } = machine;
   const cut = separator === undefined ? variables.text('FS') : yield* machine.source(separator);
@@ -87,7 +92,7 @@ function* split(machine: AwkMachine, [text, array, separator]: readonly Expressi
   return parts.length;
 }
 
-function* match(machine: AwkMachine, [text, pattern]: readonly Expression[]): Task<number> {
+function* match(machine: Evaluator, [text, pattern]: readonly Expression[]): Task<number> {
   if (text === undefined || pattern === undefined) throw new UsageError('match: two arguments');
   const searched = asText(yield* machine.evaluate(text));
   const [first] = yield* machine.patterns.get(yield* machine.source(pattern)).places(searched);
@@ -97,7 +102,7 @@ function* match(machine: AwkMachine, [text, pattern]: readonly Expression[]): Ta
 }
 
 function* substitute(
-  machine: AwkMachine,
+  machine: Evaluator,
   [pattern, replacement, given]: readonly Expression[],
   all: boolean,
 ): Task<number> {

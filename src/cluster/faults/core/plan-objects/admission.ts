@@ -1,10 +1,10 @@
 /** Checks new FaultPlans, so that a wrong plan is refused when it is created, and not when it runs. */
 
-import { parseFaultPlan } from '../../../cluster/faults/core/parse-plan.ts';
-import { FaultPlanError } from '../../../cluster/faults/core/plan-error.ts';
-import { invalidWhole } from '../../../kubernetes/api/field-error.ts';
-import { type AnyObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
-import { invalidObject } from '../../../kubernetes/api/status-errors.ts';
+import { invalidWhole } from '../../../../kubernetes/api/field-error.ts';
+import { type AnyObject, nameOf } from '../../../../kubernetes/api/object-meta.ts';
+import { invalidObject } from '../../../../kubernetes/api/status-errors.ts';
+import { parseFaultPlan } from '../parse-plan.ts';
+import { FaultPlanError } from '../plan-error.ts';
 
 /** Throws StatusError Invalid if the plan cannot be run. */
 export function admitFaultPlan(object: AnyObject): void {

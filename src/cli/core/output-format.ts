@@ -1,0 +1,3 @@
+/** The values of the flag `--output`. */
+
+export type OutputFormat = 'text' | 'json';
