@@ -1,7 +1,7 @@
 /** A stream that sends the whole state as a database file of etcd, followed by its hash. */
 
 import { concatBytes } from '../../src/base/bytes.ts';
-import { Sha256 } from '../../src/base/sha256.ts';
+import { createSha256 } from '../../src/base/sha256.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOfMethod } from '../../src/store/etcd/auth/permission.ts';
 import { isMessage } from '../../src/store/etcd/codec.ts';
@@ -23,7 +23,7 @@ export class SnapshotCall implements StreamCall {
   readonly #call: number;
   readonly #store: StoreAccess;
   readonly #check: StreamCheck;
-  readonly #digest = new Sha256();
+  readonly #digest = createSha256();
   /** The data that is still to be sent. The hash comes last. */
   #blobs: Iterator<Uint8Array> | null = null;
   #leftBytes = 0;
@@ -90,7 +90,7 @@ export class SnapshotCall implements StreamCall {
       bytes += page.length;
       if (bytes < blobBytes && index < pages.length - 1) continue;
       const blob = concatBytes(waiting);
-      this.#digest.add(blob);
+      this.#digest.update(blob);
       yield blob;
       waiting = [];
       bytes = 0;

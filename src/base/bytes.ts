@@ -34,7 +34,7 @@ export function utf8In(text: string, allocate: Allocate): Uint8Array {
   return bytes;
 }
 
-/** Decodes UTF-8. Invalid sequences become U+FFFD. */
+/** Decodes UTF-8, and drops a leading byte order mark. Invalid sequences become U+FFFD. */
 export function utf8Text(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }

@@ -1,5 +1,4 @@
 /** Reads a fault plan from YAML or JSON. */
-import { plainText } from '../../base/text-file.ts';
 import { SingleDocument } from '../options/yaml-file.ts';
 import { parseFaultPlan } from './core/parse-plan.ts';
 import type { FaultPlan } from './core/plan.ts';
@@ -8,7 +7,7 @@ import { FaultPlanError } from './core/plan-error.ts';
 /** Throws FaultPlanError, whose message names the line. */
 export function readFaultPlan(text: string): FaultPlan {
   const refusal = (problem: string): Error => new FaultPlanError('', 'YAML', `a text that cannot be used: ${problem}`);
-  const document = new SingleDocument(plainText(text), refusal).assertUnambiguous('put all steps into one list');
+  const document = new SingleDocument(text, refusal).assertUnambiguous('put all steps into one list');
   try {
     parseFaultPlan(document.value);
   } catch (error: unknown) {

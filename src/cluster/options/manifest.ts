@@ -1,6 +1,6 @@
 /** Reads manifests: YAML or JSON, with several documents and Lists. */
 
-import { decodeText, plainText } from '../../base/text-file.ts';
+import { decodeText } from '../../base/text-file.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { forPrograms } from '../../kubernetes/api/json/json-for-programs.ts';
 import { jsonText } from '../../kubernetes/api/json/json-text.ts';
@@ -106,7 +106,7 @@ export async function manifestText(manifest: Manifest, os: OperatingSystem | nul
   }
   const read = (file: string | URL): Promise<string> =>
     needed(os, 'a manifest in a file').readTextFile(file, manifestCharactersMax);
-  if (typeof manifest === 'string') return isPath(manifest) ? read(manifest) : plainText(manifest);
+  if (typeof manifest === 'string') return isPath(manifest) ? read(manifest) : manifest;
   return manifest instanceof URL ? read(manifest) : textOfObjects(manifest);
 }
 

@@ -5,7 +5,7 @@
  */
 import { encodeBase64 } from '../../base/base64.ts';
 import { utf8 } from '../../base/bytes.ts';
-import { Sha256 } from '../../base/sha256.ts';
+import { sha256 } from '../../base/sha256.ts';
 import { apiVersionOf, type GroupVersion, type GroupVersionKind } from '../api/group-version.ts';
 import type { JsonObject } from '../api/json/json.ts';
 import type { KindRegistry, ResourceInfo, SubresourceInfo } from './registry.ts';
@@ -109,9 +109,8 @@ function storedKind(info: ResourceInfo, registry: KindRegistry): GroupVersionKin
 
 /** Returns a hash that changes when objects are stored in another version. Programs that migrate objects compare it. */
 function storageVersionHash({ group, version, kind }: GroupVersionKind): string {
-  const hash = new Sha256();
-  hash.add(utf8(`${group}/${version}/${kind}`));
-  return encodeBase64(hash.digest().subarray(0, 8));
+  const hash = sha256(utf8(`${group}/${version}/${kind}`));
+  return encodeBase64(hash.subarray(0, 8));
 }
 
 function subresourceEntry(info: ResourceInfo, { name, kind, verbs }: SubresourceInfo): JsonObject {

@@ -32,7 +32,7 @@ export function invalidAt({ line }: Pick<Instruction, 'line'>, message: string):
 }
 
 export function parseDockerfile(source: string): readonly Instruction[] | InvalidInput {
-  const lines = source.replace(/^\uFEFF/, '').split(/\r?\n/);
+  const lines = source.split(/\r?\n/);
   const escape = escapeOf(lines);
   const continued = escape === '`' ? /`\s*$/ : /\\\s*$/;
   const instructions: Instruction[] = [];

@@ -1,9 +1,11 @@
-/** Adds a cluster to the user's own kubeconfig file, which may contain other clusters, and removes it again. */
+/**
+ * Adds a cluster to the user's own kubeconfig file, which may contain other clusters, and removes it again. Like
+ * kubectl, it writes UTF-8, whatever the encoding of the file was.
+ */
 
-import { access, chmod, chown, constants, mkdir, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
+import { access, chmod, chown, constants, mkdir, readlink, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { kubeconfigFileName } from '../../base/data-layout.ts';
-import { decodeText } from '../../base/text-file.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { yamlErrorText } from '../../cluster/options/yaml-error-text.ts';
 import { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
@@ -16,23 +18,9 @@ import {
 } from '../../kubernetes/http/kubeconfig.ts';
 import { dataFileProblem } from '../io/files/output-file.ts';
 import { draftPath } from '../io/files/spare-paths.ts';
-import { readTextFile } from '../io/files/text-file.ts';
+import { readTextFile, type TextFileError } from '../io/files/text-file.ts';
 import { replaceFile } from '../system/files.ts';
 import { withLock } from './kubeconfig-lock.ts';
-
-/** A file of the user. `encode` returns a changed text in the encoding of the file. */
-interface OpenFile {
-  readonly text: string;
-  readonly encode: (text: string) => Uint8Array;
-}
-
-const plain = { mark: Buffer.alloc(0), encode: (text: string): Buffer => Buffer.from(text) };
-/** The encodings that begin with a byte order mark. PowerShell writes the second one. */
-const encodings = [
-  { mark: Buffer.from([0xef, 0xbb, 0xbf]), encode: plain.encode },
-  { mark: Buffer.from([0xff, 0xfe]), encode: (text: string): Buffer => Buffer.from(text, 'utf16le') },
-  { mark: Buffer.from([0xfe, 0xff]), encode: (text: string): Buffer => Buffer.from(text, 'utf16le').swap16() },
-];
 
 /**
  * The error codes if a file can be written, but not replaced: in a folder that is read-only, with another owner, or
@@ -61,7 +49,7 @@ export async function checkFile(path: string): Promise<void> {
   }
   await change(path, (locked) => {
     const none = { clusters: [], users: [], contexts: [] };
-    if (locked !== null) edited(path, locked.text, (given) => removeFromKubeconfig(given, none));
+    if (locked !== null) edited(path, locked, (given) => removeFromKubeconfig(given, none));
     return null;
   });
 }
@@ -73,19 +61,17 @@ export async function checkFile(path: string): Promise<void> {
 export async function addToFile(path: string, config: Kubeconfig): Promise<void> {
   // The start may have made a data directory around the file since it was checked.
   await checkFile(path);
-  await change(path, (file) =>
-    file === null
-      ? plain.encode(formatKubeconfig(config))
-      : file.encode(edited(path, file.text, (given) => mergeKubeconfig(given, config))),
+  await change(path, (text) =>
+    text === null ? formatKubeconfig(config) : edited(path, text, (given) => mergeKubeconfig(given, config)),
   );
 }
 
 /** Removes the cluster from the file, if the file contains it. */
 export function removeFromFile(path: string, entries: KubeconfigEntries): Promise<void> {
-  return change(path, (file) => {
-    if (file === null) return null;
-    const text = edited(path, file.text, (given) => removeFromKubeconfig(given, entries));
-    return text === file.text ? null : file.encode(text);
+  return change(path, (text) => {
+    if (text === null) return null;
+    const without = edited(path, text, (given) => removeFromKubeconfig(given, entries));
+    return without === text ? null : without;
   });
 }
 
@@ -93,7 +79,7 @@ export function removeFromFile(path: string, entries: KubeconfigEntries): Promis
  * Reads and replaces the file under its lock. `edit` returns null to leave it as it is. A symbolic link is locked under
  * its own name, which is what kubectl locks, and under that of its target, which other links lead to.
  */
-async function change(path: string, edit: (file: OpenFile | null) => Uint8Array | null): Promise<void> {
+async function change(path: string, edit: (text: string | null) => string | null): Promise<void> {
   const target = await targetOf(path);
   const write = async (): Promise<void> => {
     const content = edit(await open(path));
@@ -115,24 +101,15 @@ function edited(path: string, text: string, edit: (text: string) => string): str
 }
 
 /** Resolves with null if there is no file. */
-async function open(path: string): Promise<OpenFile | null> {
-  const bytes = await readFile(path).catch(async (error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return null;
-    // This function has messages for all other problems.
-    await readTextFile(path).catch(({ message }: Error) => {
-      throw new ClusterOptionsError(message);
-    });
-    throw error;
+function open(path: string): Promise<string | null> {
+  return readTextFile(path).catch(({ code, message }: TextFileError) => {
+    if (code === 'ENOENT') return null;
+    throw new ClusterOptionsError(message);
   });
-  if (bytes === null) return null;
-  const decoded = decodeText(bytes);
-  if (decoded.type === 'refused') throw new ClusterOptionsError(`${path} ${decoded.reason}`);
-  const encoding = encodings.find(({ mark }) => bytes.subarray(0, mark.length).equals(mark)) ?? plain;
-  return { text: decoded.text, encode: (text) => Buffer.concat([encoding.mark, encoding.encode(text)]) };
 }
 
 /** Replaces a file that is no symbolic link atomically. Keeps its mode and owner. */
-async function replace(target: string, content: Uint8Array): Promise<void> {
+async function replace(target: string, content: string): Promise<void> {
   const before = await stat(target).catch(() => null);
   const draft = draftPath(target);
   try {

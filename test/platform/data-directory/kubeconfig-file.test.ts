@@ -58,12 +58,19 @@ test.runIf(has('symbolicLinks'))('links stay links, even if they lead to a file 
 test.each<[string, BufferEncoding]>([
   ['UTF-8 with a byte order mark', 'utf8'],
   ['UTF-16', 'utf16le'],
-])('the file keeps its encoding: %s', async (_, encoding) => {
+])('a file in %s is written as UTF-8', async (_, encoding) => {
   writeFileSync(path, `\ufeff${text}`, encoding);
   await addToFile(path, config);
-  expect(readFileSync(path, encoding)).toMatch(/^\ufeffkind: Config\n/);
+  expect(readFileSync(path, 'utf8')).toMatch(/^kind: Config\n/);
   await removeFromFile(path, entryNames('a'));
-  expect(readFileSync(path, encoding)).toBe(`\ufeff${text}`);
+  expect(readFileSync(path, 'utf8')).toBe(text);
+});
+
+test('a file in another encoding is refused with its name, and left as it is', async () => {
+  const bytes = Buffer.from(`# café\n${text}`, 'latin1');
+  writeFileSync(path, bytes);
+  await expect(addToFile(path, config)).rejects.toThrow(`${path} is not UTF-8`);
+  expect(readFileSync(path)).toEqual(bytes);
 });
 
 test('concurrent changes are all applied, even through a link', async () => {

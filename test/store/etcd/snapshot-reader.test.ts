@@ -1,7 +1,7 @@
 /** Snapshots of an etcd as the store reads them. */
 import { expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
-import { Sha256 } from '../../../src/base/sha256.ts';
+import { sha256 } from '../../../src/base/sha256.ts';
 import { authKey } from '../../../src/store/etcd/auth/auth-store.ts';
 import { boltFile } from '../../../src/store/etcd/bolt-file.ts';
 import { keyValue } from '../../../src/store/etcd/messages.ts';
@@ -25,9 +25,7 @@ const revision = 3_001 as Revision;
 
 function saved(): Uint8Array {
   const database = concatBytes(snapshotFile({ revision, keyValues, leases: [], clusterId: null }));
-  const hash = new Sha256();
-  hash.add(database);
-  return concatBytes([database, hash.digest()]);
+  return concatBytes([database, sha256(database)]);
 }
 
 test('a saved state is read as it was', () => {

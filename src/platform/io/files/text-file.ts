@@ -1,4 +1,4 @@
-/** Reads text files from users. All of them are read here, so that all encodings are supported everywhere. */
+/** Reads the manifests, config files, kubeconfigs and other text files that users give to the library or the CLI. */
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';

@@ -8,6 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '../../../base/assert.ts';
+import { utf8Text } from '../../../base/bytes.ts';
 import { planStage, type StagePlan } from '../../../node/images/build-plan.ts';
 import type { RunNetwork } from '../../../node/images/build-run.ts';
 import {
@@ -62,7 +63,7 @@ export async function buildImage(
   asked: BuildRequest,
   credentials: readonly Credential[],
 ): Promise<string> {
-  const text = await readFile(asked.dockerfile, 'utf8').catch(() => {
+  const text = await readFile(asked.dockerfile).then(utf8Text, () => {
     throw new Error(`there is no ${asked.dockerfile}`);
   });
   const dockerfile = new Dockerfile(asked, text);

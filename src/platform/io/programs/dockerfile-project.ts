@@ -1,6 +1,7 @@
 /** The project of an image that is mapped to a folder or a Dockerfile. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { utf8Text } from '../../../base/bytes.ts';
 import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import { type DockerfileImage, defaultDockerfile, readDockerfile } from '../../../node/images/dockerfile-image.ts';
 import type { ImageConfig } from '../../../node/images/manifest.ts';
@@ -37,7 +38,7 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
   const path = realpathSync(mapped);
   const isFolder = statSync(path).isDirectory();
   const file = isFolder ? dockerfileIn(path) : path;
-  const image = readDockerfile(file === undefined ? defaultDockerfile : readFileSync(file, 'utf8'), imagePath);
+  const image = readDockerfile(file === undefined ? defaultDockerfile : utf8Text(readFileSync(file)), imagePath);
   if (image.type === 'invalid') throw new Error(`${file}, ${image.message}`);
   const own = isFolder ? path : dirname(path);
   const folder = outerContextOf(image, own) ?? (isFolder ? own : (packageFolderOf(own) ?? own));

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { utf8Text } from '../../../base/bytes.ts';
 import type { ContainerProject, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { PackageManifest, ProjectView } from '../../../node/images/project-launch.ts';
 import { asShellPath, foldersAround, isWithin, packageFolderOf, withoutAlias } from '../../nodejs/project-paths.ts';
@@ -81,7 +82,7 @@ export function machinePathsOf(
 }
 
 export function readIfFile(path: string): string | null {
-  return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : null;
+  return existsSync(path) && statSync(path).isFile() ? utf8Text(readFileSync(path)) : null;
 }
 
 /** Returns the file that Node.js runs for a path, or null. */
@@ -116,7 +117,7 @@ function binNamed(name: string, project: string, main: string | null): string | 
 
 export function manifestIn(folder: string, read: ReadFile, path = join(folder, 'package.json')): Manifest | null {
   try {
-    return JSON.parse(read(path)?.replace(/^\uFEFF/, '') ?? 'null');
+    return JSON.parse(read(path) ?? 'null');
   } catch (cause) {
     throw new Error(`${path} is not valid JSON: ${(cause as Error).message}`, { cause });
   }

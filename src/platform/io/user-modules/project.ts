@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
+import { utf8Text } from '../../../base/bytes.ts';
 import { libraries } from './libraries.ts';
 
 interface Tsconfig {
@@ -107,7 +108,7 @@ function readManifest(path: string): Manifest {
   return manifest;
 }
 
-/** Reads a file without its byte order mark. */
+/** Reads a file as Node.js reads a module: as UTF-8 without its byte order mark, and never refusing a byte. */
 export function readText(path: string): string {
-  return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+  return utf8Text(readFileSync(path));
 }

@@ -1,5 +1,6 @@
 /** The files of one simulated process: its root with its mounts, and the system calls that change their names. */
 import { dirname, isAbsolute, resolve } from 'node:path';
+import { utf8Text } from '../../../base/bytes.ts';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { foldersAround, formerPathOf, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import { addLink, type FolderInode, holds, type Inode } from '../../os/disk/inode.ts';
@@ -187,7 +188,7 @@ export class ContainerFiles {
   textIfFile(path: string): string | null {
     try {
       const { node } = this.find(path);
-      return node.type === 'file' ? Buffer.from(node.bytes.subarray(0, node.size)).toString() : null;
+      return node.type === 'file' ? utf8Text(node.bytes.subarray(0, node.size)) : null;
     } catch {
       return null;
     }

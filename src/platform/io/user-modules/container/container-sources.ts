@@ -112,7 +112,7 @@ export class ContainerSources {
 
 export function compiledSource(url: string, source: string): CompiledFile {
   const key = `${url} ${source}`;
-  const file = compiled.get(key) ?? transformSync(compileSource(url, source.replace(/^\uFEFF/, '')));
+  const file = compiled.get(key) ?? transformSync(compileSource(url, source));
   if (compiled.size >= compiledMax) compiled.clear();
   compiled.set(key, file);
   return file;
