@@ -13,7 +13,7 @@ export function base64ByteLength(text: string): number {
 
 /**
  * Decodes base64, with or without padding. Characters outside of the alphabet are ignored. This uses `atob`, because
- * the library refuses line breaks and unused bits that are set, as in `QR==`. Go accepts both, so Secrets can have them.
+ * the library refuses line breaks and unused bits that are set, as in `QR==`. Go accepts both in a Secret.
  */
 export function decodeBase64(text: string): Uint8Array {
   const digits = text.replace(/[^A-Za-z0-9+/]+/g, '');

@@ -16,7 +16,7 @@ export interface Platform extends RunningPlatform<RunningCluster> {
 }
 
 /** Adds the ways to start a cluster on threads. */
-export interface MachineServices extends ClusterServices<RunningCluster> {
+interface MachineServices extends ClusterServices<RunningCluster> {
   openThreadBackend(options: CheckedOptions): Promise<Backend>;
   join(options: JoinOptions): Promise<RunningCluster>;
   /** Resolves with null unless the data directory is that of a machine that has joined a cluster. */

@@ -11,7 +11,7 @@ export interface Role {
   /** Starts an incarnation of the actor. Throws to refuse the start. */
   readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
-  /** The name by which fault rules know the server that the port `grpc` calls. Without it, no faults reach the calls. */
+  /** The name by which fault rules know the server that the port `grpc` calls. */
   readonly grpcPeer?: string;
   /**
    * True for the actors of users. Messages wait while one of them restarts or is paused, and watchers see `restarting`.
