@@ -2,8 +2,8 @@
  * Decodes the text files of users as the Encoding Standard does: UTF-8, or UTF-16 with a byte order mark. Other bytes
  * are refused, because characters would be lost without a warning.
  */
-// This entry point leaves out the tables of legacy encodings, which have 170 KB.
-import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
+// This entry point leaves out the tables of multi-byte encodings, which have 170 KB.
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
 export type DecodedText =
   | { readonly type: 'text'; readonly text: string }
