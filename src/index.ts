@@ -74,7 +74,6 @@ export {
 } from './cluster/options/options.ts';
 export type { SchedulerOptions } from './cluster/options/scheduler-options.ts';
 export { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './cluster/options/timing.ts';
-export { recoverDataDirectory } from './cluster/recovery/files/recover-directory.ts';
 export { RecoveryError, type RecoveryErrorCode } from './cluster/recovery/recovery-error.ts';
 export type { ActorInfo } from './cluster/reports/core/actor-tree.ts';
 export type {
@@ -180,6 +179,7 @@ export type { Credential, ImageContent, ImageLayer, PushedImage } from './node/i
 export type { NodeDescription } from './node/kubelet/node/node-object.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/files/text-file.ts';
+export { recoverDataDirectory } from './platform/recovery/recover-directory.ts';
 export type { Container, ContainerMain } from './programs/container/container.ts';
 export type { ContainerFiles } from './programs/container/container-files.ts';
 export type {
@@ -198,7 +198,8 @@ export type { SlownessOptions } from './runtime/fabric/slowdown.ts';
 export type { FaultRule } from './runtime/host/faults/link-faults.ts';
 export type { ActorFault } from './runtime/host/host-world.ts';
 export type { ActorStream } from './runtime/spawned/actor-stream.ts';
-export type { CustomActor, CustomActorContext, CustomEffect } from './runtime/spawned/context-types.ts';
+export type { CustomEffect } from './runtime/spawned/custom-effect.ts';
+export type { CustomActor, CustomActorContext } from './runtime/spawned/define-actor.ts';
 export {
   type ActorBehaviour,
   type ActorContext,

@@ -2,6 +2,7 @@
 import './additions/lab.ts';
 
 export type { BugName } from './base/bugs.ts';
+export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export {
   always,
   type Breach,
@@ -79,7 +80,6 @@ export { again, Run, replay } from './lab/replay/replay.ts';
 export type { LatencySummary } from './lab/reports/core/latencies.ts';
 export type { LabReport } from './lab/reports/core/report.ts';
 export type { Distribution } from './lab/reports/core/statistics.ts';
-export type { TimelineEntry } from './lab/reports/core/timeline/entry.ts';
 export { Timeline, type TimelineOptions } from './lab/reports/timeline.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from './lab/score/core/score-report.ts';
 export { type ScoreOptions, score } from './lab/score/score.ts';

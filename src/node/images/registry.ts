@@ -6,8 +6,8 @@
  */
 
 import type { Random } from '../../base/random.ts';
+import type { RegistrySettings } from '../../cluster/actor-args/registry.ts';
 import type { BlobRequest, BlobServerCommand, BlobServerEvent } from '../../kubernetes/ports/blob-server-port.ts';
-import type { RegistrySettings } from '../../kubernetes/protocol/args/registry.ts';
 import { acceptManifest } from './accept-manifest.ts';
 import { basicHeader } from './challenge.ts';
 import { hexOf, isDigest } from './digest.ts';

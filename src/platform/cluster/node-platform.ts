@@ -22,7 +22,7 @@ export const nodePlatform: Platform = {
     joinToken: makeToken,
     pushImage: async (...call) => clusterAdditions.get('pushImage').pushImage(...call),
     async saveSnapshot(cluster, path) {
-      const { saveSnapshot } = await import('../../cluster/recovery/files/save-snapshot.ts');
+      const { saveSnapshot } = await import('../recovery/save-snapshot.ts');
       return saveSnapshot(cluster, cluster.parts.clusterId, path);
     },
     dashboard: async (...call) => clusterAdditions.get('dashboard').dashboard(...call),

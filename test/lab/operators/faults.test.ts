@@ -1,6 +1,7 @@
 /** The faults of a program: where they can happen, which come first, and how a report writes them. */
 import { expect, test } from 'vitest';
-import type { BodyEncoding, ResourceRequest } from '../../../src/kubernetes/api/request.ts';
+import type { BodyEncoding } from '../../../src/kubernetes/api/request.ts';
+import type { ResourceRequest } from '../../../src/kubernetes/protocol/apiserver.ts';
 import {
   describeRequest,
   type OperatorRequest,

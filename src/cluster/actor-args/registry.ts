@@ -1,7 +1,7 @@
 /** The arguments of the registry. */
 
-import type { Credential } from '../../../node/images/content.ts';
-import type { BlobServerArgs } from '../../ports/blob-server-port.ts';
+import type { BlobServerArgs } from '../../kubernetes/ports/blob-server-port.ts';
+import type { Credential } from '../../node/images/content.ts';
 
 export interface RegistrySettings {
   /** Passwords by user name. If there are any, every request must be authenticated. */
