@@ -78,9 +78,9 @@ test.each(
   expect([stdout.split('\n')[0], code]).toEqual([`The operator does not survive: ${crash}`, 1]);
 });
 
-test('the failure file 0.7.0/operator still fails', async () => {
+test.each(['0.3.0-ccece23b', '0.7.0'])('the failure file %s/operator still fails', async (release) => {
   using project = new Project(careless);
-  copyFileSync('test/support/fixtures/failure-files/0.7.0/operator-1.json', project.path('failure.json'));
+  copyFileSync(`test/support/fixtures/failure-files/${release}/operator-1.json`, project.path('failure.json'));
   const { stdout, code } = await type(project, `${lab} replay failure.json`).ended;
   expect([stdout.split('\n')[0], code]).toEqual([`The operator does not survive: ${crash}`, 1]);
 });
