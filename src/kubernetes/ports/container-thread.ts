@@ -37,8 +37,6 @@ export interface ProjectPlace {
   /** Absent without a Dockerfile. */
   readonly omissions?: Omissions;
   readonly workingDirectory: string;
-  /** The working directory of the test. A relative path that only exists there leads there, as it did up to 0.6. */
-  readonly formerDirectory: string | null;
 }
 
 /** The project of a mapped image, as one container has it. */

@@ -1,6 +1,6 @@
 /** The paths at which a container sees its project, on a thread and in simulation. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 
 interface AliasedFolder {
   readonly folder: string;
@@ -26,26 +26,6 @@ export function withAlias(path: string, { alias, folder, copies }: AliasedFolder
 /** Returns an absolute path as the shell of a container writes it. One of Windows loses its drive. */
 export function asShellPath(path: string): string {
   return sep === '/' ? path : path.replace(/^\w:/, '').replaceAll(sep, '/');
-}
-
-/**
- * Returns where a path leads from the former working directory, if more of it exists there than in the project.
- * Otherwise returns null. An absolute path counts only if the project lacks its first folder, because it can come from
- * `__dirname` as well as from `process.cwd()`.
- */
-export function formerPathOf(
-  given: string,
-  { folder, formerDirectory }: { readonly folder: string; readonly formerDirectory: string | null },
-  exists: (path: string) => boolean,
-): string | null {
-  if (formerDirectory === null || formerDirectory === folder) return null;
-  const rest = relative(folder, resolve(folder, given));
-  const [top = ''] = rest.split(sep);
-  if (isAbsolute(given) && (isAbsolute(rest) || /^(?:\.\.|node_modules)$/.test(top) || exists(join(folder, top))))
-    return null;
-  for (let part = rest; !/^(?:\.\.?)?$/.test(basename(part)) && !exists(resolve(folder, part)); part = dirname(part))
-    if (exists(resolve(formerDirectory, part))) return resolve(formerDirectory, rest);
-  return null;
 }
 
 export function isWithin(path: string, folder: string): boolean {

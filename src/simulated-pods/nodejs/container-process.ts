@@ -259,7 +259,7 @@ export class ContainerProcess {
 
 /** Returns the start of an `ownProgram`. */
 export function ownStart(args: readonly string[], env: ProjectStart['env'], workingDirectory: string): ProjectStart {
-  const place = { folder: '/', alias: null, workingDirectory, formerDirectory: null };
+  const place = { folder: '/', alias: null, workingDirectory };
   return {
     url: import.meta.url,
     isMapped: false,

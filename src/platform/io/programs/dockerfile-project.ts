@@ -55,7 +55,7 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
   const alias = layout.alias === null ? null : resolve(layout.alias);
   const omitted = file === undefined ? {} : { omissions: omissionsOf(image, file, folder, layout) };
   const workingDirectory = resolve(layout.workingDirectory);
-  const place = { folder, alias, copies, workingDirectory, formerDirectory: null, ...omitted };
+  const place = { folder, alias, copies, workingDirectory, ...omitted };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
 }

@@ -74,8 +74,7 @@ export function startOfModule(
 ): ProjectStart {
   if (warning !== undefined) warnOnce(warning);
   const workingDirectory = resolve(shared.folder, directory);
-  const place =
-    workingDirectory === shared.workingDirectory ? shared : { ...shared, workingDirectory, formerDirectory: null };
+  const place = { ...shared, workingDirectory };
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
   return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options };

@@ -25,12 +25,12 @@ export function placeProject(url: string, spec: ContainerCommand, mounts: readon
   const named = copiesIn(spec, folder).filter(isFree);
   if (spec.workingDirectory === '') {
     const alias = named.find((path) => basename(path) === 'app') ?? null;
-    return { folder, alias, workingDirectory: folder, formerDirectory: process.cwd() };
+    return { folder, alias, workingDirectory: folder };
   }
   const asked = resolve('/', spec.workingDirectory);
   const alias = named.find((path) => isWithin(asked, path)) ?? (isFree(asked) ? asked : null);
   const workingDirectory = isWithin(realOf(asked), folder) ? realOf(asked) : asked;
-  return { folder, alias, workingDirectory, formerDirectory: null };
+  return { folder, alias, workingDirectory };
 }
 
 /** Returns the folders in which the command can expect the project, such as /app for `node /app/server.js`. */

@@ -70,7 +70,7 @@ function redirect(own: Call, name: string, style: Style, volumes: PodPaths): Cal
     // The target of a link is not relative to the working directory.
     const isVerbatim = (index: number): boolean => index === 0 && name === 'symlink';
     const found = (uses[name] ?? []).map((_, index) =>
-      volumes.find(args[index], { call: name, access: accessOf(name, index, args), canBeRelative: !isVerbatim(index) }),
+      volumes.find(args[index], { access: accessOf(name, index, args), canBeRelative: !isVerbatim(index) }),
     );
     if (found.every((each) => each === null)) return own.apply(this, args);
     const callback = args.at(-1) as Call;

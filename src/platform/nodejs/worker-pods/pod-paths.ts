@@ -6,7 +6,7 @@ import type { ContainerStartup, ProjectPlace } from '../../../kubernetes/ports/c
 import type { Access } from '../../../programs/container/container-paths.ts';
 import { isOmitted } from '../../io/programs/omitted-paths.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
-import { foldersAround, formerPathOf, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
+import { foldersAround, isWithin, withAlias, withoutAlias } from '../project-paths.ts';
 import { ProjectLayer } from './project-layer.ts';
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & { readonly containerPath: ContainerPath };
@@ -19,8 +19,6 @@ export interface MountedPath {
 }
 
 interface PathUse {
-  /** The name of the function of `node:fs`. */
-  readonly call?: string;
   readonly access?: Access;
   readonly canBeRelative?: boolean;
 }
@@ -74,19 +72,17 @@ export class PodPaths {
   }
 
   /** Returns where an argument of a call leads, or null if it means the same on the machine. */
-  find(argument: unknown, { call = '', access = 'reads', canBeRelative = true }: PathUse = {}): MountedPath | null {
+  find(argument: unknown, { access = 'reads', canBeRelative = true }: PathUse = {}): MountedPath | null {
     const given = textOf(argument);
     const isRelative = !isAbsolute(given);
     if (given === '' || (isRelative && (!canBeRelative || this.workingDirectory === null))) return null;
     const whole = resolve(this.workingDirectory ?? '/', given);
     const path = this.#withoutAlias(whole);
-    // From the project, a path that climbs out of the test's folder can end in a volume by chance.
-    const isOfTest = given.startsWith('..') && this.#former(given, call) !== null;
-    const mounted = isOfTest ? null : this.#inVolume(path);
+    const mounted = this.#inVolume(path);
     const isThroughAlias = mounted === null && path !== whole;
     const isOfLayer = isThroughAlias || (mounted === null && this.#isOmitted(path));
     const inLayer = isOfLayer ? this.#layer?.locate(path, access) : undefined;
-    const host = mounted?.host ?? inLayer ?? this.#created(path) ?? this.#former(given, call) ?? path;
+    const host = mounted?.host ?? inLayer ?? this.#created(path) ?? path;
     if (host === (isRelative ? resolve(this.#realDirectory, given) : whole)) return null;
     // The prefix of `mkdtemp` can end with a slash.
     const end = /[\\/]$/.test(given) ? sep : '';
@@ -147,15 +143,6 @@ export class PodPaths {
     if (this.#layer === null || existsSync(path)) return null;
     const host = this.#inLayer(path);
     return existsSync(host) ? host : null;
-  }
-
-  #former(given: string, call: string): string | null {
-    const project = this.#project;
-    if (project === null || project.workingDirectory !== this.workingDirectory) return null;
-    // An absolute path can come from `__dirname`, so it stays in the project unless the call would fail there.
-    const canSucceed =
-      dirname(given) === project.folder ? !/^(?:readFile|readdir|opendir)$/.test(call) : /^(?:mkdir|rm|cp)$/.test(call);
-    return isAbsolute(given) && canSucceed ? null : formerPathOf(given, project, existsSync);
   }
 
   #inVolume(text: string): Omit<MountedPath, 'given'> | null {

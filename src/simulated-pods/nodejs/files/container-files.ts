@@ -1,7 +1,7 @@
 /** The files of one simulated process: its root with its mounts, and the system calls that change their names. */
-import { dirname, isAbsolute, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
-import { foldersAround, formerPathOf, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import { foldersAround, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import { addLink, type FolderInode, holds, type Inode } from '../../os/disk/inode.ts';
 import type { SystemCalls } from '../../os/disk/system-calls.ts';
 import { Volume } from '../../os/disk/volume.ts';
@@ -133,18 +133,7 @@ export class ContainerFiles {
     // The alias is a link, but a copy can hide a file of the folder to which that leads.
     if (this.#place?.copies?.some((copy) => isWithin(resolve(own), copy.path)))
       return this.#walk(withoutAlias(resolve(own), this.#place), follows);
-    const place = this.#place?.workingDirectory === this.workingDirectory ? this.#place : undefined;
-    const isAtTop = isAbsolute(path) && dirname(path) === place?.folder;
-    const former = place && !isAtTop ? formerPathOf(path, place, (each) => this.#exists(each)) : null;
-    return this.#walk(former ?? own, follows);
-  }
-
-  #exists(path: string): boolean {
-    try {
-      return this.#walk(path, false).node !== undefined;
-    } catch {
-      return false;
-    }
+    return this.#walk(own, follows);
   }
 
   #walk(path: string, follows: boolean): Located {

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import Module from 'node:module';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
@@ -21,13 +21,8 @@ interface Case {
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'my (workspace) ')));
 afterAll(() => rmSync(folder, { recursive: true }));
-const ofTest = JSON.stringify(relative('', join(folder, 'app/.env')));
 const project = writeWorkspace(folder, {
-  'former.cjs': `console.log(require('node:fs').existsSync(${ofTest}), process.cwd() === __dirname);`,
-  'beside.cjs': `const fs = require('node:fs'); const { resolve } = require('node:path');
-    fs.writeFileSync('fixtures/out.txt', fs.readFileSync('fixtures/in.txt') + fs.readFileSync(resolve('fixtures/in.txt')));
-    fs.rmSync(__dirname + '/fixtures', { recursive: true, force: true });
-    console.log(fs.readFileSync('fixtures/out.txt', 'utf8'), fs.existsSync(__dirname + '/fixtures'));`,
+  'relative.cjs': `console.log(require('node:fs').existsSync('vitest.config.ts'), process.cwd() === __dirname);`,
   'test/fixtures/in.txt': 'in',
   'uploads/mine.txt': 'mine',
   'archive/old.txt': 'old',
@@ -179,15 +174,8 @@ describe.each([
     expect(log).toMatch(/app 80 \[ 'default.json'.*\]\n80 "shop"\n$/);
   });
 
-  test('a path that is relative to the test still leads to its file', async () => {
-    expect(await run({ container: node('former.cjs') })).toBe('true true\n');
-  });
-
-  test('the test can be in a folder of the project', async () => {
-    const former = process.cwd();
-    process.chdir(join(project, 'test'));
-    onTestFinished(() => process.chdir(former));
-    expect(await run({ container: node('beside.cjs') })).toBe('inin false\n');
+  test('a relative path starts in the project, and not in the folder of the test', async () => {
+    expect(await run({ container: node('relative.cjs') })).toBe('false true\n');
   });
 
   test('a container that empties its workingDir leaves the project alone', async () => {
