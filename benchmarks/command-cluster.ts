@@ -21,7 +21,7 @@ async function newHome(root = '.') {
   const command = (line: string, more: readonly string[] = []) =>
     run(process.execPath, [join(root, 'dist/command.js'), ...line.split(' '), ...more], { env });
   const remove = async (): Promise<void> => {
-    await command('standby off');
+    await command('prewarm off');
     await command('delete');
     await rm(home, { recursive: true, force: true });
   };
@@ -31,7 +31,7 @@ async function newHome(root = '.') {
 /** Returns the time from the call of `threemaster start` until it prints that 3 masters and 3 nodes are ready. */
 export async function commandStartMs(way: { readonly hasStandby: boolean }): Promise<number> {
   const { env, command, remove } = await newHome();
-  if (way.hasStandby) await command('standby on');
+  if (way.hasStandby) await command('prewarm on');
   const words = ['dist/command.js', 'start'];
   const beganMs = performance.now();
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'pipe', 'ignore'] });

@@ -89,7 +89,7 @@ export async function benchStartupOfCommand(rounds = 7): Promise<Figure[]> {
   const ways = [
     ['Node.js without a program', async () => emptyProgramMs()],
     ['start, 3 + 3', () => commandStartMs({ hasStandby: false })],
-    ['start, 3 + 3, standby on', () => commandStartMs({ hasStandby: true })],
+    ['start, 3 + 3, prewarm on', () => commandStartMs({ hasStandby: true })],
   ] as const;
   const runs = ways.map(([name, measure]) => ({ name, measure, times: [] as number[] }));
   for (let round = 0; round < rounds; round += 1) for (const { measure, times } of runs) times.push(await measure());

@@ -114,7 +114,7 @@ export class ControlClient {
     }
   }
 
-  /** Resolves with null if `signal` aborts first. The servers of earlier versions reply with an error, which counts. */
+  /** Resolves with null if `signal` aborts first. */
   async #ping(signal: AbortSignal): Promise<Pong | null> {
     try {
       return (await (await this.#post({ type: 'ping' }, signal)).json()) as Pong;

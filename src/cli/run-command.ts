@@ -108,7 +108,7 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
       const { printPrograms } = await import('./envtest/make-programs.ts');
       return printPrograms(surroundings, version, invocation);
     }
-    case 'standby': {
+    case 'prewarm': {
       const { manageStandby } = await import('./standby/standby-command.ts');
       return manageStandby(surroundings, invocation.request, invocation.output);
     }

@@ -385,13 +385,13 @@ test('experiments are selected by master counts, set-ups or workloads', () => {
     seed: 7,
     save: 'f.json',
   });
-  expect(labOf('again f.json --lose 3 --late 4:50 --kill master-0:5 --no-tries')).toMatchObject({
+  expect(labOf('replay f.json --lose 3 --late 4:50 --kill master-0:5 --no-tries')).toMatchObject({
     changes: [{ lose: 3 }, { late: 4, byMs: 50 }, { kill: { member: 'master-0', at: 5 } }],
     tries: false,
   });
-  expect(labOf('again f.json --until 3.04s')).toMatchObject({ until: '3.04s', about: null });
-  expect(labOf('hunt --minutes 2 --bugs lost-event')).toMatchObject({ module: null, minutes: 2, bugs: ['lost-event'] });
-  expect(labOf('again f.json --late 4')).toMatchObject({ type: 'print', exitCode: 2 });
+  expect(labOf('replay f.json --until 3.04s')).toMatchObject({ until: '3.04s', about: null });
+  expect(labOf('fuzz --minutes 2 --bugs lost-event')).toMatchObject({ module: null, minutes: 2, bugs: ['lost-event'] });
+  expect(labOf('replay f.json --late 4')).toMatchObject({ type: 'print', exitCode: 2 });
   expect(labOf('failover --report a.pdf')).toMatchObject({ type: 'print', exitCode: 2 });
   expect(labOf('compare masters=3 region=eu')).toMatchObject({ type: 'print', exitCode: 2 });
 });
@@ -410,7 +410,7 @@ test('an operator is tested with its own arguments, and with a file for each ste
       only: null,
       faultsPerRun: 1,
       runsMax: 5,
-      minutesMax: 60,
+      minutes: 60,
       quietMs: 2_000,
       settleMs: 10_000,
       replicas: 2,
@@ -467,9 +467,4 @@ test.each([
 ])('%s has an alias', (one, other) => {
   expect(parse(one)).toEqual(parse(other));
   expect(JSON.stringify(parse(one))).toMatch(/stale-api|a\.html/);
-});
-
-test('prewarm is an alias of standby', () => {
-  expect(parseCommandLine(['prewarm', 'on'], '1')).toEqual(parseCommandLine(['standby', 'on'], '1'));
-  expect(parseCommandLine(['prewarm', 'on'], '1').type).toBe('standby');
 });

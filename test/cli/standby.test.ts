@@ -89,10 +89,10 @@ test.each([
   );
 });
 
-test('standby shows the processes unless it gets an action', () => {
-  expect(parseCommandLine(['standby'], '1')).toEqual({ type: 'standby', request: 'status', output: 'text' });
-  expect(parseCommandLine(['standby', 'on', '-o', 'json'], '1')).toMatchObject({ request: 'on', output: 'json' });
-  expect(parseCommandLine(['standby', 'of'], '1')).toMatchObject({ type: 'print', exitCode: 2 });
+test('prewarm shows the processes unless it gets an action', () => {
+  expect(parseCommandLine(['prewarm'], '1')).toEqual({ type: 'prewarm', request: 'status', output: 'text' });
+  expect(parseCommandLine(['prewarm', 'on', '-o', 'json'], '1')).toMatchObject({ request: 'on', output: 'json' });
+  expect(parseCommandLine(['prewarm', 'of'], '1')).toMatchObject({ type: 'print', exitCode: 2 });
 });
 
 test('the report has a line for each process', () => {
@@ -101,7 +101,7 @@ test('the report has a line for each process', () => {
     { pid: 8, purpose: 'envtest', state: 'ready', leftMs: 0 },
   ] as const;
   expect(standbyReport({ on: true, processes }).split('\n')).toEqual([
-    'standby is on',
+    'prewarm is on',
     'process 7 is warming up for the next start; it exits within 30 min',
     'process 8 waits for the next test with envtest; it exits within 1 min',
   ]);

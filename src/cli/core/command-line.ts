@@ -106,9 +106,7 @@ export function addCommands(program: Command, version: string, take: Take): void
     .action((kubernetesVersion: string, { output, binDir }: Common & { readonly binDir?: string }) =>
       take({ type: 'envtest', kubernetesVersion, binDir: binDir ?? null, output }),
     );
-  addStandby(addOutput(program.command('standby').alias('prewarm')), (request, output) =>
-    take({ type: 'standby', output, request }),
-  );
+  addStandby(addOutput(program.command('prewarm')), (request, output) => take({ type: 'prewarm', output, request }));
   addOutput(program.command('version'))
     .description('print the version')
     .allowExcessArguments(false)

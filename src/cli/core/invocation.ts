@@ -137,7 +137,7 @@ export type Invocation =
   | { readonly type: 'list'; readonly output: OutputFormat }
   | EnvtestInvocation
   /** Shows, starts or ends the processes that wait in the background. */
-  | { readonly type: 'standby'; readonly output: OutputFormat; readonly request: StandbyRequest }
+  | { readonly type: 'prewarm'; readonly output: OutputFormat; readonly request: StandbyRequest }
   | { readonly type: 'lab'; readonly request: LabRequest }
   /** Prints a string and exits with the exit code. */
   | { readonly type: 'print'; readonly text: string; readonly exitCode: number };

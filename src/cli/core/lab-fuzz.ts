@@ -4,7 +4,7 @@ import type { BugName } from '../../base/bugs.ts';
 import { bugs, wholeNumber } from './option-flags.ts';
 
 export interface FuzzRequest {
-  readonly type: 'hunt';
+  readonly type: 'fuzz';
   /** A file that exports a test, or null for the built-in workloads. */
   readonly module: string | null;
   readonly minutes: number;
@@ -35,7 +35,6 @@ interface Given {
 export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => void): void {
   lab
     .command('fuzz')
-    .alias('hunt')
     .description('fuzz a test with random faults in simulation; exits with 0 only if all runs pass')
     .argument(
       '[module]',
@@ -64,7 +63,7 @@ export function addFuzzCommand(lab: Command, take: (request: FuzzRequest) => voi
         { minutes, runs, threads, failures, seed, bugs: planted = [], wholeCluster, report }: Given,
       ) =>
         take({
-          type: 'hunt',
+          type: 'fuzz',
           module: module ?? null,
           ...(runs === undefined ? { minutes: minutes ?? 5 } : { minutes: minutes ?? Infinity, runs }),
           ...(threads === undefined ? {} : { threads }),

@@ -33,7 +33,7 @@ export interface OperatorRequest {
   readonly save?: string;
   readonly faultsPerRun: 1 | 2;
   readonly runsMax?: number;
-  readonly minutesMax: number;
+  readonly minutes: number;
   readonly quietMs: number;
   readonly settleMs: number;
   readonly replicas: 1 | 2;
@@ -154,18 +154,8 @@ function addSearchOptions(command: Command): void {
 }
 
 function requestOf(program: readonly string[], flags: Given): OperatorRequest {
-  const {
-    only = null,
-    prepare = [],
-    bug: known = [],
-    runs,
-    minutes: minutesMax,
-    quiet,
-    settle,
-    program: others,
-    ...given
-  } = flags;
-  const limits = { ...(runs && { runsMax: runs }), minutesMax, quietMs: quiet, settleMs: settle };
+  const { only = null, prepare = [], bug: known = [], runs, minutes, quiet, settle, program: others, ...given } = flags;
+  const limits = { ...(runs && { runsMax: runs }), minutes, quietMs: quiet, settleMs: settle };
   return {
     type: 'operator',
     program,

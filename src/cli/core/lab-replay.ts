@@ -10,7 +10,7 @@ type ChangeRequest =
   | { readonly kill: { readonly member: string; readonly at: number } };
 
 export interface ReplayRequest {
-  readonly type: 'again';
+  readonly type: 'replay';
   readonly file: string;
   readonly changes: readonly ChangeRequest[];
   /** Lists the messages about this key or object instead of the violation. Null: the violation. */
@@ -44,7 +44,6 @@ const number = wholeNumber(1, numberMax);
 export function addReplayCommand(lab: Command, take: (request: ReplayRequest) => void): void {
   lab
     .command('replay')
-    .alias('again')
     .description('replay a failed run, and show what led to the violation and what would have prevented it')
     .argument(
       '<file>',
@@ -62,7 +61,7 @@ export function addReplayCommand(lab: Command, take: (request: ReplayRequest) =>
     .allowExcessArguments(false)
     .action((file: string, { lose = [], late = [], first = [], kill = [], about, until, html, tries, runs }: Given) =>
       take({
-        type: 'again',
+        type: 'replay',
         file,
         changes: [
           ...lose.map((each) => ({ lose: each })),

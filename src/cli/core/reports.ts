@@ -55,7 +55,7 @@ export function listReport(clusters: readonly ClusterSummary[], command: string)
 export const fakePodsText = 'fake; to run real programs, start with --runtime worker, process or containers';
 
 export function statusReport({ name, url, kubeconfig, status }: NamedStatus): string {
-  const { leaders, term, commitIndex, revision, masters, nodes, machines = [], notes = [], deadLetters = 0 } = status;
+  const { leaders, term, commitIndex, revision, masters, nodes, machines = [], notes, deadLetters } = status;
   const members = [...masters, ...nodes].map((member) => [
     member.name,
     member.ready ? 'ready' : 'not ready',
@@ -93,13 +93,13 @@ export function readinessOf(status: ClusterStatus): string {
   return `degraded, ${first}${others.length === 0 ? '' : ` (and ${others.length} more)`}`;
 }
 
-function degradationsOf({ problems = [], masters, nodes }: ClusterStatus): readonly string[] {
+function degradationsOf({ problems, masters, nodes }: ClusterStatus): readonly string[] {
   if (problems.length > 0) return problems.map(({ description }) => description);
   return [...masters, ...nodes].filter(({ ready }) => !ready).map((member) => `${member.name}: ${troubleOf(member)}`);
 }
 
 /** Returns a line for each problem, with the commands that solve it in the cluster `name`. */
-function remediesText(name: string, { problems = [] }: ClusterStatus): readonly string[] {
+function remediesText(name: string, { problems }: ClusterStatus): readonly string[] {
   const lines = problems.map(({ description, remedy, commands }) => {
     const [first, ...others] = commands;
     const command = first === undefined ? '.' : `: threemaster ${first} --name ${name}`;

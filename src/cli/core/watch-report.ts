@@ -8,7 +8,7 @@ const troubledNodesMax = 10;
 const colors = { red: '\u001B[31m', green: '\u001B[32m', end: '\u001B[39m' } as const;
 
 export function watchReport(name: string, status: ClusterStatus): string {
-  const { leaders, term, revision, masters, nodes, notes = [], rollouts = [] } = status;
+  const { leaders, term, revision, masters, nodes, notes, rollouts = [] } = status;
   const rows = masters.map((member) => [
     member.name,
     member.ready ? 'ready' : 'not ready',

@@ -31,14 +31,14 @@ const usualNodes = 2;
 export async function runLab(request: LabRequest, plain: Terminal): Promise<number> {
   const terminal = { ...plain, print: (text: string) => plain.print(asTyped(text)) };
   for (const file of 'reports' in request ? request.reports : []) prepareOutputFile(file);
-  if (request.type === 'again' && request.html !== null) prepareOutputFile(request.html);
+  if (request.type === 'replay' && request.html !== null) prepareOutputFile(request.html);
   if (request.type === 'operator') return testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
   // What a test has left behind can fail at any time until the process ends.
   containTests();
-  if (request.type === 'hunt') return runFuzz(request, terminal).finally(exitSoon);
-  if (request.type === 'again') return runReplay(request, terminal).finally(exitSoon);
+  if (request.type === 'fuzz') return runFuzz(request, terminal).finally(exitSoon);
+  if (request.type === 'replay') return runReplay(request, terminal).finally(exitSoon);
   return request.type === 'stress' ? runStress(request, terminal).finally(exitSoon) : runFailovers(request, terminal);
 }
 

@@ -43,7 +43,7 @@ export async function testOperator(request: OperatorRequest, terminal: Terminal)
 }
 
 async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions & { readonly searchFile: string }> {
-  const { program, scenario, prepare, replicas, faultsPerRun, runsMax, minutesMax, quietMs, settleMs, jobs } = request;
+  const { program, scenario, prepare, replicas, faultsPerRun, runsMax, minutes, quietMs, settleMs, jobs } = request;
   const { only, deployment, isolate, namespace, ignore, masters, nodes, controllers, scheduler, bugs } = request;
   const { programs, shard } = request;
   const defaultSearchFile = `search-operator${shard ? `-${shard.replace('/', '-of-')}` : ''}.jsonl`;
@@ -65,7 +65,7 @@ async function optionsOf(request: OperatorRequest): Promise<ProgramCrashOptions 
     prepare,
     replicas,
     faultsPerRun,
-    minutesMax,
+    minutes,
     quietMs,
     settleMs,
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined && value !== null)),

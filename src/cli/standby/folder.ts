@@ -1,7 +1,7 @@
 /**
  * The folder `.standby` in the home folder. Only its owner can enter it.
  *
- *   on            exists from `standby on` until `standby off`
+ *   on            exists from `prewarm on` until `prewarm off`
  *   NAME.notice   describes the waiting process (pid-files.ts)
  *   NAME.socket   the socket of that process, as soon as it is warm
  *   log           what waiting processes print, which is nothing unless they fail

@@ -1,4 +1,4 @@
-/** Starts the process that waits for the next start, if the user has switched standby on. */
+/** Starts the process that waits for the next start, if the user has switched prewarm on. */
 
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

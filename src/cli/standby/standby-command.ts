@@ -1,4 +1,4 @@
-/** `threemaster standby`: shows the waiting processes, starts one, or ends all. */
+/** `threemaster prewarm`: shows the waiting processes, starts one, or ends all. */
 
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -51,12 +51,12 @@ function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readon
 /** Resolves when a process is ready for the next start. */
 async function switchOn(folder: string): Promise<void> {
   const blocker = ownBlocker();
-  if (blocker !== null) throw new CommandError(`standby cannot be switched on: ${blocker}`);
+  if (blocker !== null) throw new CommandError(`prewarm cannot be switched on: ${blocker}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   writeFileSync(switchIn(folder), '');
   if (folderInUse() === null)
-    throw new CommandError(`standby cannot be switched on: ${folder} is not private to your user`);
+    throw new CommandError(`prewarm cannot be switched on: ${folder} is not private to your user`);
   const isOfUse = (notice: PidFile): boolean =>
     notice.fingerprint === ownFingerprint() && isProcessRunning(notice.process);
   for (const notice of pidFilesIn(folder)) if (!isOfUse(notice)) stopWaiting(folder, notice);
@@ -66,7 +66,7 @@ async function switchOn(folder: string): Promise<void> {
     states().includes('warming') || (child?.exitCode === null && child.signalCode === null);
   await waitUntil(new Deadline(realTime, warmTimeoutMs), () => states().includes('ready') || !isWarming());
   if (states().includes('ready')) return;
-  throw new CommandError(`standby is on, but its process did not become ready; see ${logIn(folder)}`);
+  throw new CommandError(`prewarm is on, but its process did not become ready; see ${logIn(folder)}`);
 }
 
 /** Resolves when the waiting processes have ended, also those for envtest. */

@@ -13,10 +13,10 @@ import type { Wanted } from './take-over.ts';
 /** A process that no command takes ends after this time. */
 const waitMs = 30 * 60_000;
 
-process.title = 'threemaster standby';
+process.title = 'threemaster prewarm';
 const folder = process.cwd();
 const offer = new Offer(ownFingerprint(), waitMs);
-// `standby off` removes the switch before it looks for pid files.
+// `prewarm off` removes the switch before it looks for pid files.
 if (!existsSync(switchIn(folder))) process.exit(0);
 
 // The pid file comes first, so that a start can end this process while it loads its code.

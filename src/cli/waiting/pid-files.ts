@@ -1,5 +1,5 @@
 /**
- * The files by which waiting processes are found. Each has one, and ends when that file is removed: by `standby off`,
+ * The files by which waiting processes are found. Each has one, and ends when that file is removed: by `prewarm off`,
  * by a start that cannot use it, or together with the home folder. A process removes its notice itself before it runs
  * the cluster of a user. Only one removal can succeed, so such a cluster is never ended by mistake.
  */

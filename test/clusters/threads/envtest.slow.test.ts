@@ -99,7 +99,7 @@ async function waitingPid(programs: TestPrograms, former = 0): Promise<number> {
   const listens = (pid: number): boolean =>
     readdirSync(programs.folder, { recursive: true }).some((path) => new RegExp(`/${pid}-\\w+\\.socket$`).test(path));
   const look = (): number | undefined =>
-    (JSON.parse(programs.command('standby --output json')) as StandbySummary).processes.find(
+    (JSON.parse(programs.command('prewarm --output json')) as StandbySummary).processes.find(
       ({ pid }) => pid !== former && listens(pid),
     )?.pid;
   return vi.waitFor(() => look() ?? expect.unreachable('no process waits'), { timeout: 20_000 });

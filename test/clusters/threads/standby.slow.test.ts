@@ -1,4 +1,4 @@
-/** `threemaster standby on`: a start in a process that has waited behaves as any other start. */
+/** `threemaster prewarm on`: a start in a process that has waited behaves as any other start. */
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, statSync } from 'node:fs';
@@ -19,7 +19,7 @@ class StandbyLine extends CommandLine {
 
   /** Resolves with the id of the waiting process when it is ready. */
   async switchOn(): Promise<number> {
-    const { processes } = await this.json<StandbySummary>('standby on');
+    const { processes } = await this.json<StandbySummary>('prewarm on');
     expect(processes).toMatchObject([{ purpose: 'start', state: 'ready' }]);
     return processes[0]?.pid ?? 0;
   }
@@ -32,7 +32,7 @@ class StandbyLine extends CommandLine {
   }
 
   override async [Symbol.asyncDispose](): Promise<void> {
-    await this.run('standby off');
+    await this.run('prewarm off');
     await super[Symbol.asyncDispose]();
   }
 }
@@ -56,9 +56,9 @@ test('a standby process runs a detached cluster as if the CLI had started it, an
   const nodes = execFileSync('kubectl', ['--kubeconfig', kubeconfig, 'get', 'nodes', '-o', 'name']);
   expect(String(nodes)).toBe('node/node-0\nnode/node-1\nnode/node-2\n');
   expect((await line.run('logs')).stdout).toContain('master-0');
-  const look = async () => (await line.json<StandbySummary>('standby')).processes[0]?.pid;
+  const look = async () => (await line.json<StandbySummary>('prewarm')).processes[0]?.pid;
   const successor = await vi.waitUntil(look, { timeout: 60_000, interval: 300 });
-  expect((await line.run('standby off')).stdout).toBe('standby is off\nno standby process is running\n');
+  expect((await line.run('prewarm off')).stdout).toBe('prewarm is off\nno standby process is running\n');
   expect([isRunning(successor), isRunning(pid)]).toEqual([false, true]);
 });
 

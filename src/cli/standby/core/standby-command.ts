@@ -1,4 +1,4 @@
-/** `threemaster standby`, and what it prints. */
+/** `threemaster prewarm`, and what it prints. */
 import { Argument, type Command } from 'commander';
 import type { OutputFormat } from '../../core/invocation.ts';
 
@@ -44,7 +44,7 @@ export function standbyReport({ on, processes }: StandbySummary): string {
     const minutes = Math.max(1, Math.ceil(leftMs / 60_000));
     return `process ${pid} ${stateTexts[state]} ${purposeTexts[purpose]}; it exits within ${minutes} min`;
   });
-  return [`standby is ${on ? 'on' : 'off'}`, ...(lines.length === 0 ? ['no standby process is running'] : lines)].join(
+  return [`prewarm is ${on ? 'on' : 'off'}`, ...(lines.length === 0 ? ['no standby process is running'] : lines)].join(
     '\n',
   );
 }

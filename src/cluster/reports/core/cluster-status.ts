@@ -94,16 +94,13 @@ export interface ClusterStatus {
   readonly simulatesPods?: boolean;
   /** All machines with nodes. Absent if other machines cannot join. */
   readonly machines?: readonly MachineStatus[];
-  /**
-   * Problems that the user should solve even though the cluster is running, one or two sentences each. Absent in the
-   * status of earlier versions.
-   */
-  readonly notes?: readonly string[];
+  /** Problems that the user should solve even though the cluster is running, one or two sentences each. */
+  readonly notes: readonly string[];
   /**
    * Members and components that are down, paused, partitioned, out of space or crash-looping, also through injected
-   * faults. The cluster can be `ready` without them. Absent in the status of earlier versions.
+   * faults. The cluster can be `ready` without them.
    */
-  readonly problems?: readonly {
+  readonly problems: readonly {
     /** What is wrong, such as `node-0 is down`. */
     readonly description: string;
     /** What to do, as a sentence without its full stop. */
@@ -111,11 +108,8 @@ export interface ClusterStatus {
     /** The CLI commands that fix it, such as `restart node-0`. */
     readonly commands: readonly string[];
   }[];
-  /**
-   * The number of messages that could not be delivered since the start. `cluster.actors()` has it for each actor.
-   * Absent in the status of earlier versions.
-   */
-  readonly deadLetters?: number;
+  /** The number of messages that could not be delivered since the start. `cluster.actors()` has it for each actor. */
+  readonly deadLetters: number;
   /** Workloads whose rollout is not complete, a few words each. Absent if they were not requested. */
   readonly rollouts?: readonly string[];
 }
