@@ -241,12 +241,12 @@ export class FaultPlans {
     return this.#calls > 0 || this.#running.size > 0;
   }
 
-  /** True while a plan is about to begin, or a fault of a plan is being injected or healed. */
+  /** True while a plan is about to begin, or a fault of a plan is being injected or healed. @internal */
   get isChanging(): boolean {
     return this.#beginning > 0 || [...this.#running.values()].some(({ run }) => run.isChanging);
   }
 
-  /** Continues the plans of `former`, when this cluster is a fork of its cluster. */
+  /** Continues the plans of `former`, when this cluster is a fork of its cluster. @internal */
   inherit(former: FaultPlans): void {
     this.#injector.inherit(former.#injector);
     this.#lastNumber = former.#lastNumber;
@@ -257,12 +257,12 @@ export class FaultPlans {
     }
   }
 
-  /** A wait is over that the original of this fork had begun. */
+  /** A wait is over that the original of this fork had begun. @internal */
   goOn(plan: number, wait: string): void {
     this.#running.get(plan)?.run.goOn(wait);
   }
 
-  /** Ends all plans without healing their faults, because the cluster stops. */
+  /** Ends all plans without healing their faults, because the cluster stops. @internal */
   async stop(): Promise<void> {
     this.#stoppedThrough = this.#lastNumber;
     const running = [...this.#running.values()];

@@ -41,6 +41,7 @@ export class DevicePlans {
     return this.#devices.get(device) ?? none;
   }
 
+  /** @internal */
   set(uid: string, plans: readonly DevicePlan[]): void {
     this.delete(uid);
     if (plans.length === 0) return;
@@ -59,6 +60,7 @@ export class DevicePlans {
     }
   }
 
+  /** @internal */
   delete(uid: string): void {
     for (const { claim, allocation } of this.get(uid)) {
       const claimUid = uidOf(claim);

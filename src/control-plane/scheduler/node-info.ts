@@ -87,6 +87,7 @@ export class NodeInfo {
     );
   }
 
+  /** @internal */
   replace(node: Node): void {
     assert(nameOf(node) === this.name, 'a node keeps its name', { name: this.name });
     this.#node = node;
@@ -97,12 +98,13 @@ export class NodeInfo {
     this.#images = imagesOf(node);
   }
 
-  /** Replaces a pod by a newer version with the same requests and labels. */
+  /** Replaces a pod by a newer version with the same requests and labels. @internal */
   refresh(pod: PodInfo): void {
     assert(this.#pods.has(pod.uid), 'only a counted pod is refreshed', { key: pod.key });
     this.#pods.set(pod.uid, pod);
   }
 
+  /** @internal */
   add(pod: PodInfo): void {
     assert(!this.#pods.has(pod.uid), 'a pod is counted once', { key: pod.key });
     this.#pods.set(pod.uid, pod);
@@ -111,7 +113,7 @@ export class NodeInfo {
     for (const port of pod.hostPorts) this.#ports.set(port.port, [...(this.#ports.get(port.port) ?? []), port]);
   }
 
-  /** Removes a pod. `pod` must be the same value that was added. */
+  /** Removes a pod. `pod` must be the same value that was added. @internal */
   remove(pod: PodInfo): void {
     assert(this.#pods.get(pod.uid) === pod, 'only a counted pod is removed', { key: pod.key });
     this.#pods.delete(pod.uid);

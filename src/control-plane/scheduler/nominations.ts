@@ -25,13 +25,14 @@ export class Nominations {
     return this.#byNode.get(nodeName) ?? none;
   }
 
-  /** Nominates `pod` to a node, which replaces an earlier nomination. */
+  /** Nominates `pod` to a node, which replaces an earlier nomination. @internal */
   set(pod: PodInfo, nodeName: string): void {
     this.delete(pod.uid);
     this.#nodeOf.set(pod.uid, nodeName);
     this.#byNode.set(nodeName, (this.#byNode.get(nodeName) ?? new Map<string, PodInfo>()).set(pod.uid, pod));
   }
 
+  /** @internal */
   delete(uid: string): void {
     const nodeName = this.#nodeOf.get(uid);
     if (nodeName === undefined) return;

@@ -89,6 +89,7 @@ export class Snapshot {
     return this.#matches.counts(namespace, selector, scope);
   }
 
+  /** @internal */
   setNode(node: Node): void {
     const name = nameOf(node);
     const known = this.#nodes.get(name);
@@ -107,6 +108,7 @@ export class Snapshot {
     this.#countImages(known, 1);
   }
 
+  /** @internal */
   removeNode(name: string): void {
     const known = this.#nodes.get(name);
     if (known === undefined) return;
@@ -116,7 +118,7 @@ export class Snapshot {
     if (known.pods.size > 0) this.#strays.set(name, new Set(known.pods.values()));
   }
 
-  /** Takes a scheduled pod from the informer: confirms an assumed pod, or moves it to its actual node. */
+  /** Takes a scheduled pod from the informer: confirms an assumed pod, or moves it to its actual node. @internal */
   setPod(pod: PodInfo, nodeName: string): void {
     assert(nodeName !== '', 'a placed pod has a node', { key: pod.key });
     const former = this.#placements.get(pod.uid);
@@ -125,18 +127,19 @@ export class Snapshot {
     this.#place({ pod, nodeName, isAssumed: false });
   }
 
+  /** @internal */
   removePod(uid: string): void {
     if (this.#placements.has(uid)) this.#take(uid);
   }
 
-  /** Counts `pod` on `nodeName` before it is bound there. */
+  /** Counts `pod` on `nodeName` before it is bound there. @internal */
   assume(pod: PodInfo, nodeName: string): void {
     assert(!this.#placements.has(pod.uid), 'a placed pod is not assumed', { key: pod.key });
     assert(this.#nodes.has(nodeName), 'a pod is assumed on a known node', { nodeName });
     this.#place({ pod, nodeName, isAssumed: true });
   }
 
-  /** Removes an assumed pod. Does nothing if the pod was confirmed or removed. */
+  /** Removes an assumed pod. Does nothing if the pod was confirmed or removed. @internal */
   forget(uid: string): void {
     if (this.isAssumed(uid)) this.#take(uid);
   }

@@ -11,6 +11,7 @@ export class Tally {
     return this.#counts.get(name) ?? 0;
   }
 
+  /** @internal */
   change(name: string, difference: number): void {
     const count = this.count(name) + difference;
     assert(count >= 0, 'a name is not taken away more often than it was added', { name, count });

@@ -29,10 +29,12 @@ export class TermIndex {
     return this.#placed[group].values();
   }
 
+  /** @internal */
   add(pod: PodInfo, nodeName: string): void {
     this.#change(pod, nodeName, 1);
   }
 
+  /** @internal */
   remove(pod: PodInfo, nodeName: string): void {
     this.#change(pod, nodeName, -1);
   }

@@ -29,6 +29,7 @@ export class VolumePlans {
     return this.#kept.get(volumeName)?.values().next().value;
   }
 
+  /** @internal */
   set(uid: string, plan: VolumePlan): void {
     this.delete(uid);
     this.#plans.set(uid, plan);
@@ -39,6 +40,7 @@ export class VolumePlans {
     }
   }
 
+  /** @internal */
   delete(uid: string): void {
     const plan = this.#plans.get(uid);
     if (plan === undefined) return;

@@ -50,7 +50,7 @@ export class Input {
   #reported: (() => void) | null = null;
   #hasEnded: boolean;
   readonly #isTerminal: boolean;
-  /** Keeps the thread alive while the program waits for input. */
+  /** Keeps the thread alive while the program waits for input. @internal */
   readonly hold: (isWaiting: boolean) => void;
 
   constructor(isOpen: boolean, hold: (isWaiting: boolean) => void, isTerminal = false) {
@@ -59,23 +59,24 @@ export class Input {
     this.hold = hold;
   }
 
+  /** @internal */
   push(waiting: Waiting): void {
     this.#waiting.push(waiting);
     this.#wake?.();
     this.#reported?.();
   }
 
-  /** True if `take` returns something. */
+  /** True if `take` returns something. @internal */
   get hasArrived(): boolean {
     return this.#hasEnded || this.#waiting.length > 0;
   }
 
-  /** Sets the function that is called when input arrives. */
+  /** Sets the function that is called when input arrives. @internal */
   onArrival(reported: () => void): void {
     this.#reported = reported;
   }
 
-  /** Returns the next input, null at the end, or undefined if nothing has arrived yet. */
+  /** Returns the next input, null at the end, or undefined if nothing has arrived yet. @internal */
   take(): Uint8Array | null | undefined {
     while (!this.#hasEnded) {
       const next = this.#waiting.shift();

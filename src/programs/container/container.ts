@@ -50,7 +50,7 @@ export class Container {
   readonly stdout: Output;
   readonly stderr: Output;
   readonly fs: ContainerFiles;
-  /** The same files for the built-in shell. */
+  /** The same files for the built-in shell. @internal */
   readonly shellFiles: ShellFiles;
   readonly #port: MessagePort;
   readonly #memory = new Map<number, (buffer: SharedArrayBuffer | null) => void>();
@@ -92,6 +92,7 @@ export class Container {
   /**
    * Reports to the node that the program is running. If `missing` is a reason why it cannot run, reports this and ends
    * the thread.
+   * @internal
    */
   started(missing: string | null): void {
     if (missing === null) return this.#tell({ type: 'started', thread: ownThread(), memoryBytes: heldBytes() });
