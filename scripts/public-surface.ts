@@ -1,7 +1,6 @@
 /**
- * Records what users can rely on in test/repository/public-surface.txt: the exports with their members, the commands with their
- * flags, and the environment variables. `npm run docs` adds new lines and never removes one. A test fails if the
- * sources lose a recorded line.
+ * Writes the public names to test/repository/public-surface.txt: the exports with their members, the commands with their
+ * flags, and the environment variables. `npm run docs` regenerates the file, so that a diff shows each change of them.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -23,23 +22,16 @@ const surfaceFile = 'test/repository/public-surface.txt';
 /** How far the members of members are followed, if their types have no export of their own. */
 const depthMax = 2;
 
-type Extent = 'recorded' | 'reachable';
-
 export function recordedSurface(): readonly string[] {
   return readFileSync(surfaceFile, 'utf8').split(/\r?\n/).filter(Boolean);
 }
 
-/**
- * Returns the lines. `recorded` has each member once. `reachable` also follows the types that have lines of their own,
- * so that a line does not vanish when its type gets an export.
- */
-export function publicSurface(extent: Extent): readonly string[] {
+/** Returns the lines, which have each member once. */
+export function publicSurface(): readonly string[] {
   const program = new Command('threemaster');
   addCommands(program, '', () => {});
   addCompletionCommands(program, () => {});
-  return [
-    ...new Set([...exportLines(extent), ...commandLines(program, 'command threemaster'), ...variableLines()]),
-  ].sort();
+  return [...new Set([...exportLines(), ...commandLines(program, 'command threemaster'), ...variableLines()])].sort();
 }
 
 function commandLines(command: Command, path: string): readonly string[] {
@@ -97,12 +89,9 @@ export function asynchronousCalls(): readonly string[] {
   });
 }
 
-function exportLines(extent: Extent): readonly string[] {
+function exportLines(): readonly string[] {
   return withExports((checker, exported) => {
-    const walker = new TypeWalker(
-      checker,
-      extent === 'recorded' ? new Set(exported.map(({ symbol }) => symbol)) : null,
-    );
+    const walker = new TypeWalker(checker, new Set(exported.map(({ symbol }) => symbol)));
     return exported.flatMap(({ name, symbol, isValue }) => [
       ...(isValue ? walker.lines(`value ${name}`, checker.getTypeOfSymbol(symbol), 1) : []),
       ...(symbol.flags & SymbolFlags.Type ? walker.lines(`type ${name}`, checker.getDeclaredTypeOfSymbol(symbol)) : []),
@@ -144,10 +133,9 @@ function withExports<Result>(read: (checker: Checker, exported: readonly Export[
 
 class TypeWalker {
   readonly #checker: Checker;
-  readonly #exported: ReadonlySet<TypeSymbol> | null;
+  readonly #exported: ReadonlySet<TypeSymbol>;
 
-  /** Without `exported`, all members are followed. */
-  constructor(checker: Checker, exported: ReadonlySet<TypeSymbol> | null) {
+  constructor(checker: Checker, exported: ReadonlySet<TypeSymbol>) {
     this.#checker = checker;
     this.#exported = exported;
   }
@@ -171,15 +159,14 @@ class TypeWalker {
       .filter((member) => isPublic(this.#checker, member))
       .flatMap((member) => {
         const inner = this.#checker.getTypeOfSymbol(member);
-        const isFollowed =
-          this.#exported === null || !(this.#isExported(inner) || isDeclaredIn(member, '/src/kubernetes/'));
+        const isFollowed = !(this.#isExported(inner) || isDeclaredIn(member, '/src/kubernetes/'));
         return this.lines(`${path}.${member.name}`, inner, isFollowed ? depth - 1 : 0);
       });
   }
 
   #isExported(type: Type | undefined): boolean {
     const own = type && this.#checker.getNonNullableType(type);
-    return [own?.getAliasSymbol(), own?.getSymbol()].some((symbol) => symbol && this.#exported?.has(symbol));
+    return [own?.getAliasSymbol(), own?.getSymbol()].some((symbol) => symbol && this.#exported.has(symbol));
   }
 }
 
@@ -193,8 +180,5 @@ function isDeclaredIn({ declarations }: TypeSymbol, folder: string): boolean {
 }
 
 if (process.argv[1]?.endsWith('public-surface.ts')) {
-  writeFileSync(
-    surfaceFile,
-    `${[...new Set([...recordedSurface(), ...publicSurface('recorded')])].sort().join('\n')}\n`,
-  );
+  writeFileSync(surfaceFile, `${publicSurface().join('\n')}\n`);
 }

@@ -4,7 +4,7 @@ import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 export type { BugName } from './base/bugs.ts';
 export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
-export type { Access, EtcdAccess, KubeConfigOptions } from './cluster/access.ts';
+export type { Access, EtcdAccess } from './cluster/access.ts';
 export type { ActorLockHandle, ContextServices } from './cluster/actor-api/context-services.ts';
 export {
   type ApiClient,
@@ -34,7 +34,6 @@ export type { SpawnOptions } from './cluster/api/spawned-actors.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
-export type { ClusterMembers } from './cluster/cluster.ts';
 export type { ClusterEvent, Leadership, LogEntry, ObservedMessage, RoleLeader } from './cluster/events.ts';
 export type { FaultName } from './cluster/faults/core/kinds.ts';
 export type {
@@ -102,7 +101,6 @@ export type {
 } from './control-plane/scheduler/configuration.ts';
 export type { SpentTime } from './control-plane/why/spent-time.ts';
 export type { Why, WhyStep } from './control-plane/why/why.ts';
-export type * from './deprecated.ts';
 export type {
   ActorApi,
   ActorApplyOptions,
@@ -129,19 +127,15 @@ export type { LabelSelector } from './kubernetes/api/selectors/label-selector.ts
 export type { Status, StatusCause, StatusDetails, StatusReason } from './kubernetes/api/status.ts';
 export type { Kubeconfig } from './kubernetes/http/kubeconfig.ts';
 export type { ConfigMap } from './kubernetes/kinds/configmap/strategy.ts';
-export type { ControllerRevision } from './kubernetes/kinds/controllerrevision/strategy.ts';
 export type { CronJob } from './kubernetes/kinds/cronjob/types.ts';
 export type { CustomResourceDefinition } from './kubernetes/kinds/customresourcedefinition/types.ts';
 export type { DaemonSet } from './kubernetes/kinds/daemonset/strategy.ts';
 export type { Deployment } from './kubernetes/kinds/deployment/strategy.ts';
 export type { Endpoints } from './kubernetes/kinds/endpoints/types.ts';
-export type { EndpointSlice } from './kubernetes/kinds/endpointslice/types.ts';
-export type { Event as KubernetesEvent } from './kubernetes/kinds/event/types.ts';
 export type { HorizontalPodAutoscaler } from './kubernetes/kinds/horizontalpodautoscaler/types.ts';
-export type { Ingress, IngressClass } from './kubernetes/kinds/ingress/types.ts';
+export type { Ingress } from './kubernetes/kinds/ingress/types.ts';
 export type { Job } from './kubernetes/kinds/job/types.ts';
 export type { Lease } from './kubernetes/kinds/lease/strategy.ts';
-export type { LimitRange } from './kubernetes/kinds/limitrange/strategy.ts';
 export type { Namespace } from './kubernetes/kinds/namespace/strategy.ts';
 export type { NetworkPolicy } from './kubernetes/kinds/networkpolicy/strategy.ts';
 export type { Node } from './kubernetes/kinds/node/strategy.ts';
@@ -150,9 +144,7 @@ export type { PersistentVolumeClaim } from './kubernetes/kinds/persistentvolumec
 export type { Taint } from './kubernetes/kinds/pod/scheduling-types.ts';
 export type { Pod } from './kubernetes/kinds/pod/types.ts';
 export type { PodDisruptionBudget } from './kubernetes/kinds/poddisruptionbudget/strategy.ts';
-export type { PriorityClass } from './kubernetes/kinds/priorityclass/strategy.ts';
 export type { ReplicaSet } from './kubernetes/kinds/replicaset/strategy.ts';
-export type { ReplicationController } from './kubernetes/kinds/replicationcontroller/strategy.ts';
 export type { ResourceQuota } from './kubernetes/kinds/resourcequota/types.ts';
 export type { Binding as RoleBinding, Role } from './kubernetes/kinds/role/strategy.ts';
 export type { RuntimeClass } from './kubernetes/kinds/runtimeclass/strategy.ts';
@@ -185,10 +177,7 @@ export type { ContainerFiles } from './programs/container/container-files.ts';
 export type {
   Input as ContainerInput,
   Output as ContainerOutput,
-  Waiting as ContainerInputChunk,
 } from './programs/container/container-streams.ts';
-export type { ShellFiles } from './programs/container/shell-files.ts';
-export type { FileStats, Files, OpenFile } from './programs/shell/files.ts';
 export type { LogLevel } from './runtime/actor/effect.ts';
 export type { ActorStatus, SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
 export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';

@@ -24,7 +24,6 @@ export type {
   PreBindPlugin,
   PreEnqueuePlugin,
   Preparation,
-  Profile,
   QueueItem,
   QueueSortPlugin,
   ReservePlugin,

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { entryPoints } from '../entry-points.ts';
 import { type Export, exportsOf } from './exports.ts';
 import { withInherited } from './inherited.ts';
-import { isDeprecated, type LinkOf, prose, section } from './markdown.ts';
+import { type LinkOf, section } from './markdown.ts';
 
 interface Page {
   readonly name: string;
@@ -58,8 +58,6 @@ const pages: readonly Page[] = [
   },
 ];
 
-const commentsOf = (each: Export): readonly string[] => [each.comment, each.declarations[0]?.comment ?? ''];
-const deprecationOf = (each: Export): string | undefined => commentsOf(each).find(isDeprecated);
 /** Kubernetes documents the fields of its own kinds. */
 const isKind = ({ file }: Export): boolean => file.includes('/src/kubernetes/kinds/');
 
@@ -76,37 +74,24 @@ function exportsOn(page: Page, types: string): readonly Export[] {
     .toSorted((left, right) => rank(left) - rank(right) || left.name.localeCompare(right.name, 'en'));
 }
 
-function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, linkOf: LinkOf, types: string): string {
+function indexPage(sections: ReadonlyMap<Page, readonly Export[]>, types: string): string {
   const lists = [...sections].map(([{ name: page, title, entry }, exported]) => {
     const links = exported.map(({ name }) => `[${name}](${page}.md#${name.toLowerCase().replace('$', '')})`);
     return `## [${title}](${page}.md)\n\nFrom \`${entry}\`: ${links.join(', ')}.`;
   });
-  const all = pages.flatMap((page) => exportsOn(page, types).map((each) => ({ ...each, entry: page.entry })));
-  const notes = new Map<string, string[]>();
-  for (const each of all.filter((one) => deprecationOf(one) !== undefined)) {
-    const note = prose((deprecationOf(each) ?? '').replace(/[^]*@deprecated/, ''), linkOf).replaceAll(/\s*\n\s*/g, ' ');
-    const row = `\`${each.entry}\` | ${note}`;
-    notes.set(row, [...(notes.get(row) ?? []), each.name]);
-  }
+  const all = pages.flatMap((page) => exportsOn(page, types));
   const names = (list: readonly string[]): string => list.map((name) => `\`${name}\``).join(', ');
   return [
     '# API reference',
     ...lists,
     '## Kubernetes kinds',
     `\`threemaster\` also exports types for these Kubernetes objects: ${names(all.filter(isKind).map(({ name }) => name))}.`,
-    '## Deprecated names',
-    'These names keep working, but new code should not use them.',
-    [
-      '| names | entry | instead |\n| --- | --- | --- |',
-      ...[...notes].map(([row, list]) => `| ${names(list)} | ${row} |`),
-    ].join('\n'),
   ].join('\n\n');
 }
 
 /** Returns the text of each page by its path. `types` is the folder of the declarations. */
 export function apiPages(types: string): ReadonlyMap<string, string> {
-  const hasSection = (each: Export): boolean => deprecationOf(each) === undefined && !isKind(each);
-  const sections = new Map(pages.map((page) => [page, exportsOn(page, types).filter(hasSection)]));
+  const sections = new Map(pages.map((page) => [page, exportsOn(page, types).filter((each) => !isKind(each))]));
   const linkOf: LinkOf = (name) => {
     const page = pages.find((each) => sections.get(each)?.some((exported) => exported.name === name));
     return page && `${page.name}.md#${name.toLowerCase().replace('$', '')}`;
@@ -119,7 +104,7 @@ export function apiPages(types: string): ReadonlyMap<string, string> {
       [head, ...exported.map((each) => section(withInherited(each, documented), linkOf))].join('\n\n'),
     ] as const;
   });
-  const all = [['README', indexPage(sections, linkOf, types)] as const, ...texts];
+  const all = [['README', indexPage(sections, types)] as const, ...texts];
   return new Map(all.map(([name, text]) => [`${folder}/${name}.md`, `${notice}\n\n${text}\n`]));
 }
 

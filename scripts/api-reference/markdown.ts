@@ -4,8 +4,6 @@ import type { Documented, Export } from './exports.ts';
 /** Returns the link to the section of an export, or undefined if it has none. */
 export type LinkOf = (name: string) => string | undefined;
 
-export const isDeprecated = (comment: string): boolean => /(^|\s)@deprecated\b/.test(comment);
-
 const codeBlock = (code: string): string => `\`\`\`ts\n${code}\n\`\`\``;
 const paragraphs = (parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
@@ -15,7 +13,6 @@ export function prose(comment: string, linkOf: LinkOf): string {
   const tags = examples.flatMap((example) => /^@[^]*/m.exec(example) ?? []);
   return [text, ...tags]
     .join('')
-    .replaceAll(/@deprecated\b/g, '**Deprecated.**')
     .replaceAll(/`[^`]*`|</g, (found) => (found === '<' ? '&lt;' : found))
     .replaceAll(/\{@link\s+([\w.$]+)\}/g, (_, name: string) => {
       const link = linkOf(name.split('.')[0] ?? name);

@@ -1,10 +1,10 @@
-// Hunts in the built package of the working directory, until the first failure or until the CPU time is used up.
+// Fuzzes in the built package of the working directory, until the first failure or until the CPU time is used up.
 // Prints the outcome as one word, the number of runs, and the violated claim.
 import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-const { hunt } = await import(pathToFileURL(resolve('dist/lab.js')).href);
+const { fuzz } = await import(pathToFileURL(resolve('dist/lab.js')).href);
 const cpuSecondsMax = Number(process.argv[2]);
 let runs = 0;
 
@@ -24,6 +24,6 @@ setInterval(() => {
   const { user, system } = process.cpuUsage();
   if ((user + system) / 1e6 > cpuSecondsMax) end('missed');
 }, 200);
-await hunt(null, { minutes: 600, threads: 1, onProgress }).catch(({ message }) =>
+await fuzz(null, { minutes: 600, threads: 1, onProgress }).catch(({ message }) =>
   end('error', `(${message.slice(0, 100)})`),
 );

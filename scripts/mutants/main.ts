@@ -1,6 +1,6 @@
 /**
- * npm run mutants: measures how many bugs `hunt` notices (mutation testing). It makes small random changes in a copy of
- * the repository, one at a time, keeps those that fail a unit test of the changed code, and hunts in each.
+ * npm run mutants: measures how many bugs `fuzz` notices (mutation testing). It makes small random changes in a copy of
+ * the repository, one at a time, keeps those that fail a unit test of the changed code, and fuzzes each.
  *
  *   npm run mutants -- --seed 1 --count 21 [--cpu-seconds 90] [--sample sample.json]
  */
@@ -40,10 +40,10 @@ const testsTimeoutMs = 40_000;
 const probesAtOnce = 60;
 
 const options = new Command('npm run mutants --')
-  .description('Plants random bugs, and reports the share that a hunt notices.')
+  .description('Plants random bugs, and reports the share that fuzzing notices.')
   .option('--seed <seed>', 'the seed of the sample', Number, 1)
   .option('--count <count>', 'the size of the sample', Number, 3 * areas.length)
-  .option('--cpu-seconds <seconds>', 'the CPU time of each hunt; with 0, only the sample is drawn', Number, 90)
+  .option('--cpu-seconds <seconds>', 'the CPU time of each search; with 0, only the sample is drawn', Number, 90)
   .option('--percent-min <percent>', 'exits with 1 if a smaller share is noticed', Number, 0)
   .option('--sample <file>', 'keeps the sample, so that it is drawn only once')
   .parse()
@@ -62,7 +62,7 @@ for (const name of ['src', 'actors', 'scripts', 'test', 'package.json', 'tsconfi
 symlinkSync(resolve('node_modules'), join(copy, 'node_modules'));
 
 // A failure of the unchanged code would count for every mutant.
-const control = options.cpuSeconds === 0 ? 'missed' : huntOnce();
+const control = options.cpuSeconds === 0 ? 'missed' : fuzzOnce();
 if (!control.startsWith('missed')) throw new Error(`the search fails without a mutation: ${control}`);
 
 const outcomes: string[] = [];
@@ -70,7 +70,7 @@ for (const mutant of sample(options)) {
   const { area, file, line, operator, before } = mutant;
   console.log(`${area}: ${file}:${line}, ${operator}: ${before.replace(/\s+/g, ' ').slice(0, 100)}`);
   if (options.cpuSeconds === 0) continue;
-  const result = withMutations([mutant], huntOnce);
+  const result = withMutations([mutant], fuzzOnce);
   if (result !== null) outcomes.push(result.replace(/ .*/s, ''));
   console.log(`  ${result ?? 'outdated'}; ${outcomes.length - countOf('missed')} of ${outcomes.length} so far`);
 }
@@ -148,7 +148,7 @@ function build(): void {
   if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
 }
 
-function huntOnce(): string {
+function fuzzOnce(): string {
   build();
   const { stdout, stderr } = node(['scripts/mutants/hunt.mjs', String(options.cpuSeconds)]);
   // Unit tests must not find the code of this mutant.

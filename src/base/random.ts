@@ -97,11 +97,6 @@ export class Random {
     for (const fork of this.#forks ?? []) fork.reseed(seed);
   }
 
-  /** @deprecated Use `reseed`. */
-  divert(seed: number): void {
-    this.reseed(seed);
-  }
-
   /** Returns a generator that will return the same numbers as this one. */
   copy(): Random {
     const copy = new Random(0);

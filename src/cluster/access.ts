@@ -1,7 +1,5 @@
 /** The address and credentials of a cluster for clients outside this process, in the formats of these clients. */
 
-import { encodeBase64 } from '../base/base64.ts';
-import { utf8 } from '../base/bytes.ts';
 import type { Kubeconfig, KubeconfigEntries } from '../kubernetes/http/kubeconfig.ts';
 import type { Credential } from '../node/images/challenge.ts';
 
@@ -48,19 +46,6 @@ export function registryOwner({ token }: Pick<Access, 'token'>): Credential {
   return { username: 'admin', password: token };
 }
 
-/** The options of `KubeConfig.loadFromOptions` in @kubernetes/client-node. */
-export interface KubeConfigOptions {
-  readonly clusters: { readonly name: string; readonly server: string; readonly caData: string }[];
-  readonly users: { readonly name: string; readonly token: string }[];
-  readonly contexts: {
-    readonly name: string;
-    readonly cluster: string;
-    readonly user: string;
-    readonly namespace: string;
-  }[];
-  readonly currentContext: string;
-}
-
 /** Returns the name for the cluster and the context in a kubeconfig file. */
 export function contextName(clusterName: string): string {
   return `threemaster-${clusterName}`;
@@ -70,15 +55,4 @@ export function contextName(clusterName: string): string {
 export function entryNames(clusterName: string): KubeconfigEntries {
   const name = contextName(clusterName);
   return { clusters: [{ name }], users: [{ name: `${name}-admin` }], contexts: [{ name }] };
-}
-
-/** Returns a configuration with one cluster, one user and one context. All three have the name of the cluster. */
-export function kubeConfigOptions(clusterName: string, { url, token, authority }: Access): KubeConfigOptions {
-  const name = contextName(clusterName);
-  return {
-    clusters: [{ name, server: url, caData: encodeBase64(utf8(authority)) }],
-    users: [{ name: 'admin', token }],
-    contexts: [{ name, cluster: name, user: 'admin', namespace: 'default' }],
-    currentContext: name,
-  };
 }

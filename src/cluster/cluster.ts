@@ -17,7 +17,7 @@ import { checkCalls } from '../runtime/spawned/checked-calls.ts';
 import { type ActorBehaviour, type ActorDefinition } from '../runtime/spawned/define-actor.ts';
 import type { StoreClient } from '../store/client/store-client.ts';
 import { electionContest, lockContest } from '../store/coordination/contest.ts';
-import { type Access, type KubeConfigOptions, kubeConfigOptions } from './access.ts';
+import type { Access } from './access.ts';
 import type { ApiClient } from './api/api-client.ts';
 import type { Applied, ApplyOptions } from './api/apply-manifest.ts';
 import {
@@ -251,14 +251,6 @@ export class Cluster implements AsyncDisposable {
    */
   async kubeconfigFor(user: string, groups: readonly string[] = []): Promise<string> {
     return this.access.kubeconfigFor(user, groups);
-  }
-
-  /**
-   * Returns the options for `KubeConfig.loadFromOptions` of @kubernetes/client-node.
-   * @deprecated Use `KubeConfig.loadFromFile(cluster.kubeconfigPath)`, or `clientNodeConfig` of `threemaster/lab`.
-   */
-  kubeConfig(): KubeConfigOptions {
-    return kubeConfigOptions(this.name, this.access);
   }
 
   /**
@@ -541,10 +533,6 @@ export class Cluster implements AsyncDisposable {
     return this.#fabric.observable(leadershipOf(this.#running.parts));
   }
 
-  /** @deprecated Use `storeLeader$`. */
-  get leadership$(): Observable<Leadership> {
-    return this.storeLeader$;
-  }
   /**
    * Emits every message between actors. This is expensive while there are subscribers, because each message is reported
    * to the main thread.
@@ -700,32 +688,5 @@ export class Cluster implements AsyncDisposable {
     return this.stop();
   }
 }
-
-/** The methods of `Cluster` that manage its masters and nodes. */
-export type ClusterMembers = Pick<
-  Cluster,
-  | 'addMaster'
-  | 'addNode'
-  | 'disturb'
-  | 'heal'
-  | 'isolate'
-  | 'kill'
-  | 'leader'
-  | 'masters'
-  | 'member'
-  | 'nodes'
-  | 'partition'
-  | 'pause'
-  | 'promoteMaster'
-  | 'recover'
-  | 'removeMaster'
-  | 'removeNode'
-  | 'restart'
-  | 'resume'
-  | 'slow'
-  | 'status'
-  | 'storeStatuses'
-  | 'waitForNewLeader'
->;
 
 checkCalls(Cluster, (message) => new ClusterOptionsError(message), clusterCalls);

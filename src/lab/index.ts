@@ -20,7 +20,7 @@ export {
 } from './checks/core/linearizability/history.ts';
 export { builtInInvariants } from './checks/invariants/built-in.ts';
 export { type KeyChange, keys$ } from './checks/invariants/feed.ts';
-export { leaderClaims$, leaders$, type ObjectsSeen, objects$ } from './checks/invariants/streams.ts';
+export { leaderClaims$, type ObjectsSeen, objects$ } from './checks/invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './checks/invariants/watch-invariants.ts';
 export { compare } from './designs/compare.ts';
 export type {
@@ -56,7 +56,7 @@ export { type SweepValues, sweep } from './designs/sweep.ts';
 export { shrink } from './engine/shrink.ts';
 export type { AppliedCheck } from './fuzz/core/check-tally.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './fuzz/core/report.ts';
-export { type FuzzOptions, fuzz, type HuntOptions, hunt } from './fuzz/fuzz.ts';
+export { type FuzzOptions, fuzz } from './fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './fuzz/search-again.ts';
 export type { LabTest } from './fuzz/setups.ts';
 export { type CrashPoint, type CrashType } from './operators/core/crash-point.ts';
@@ -76,7 +76,7 @@ export type {
 } from './operators/options.ts';
 export type { Controller, ControllerContext } from './operators/simulated/controller-run.ts';
 export type { RunChange } from './replay/core/changed-trial.ts';
-export { again, Run, replay } from './replay/replay.ts';
+export { Run, replay } from './replay/replay.ts';
 export type { LatencySummary } from './reports/core/latencies.ts';
 export type { LabReport } from './reports/core/report.ts';
 export type { Distribution } from './reports/core/statistics.ts';
@@ -94,4 +94,4 @@ export type { StressOptions, StressProgress, WorkloadOptions } from './stress/op
 export type { PodCrash } from './stress/pod-crashes.ts';
 export { stress } from './stress/stress.ts';
 export type { OwnWorkload, OwnWorkloadContext } from './stress/workloads/own.ts';
-export { type ClientNodeConfig, clientNodeConfig, kubeConfigFor } from './user-code/client-node/kube-config.ts';
+export { type ClientNodeConfig, clientNodeConfig } from './user-code/client-node/kube-config.ts';

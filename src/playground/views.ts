@@ -119,7 +119,7 @@ export class SimulationViews {
       (resource) => this.#states.entries('apps', resource)?.map(({ object }) => object) ?? [],
     );
     const outages = nodeOutages(this.#cluster.nodes(), inspection);
-    const notes = (status.notes ?? []).map(withoutCommands);
+    const notes = status.notes.map(withoutCommands);
     for (const store of this.#states.stores()) this.#recorder.noteReplica(store.name, store);
     this.#board.takeStatus({ ...status, notes, rollouts }, inspection.clock.wallMs(), outages, this.#recorder.roles);
     for (const event of this.#changesOf('nodes')) this.#board.takeNode(event);

@@ -1,21 +1,14 @@
-/** Programs that were written against a release keep working. */
+/** Each change of the public names shows in a diff, and each public call has a tested deadline. */
 
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { asynchronousCalls, publicSurface, recordedSurface } from '../../scripts/public-surface.ts';
 import { exemptions, rows, rowsOnThreads } from '../support/cases/deadlines/calls.ts';
 import { has } from '../support/needs.ts';
 import { rule } from './rule.ts';
 
-let present: ReadonlySet<string> | undefined;
-
 describe.runIf(has('compilerApi'))('the public surface', () => {
-  rule('no export, member, command, flag or variable has disappeared', {
-    inputs: recordedSurface,
-    problems(line) {
-      present ??= new Set(publicSurface('reachable'));
-      return present.has(line) ? [] : [line];
-    },
-    bad: ['type threemaster FaultPlans.isGone'],
+  test('public-surface.txt has the current names; otherwise run npm run docs', () => {
+    expect(publicSurface()).toEqual(recordedSurface());
   });
 
   rule('each call that returns a Promise has a row in test/support/cases/deadlines/calls.ts', {

@@ -47,13 +47,10 @@ function neededBy({ file, name }: Declared): Declared[] {
 /** Follows `export … from` to where each name is declared. */
 function exportsOf(file: string): Declared[] {
   const text = readFileSync(file, 'utf8');
-  const stars = [...text.matchAll(/^export type \* from '(\..*?)\.js'/gm)].flatMap(([, path = '']) =>
-    exportsOf(join(dirname(file), `${path}.d.ts`)),
-  );
   const own = [...text.matchAll(declaration)]
     .filter(([whole]) => whole.startsWith('export '))
     .map((match) => ({ file, name: match.groups?.['name'] ?? '' }));
-  return [...stars, ...own, ...namesIn(file, text, 'export')];
+  return [...own, ...namesIn(file, text, 'export')];
 }
 
 function namesIn(file: string, text: string, word: 'import' | 'export'): Declared[] {

@@ -2,7 +2,7 @@
  * The Kubernetes API, the store and the locks of a spawned actor. Each connects at its first use, so an actor that only
  * exchanges messages takes little memory and no time while it is idle.
  */
-import { defer, filter, finalize, map, type Observable } from 'rxjs';
+import { filter, map, type Observable } from 'rxjs';
 import { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
 import { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
 import type { ApiServerRef, Fence } from '../../kubernetes/protocol/apiserver.ts';
@@ -32,7 +32,6 @@ export const openClusterAccess: OpenServices = (context, host) => {
     get store() {
       return access.stored.store;
     },
-    leads$: (name) => traced(() => access.leads$(name)),
     leadership$: (name, options) =>
       traced(() => access.withApi$(access.stored.locks.leadership$(name, withoutIndex(options)))),
     lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, withoutIndex(options)))),
@@ -44,8 +43,6 @@ class ClusterAccess {
   readonly stored: StoreAccess;
   readonly #context: StreamContext<ClusterArgs>;
   readonly #host: ServicesHost;
-  /** The fences of the elections that `leads$` has won, the last one last. */
-  readonly #won = new Set<Fence>();
   #connection: ApiConnection | undefined;
   #api: ActorApi | undefined;
 
@@ -56,36 +53,17 @@ class ClusterAccess {
     this.stored = new StoreAccess(this.#context, host);
   }
 
-  /** The API for all work of the actor. While `leads$` says that the actor leads, its writes depend on that. */
+  /** The API whose writes are not fenced. */
   get api(): ActorApi {
-    this.#api ??= this.#fencedApi(() => [...this.#won].at(-1) ?? null);
+    this.#api ??= this.#apiWith(null);
     return this.#api;
   }
 
-  /** Emits whether this actor leads. */
-  leads$(name: string): Observable<boolean> {
-    return defer(() => {
-      let won: Fence | null = null;
-      const leave = (): void => {
-        if (won !== null) this.#won.delete(won);
-      };
-      return this.stored.locks.leadership$(name).pipe(
-        map((hold) => {
-          leave();
-          won = hold?.fence ?? null;
-          if (won !== null) this.#won.add(won);
-          return won !== null;
-        }),
-        finalize(leave),
-      );
-    });
-  }
-
   withApi$(holds$: Observable<ActorHold | null>): Observable<ActorLockHandle | null> {
-    return holds$.pipe(map((hold) => hold && { api: this.#fencedApi(() => hold.fence), ...hold }));
+    return holds$.pipe(map((hold) => hold && { api: this.#apiWith(hold.fence), ...hold }));
   }
 
-  #fencedApi(fence: () => Fence | null): ActorApi {
+  #apiWith(fence: Fence | null): ActorApi {
     const refused = (refusedFence: Fence): void => this.stored.locks.refuse(refusedFence);
     return new ActorApi(() => this.#connected(), this.#context, { fence, refused });
   }

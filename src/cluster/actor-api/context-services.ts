@@ -17,13 +17,6 @@ export interface ContextServices {
   /** The replicated store, with the methods of `cluster.store`. Its writes are not fenced. */
   readonly store: StoreClient;
   /**
-   * Campaigns in an election while subscribed, and emits whether this actor is the leader, starting with `false`.
-   * `Cluster.winElection` uses the same elections. While this actor leads, all its writes through `api` are fenced: if
-   * it has lost leadership without noticing, they fail with a Conflict.
-   * @deprecated Use `leadership$`, and write with the `api` of the leadership.
-   */
-  readonly leads$: (name: string) => Observable<boolean>;
-  /**
    * Campaigns in an election while subscribed. Emits a handle while this actor is the leader, and null otherwise.
    * Writes through the handle are fenced, so they fail once leadership is lost.
    * `Cluster.winElection` uses the same elections. A number as `options`, such as the index of `mergeMap`, is ignored.

@@ -148,7 +148,7 @@ export class Board {
   }
 
   #clusterView(status: ClusterStatus, nodes: readonly NodeView[]): ClusterView {
-    const { ready, missing, leader, term, notes = [], rollouts = [] } = status;
+    const { ready, missing, leader, term, notes, rollouts = [] } = status;
     const withoutNode = [...this.#podsByNode.keys()].filter((node) => !this.#nodes.has(node));
     const tallies: Tally[] = [
       ...nodes.map(({ pods }) => pods),

@@ -62,8 +62,8 @@ export type ObjectChange<T = KubernetesObject> =
 
 /** The lock or leadership on which the writes of an actor depend. */
 export interface WriteGuard {
-  /** Returns null if the writes depend on nothing at the moment. */
-  readonly fence: () => Fence | null;
+  /** Null if the writes are not fenced. */
+  readonly fence: Fence | null;
   /** Called when a write was refused because the lock or leadership is lost. */
   readonly refused: (fence: Fence) => void;
 }
@@ -152,7 +152,7 @@ export class ActorApi {
   }
 
   #send$<T>(subject: RequestSubject): Observable<T> {
-    const fence = this.#guard.fence();
+    const { fence } = this.#guard;
     const { run$, now } = this.#context;
     return run$(() => this.#connection().client.send({ fence, ...subject }, () => now().monotonicMs)).pipe(
       map((reply) => {

@@ -4,7 +4,7 @@ import { csvQuoted, csvText, profileNote, tableText } from '../reports/core/form
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
 import { designsPage } from './core/designs-page.ts';
-import { type Experiment, experimentOf, type GivenExperiment } from './core/experiment.ts';
+import { type Experiment, unknownExperiment } from './core/experiment.ts';
 import { type DesignRow, rowOf } from './core/figures.ts';
 import { type DesignRun } from './core/run.ts';
 import { designsTable, faultNotes, tableLegend } from './core/table.ts';
@@ -16,8 +16,8 @@ export class DesignReport implements LabReport {
 
   readonly #experiment: Experiment;
 
-  constructor(designs: readonly string[], runs: readonly DesignRun[], experiment?: GivenExperiment) {
-    this.#experiment = experimentOf(experiment);
+  constructor(designs: readonly string[], runs: readonly DesignRun[], experiment: Experiment = unknownExperiment) {
+    this.#experiment = experiment;
     this.designs = designs;
     this.runs = runs;
   }
@@ -36,11 +36,6 @@ export class DesignReport implements LabReport {
     const profiles = profileNote(this.runs.map(({ profile }) => profile));
     const table = `${profiles}\n${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
     return notes.length === 0 ? table : `${table}\n\n${notes.join('\n')}`;
-  }
-
-  /** @deprecated Use {@link DesignReport.text}. */
-  toText(): string {
-    return this.text;
   }
 
   /** Returns CSV with one line for each design and seed. */

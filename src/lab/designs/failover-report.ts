@@ -3,7 +3,7 @@
 import { type Column, csvQuoted, csvText, profileNote, tableOf, tableText } from '../reports/core/format.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
-import { type Experiment, experimentOf, type GivenExperiment } from './core/experiment.ts';
+import { type Experiment, unknownExperiment } from './core/experiment.ts';
 import { failoverPage } from './core/failover-page.ts';
 import {
   type FailoverRound,
@@ -29,10 +29,14 @@ export class FailoverReport implements LabReport {
   readonly rounds: readonly FailoverRound[];
   readonly #experiment: Experiment;
 
-  constructor(setups: readonly FailoverSetup[], rounds: readonly FailoverRound[], experiment?: GivenExperiment) {
+  constructor(
+    setups: readonly FailoverSetup[],
+    rounds: readonly FailoverRound[],
+    experiment: Experiment = unknownExperiment,
+  ) {
     this.setups = setups;
     this.rounds = rounds;
-    this.#experiment = experimentOf(experiment);
+    this.#experiment = experiment;
   }
 
   /** Returns the rows by fault, then setup, then phase, in the order of measurement. */
@@ -66,11 +70,6 @@ export class FailoverReport implements LabReport {
       profileNote(this.setups.map(({ profile }) => profile)),
     ];
     return `${legend.join('\n')}\n\n${tableText(table)}`;
-  }
-
-  /** @deprecated Use {@link FailoverReport.text}. */
-  toText(): string {
-    return this.text;
   }
 
   /** Returns CSV with one line for each round. */

@@ -46,8 +46,6 @@ export interface FuzzOptions {
   readonly runs?: number | undefined;
   /** How long to search, in real time. Default: 5, or no limit with `runs`. */
   readonly minutes?: number;
-  /** @deprecated Use {@link FuzzOptions.minutes}. */
-  readonly minutesMax?: number;
   /** Start no new run after this many. Default: no limit. */
   readonly runsMax?: number;
   /** Stop after this many distinct failures. Default: no limit. */
@@ -80,7 +78,6 @@ export interface FuzzOptions {
 const fuzzOptions: Check = options({
   signal,
   minutes: positive,
-  minutesMax: positive,
   runs: numberFrom(1),
   runsMax: numberFrom(1),
   failuresMax: numberFrom(1),
@@ -123,7 +120,7 @@ export async function fuzzWith(
   options: FuzzOptions,
 ): Promise<FuzzReport> {
   const { runs, runsMax = runs, failuresMax = Infinity, signal } = options;
-  const { minutesMax = runs === undefined ? 5 : Infinity, minutes = minutesMax } = options;
+  const { minutes = runs === undefined ? 5 : Infinity } = options;
   const runner = tolerating(trials, signal);
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
@@ -204,9 +201,3 @@ function tolerating(runner: TrialRunner, signal: AbortSignal | undefined): Trial
   };
   return { threads: runner.threads, run };
 }
-
-/** @deprecated Use {@link FuzzOptions}. */
-export type HuntOptions = FuzzOptions;
-
-/** @deprecated Use {@link fuzz}. */
-export const hunt: typeof fuzz = fuzz;

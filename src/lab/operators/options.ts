@@ -31,8 +31,6 @@ export interface CrashOptions {
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
   readonly setup?: (cluster: Cluster) => unknown;
-  /** @deprecated Use {@link CrashOptions.setup}. */
-  readonly prepare?: (cluster: Cluster) => unknown;
   readonly controller: Controller;
   /** Makes changes to the cluster while the controller runs. */
   readonly scenario: (cluster: Cluster) => unknown;
@@ -141,8 +139,6 @@ export interface ProgramCrashOptions
   readonly runsMax?: number;
   /** Stops the test after this time, like `signal`. The runs without faults count, too. Default: 60. */
   readonly minutes?: number;
-  /** @deprecated Use {@link ProgramCrashOptions.minutes}. */
-  readonly minutesMax?: number;
   /** A step ends only after this long without changes. Default: 700. */
   readonly quietMs?: number;
   /** Stops the test. The report contains the faults that were tried until then. */
@@ -166,7 +162,6 @@ const sharedFields = {
 const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
   ...sharedFields,
   setup: callback,
-  prepare: callback,
   bugs,
   fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),
@@ -197,7 +192,6 @@ const operatorChecks = exactFields(
     replicas: oneOrTwo,
     runsMax: numberFrom(0),
     minutes: positive,
-    minutesMax: positive,
     quietMs: positive,
     signal,
   } satisfies Fields<Omit<ProgramCrashOptions, 'program' | 'scenario'>>,

@@ -102,9 +102,6 @@ function runnerFor({ inline, vitest }: Failure, file: string): Runner {
   throw new FailureFileError(`${file} ${problem}. The test "${inline}" replays it and prints the trace: ${command}`);
 }
 
-/** @deprecated Use {@link replay}. */
-export const again: typeof replay = replay;
-
 /** A replayed run with all its messages, which you can inspect, fork, and rerun with changes. */
 export class Run implements LabReport, Disposable {
   readonly verdict: StressVerdict;

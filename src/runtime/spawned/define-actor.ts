@@ -38,10 +38,7 @@ export interface ActorBehaviour {
 }
 
 /** The context that `defineActor` passes. It also has the members of `ContextServices`. */
-export type ActorContext<Args = unknown> = Omit<
-  CustomActorContext<Args>,
-  'ask$' | 'tell' | 'tells$' | 'answers$' | 'leads$'
->;
+export type ActorContext<Args = unknown> = Omit<CustomActorContext<Args>, 'ask$' | 'tell' | 'tells$' | 'answers$'>;
 
 export interface ActorDefinition<Args = unknown, Behaviour extends ActorBehaviour = ActorBehaviour> {
   /** The URL of the module that has this definition as its default export. */

@@ -44,7 +44,7 @@ describe('what is wrong is said with its place, what was expected and what came'
     [{}, 'steps', 'a list of steps', 'nothing'],
     [{ steps: [] }, 'steps', 'a list of steps', '[]'],
     [{ steps: [kill, 'kill'] }, 'steps[1]', 'an object', '"kill"'],
-    [{ sed: 1, steps: [kill] }, '', 'one of the fields name, description, seed, timeout, patience, steps', 'sed'],
+    [{ sed: 1, steps: [kill] }, '', 'one of the fields name, description, seed, timeout, steps', 'sed'],
     [{ seed: -1, steps: [kill] }, 'seed', 'a non-negative integer', '-1'],
     [{ steps: [{ kill: 'leader' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', 'nothing'],
     [{ steps: [{ kill: 'leader', for: '3 s' }] }, 'steps[0].for', 'a duration such as 500ms, 3s or 1m', '"3 s"'],

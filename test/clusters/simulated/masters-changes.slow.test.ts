@@ -156,7 +156,7 @@ test.each([5, 6, 7])('seed %i: no component depends on the initial masters', asy
   await using cluster = await Cluster.start({ simulated: { seed }, masters: 1, nodes: 2 });
   const founders = cluster.masters();
   const leaders: string[] = [];
-  cluster.leadership$.subscribe(({ leader }) => void leaders.push(leader));
+  cluster.storeLeader$.subscribe(({ leader }) => void leaders.push(leader));
   const lock = await cluster.acquireLock('mine');
   let lost = 0;
   lock.lost$.subscribe(() => {

@@ -2,9 +2,10 @@
  * Goal: typical operators continue in simulation when the leading master dies, and a seed reproduces the run. Method:
  * the operators of test/support/operators, with functions instead of their servers.
  */
+import { KubeConfig } from '@kubernetes/client-node';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
-import { kubeConfigFor } from '../../../src/lab/index.ts';
+import { clientNodeConfig } from '../../../src/lab/index.ts';
 import { backups } from '../../support/operators/backups.ts';
 import { flunderNotes } from '../../support/operators/flunder-notes.ts';
 import { sites } from '../../support/operators/sites.ts';
@@ -15,7 +16,7 @@ async function run(operator: Operator, seed: number): Promise<string | null> {
   const end = await operator.install(cluster, false);
   const incarnation = new AbortController();
   const running = operator.run({
-    kubeConfig: (KubeConfig) => kubeConfigFor(cluster, KubeConfig),
+    config: clientNodeConfig(cluster, KubeConfig),
     sleep: (durationMs) => cluster.sleep(durationMs),
     signal: incarnation.signal,
   });

@@ -27,7 +27,7 @@ const namespace = 'default';
 async function started(client: Client): Promise<{ config: version2.KubeConfig; core: version2.CoreV1Api }> {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const config = new client.KubeConfig();
-  config.loadFromOptions(cluster.kubeConfig());
+  config.loadFromFile(cluster.kubeconfigPath);
   return { config, core: config.makeApiClient(client.CoreV1Api) };
 }
 

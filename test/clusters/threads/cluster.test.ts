@@ -200,7 +200,7 @@ test('events, leadership changes and messages are observable', async () => {
   const told: ClusterEvent[] = [];
   cluster.events$.subscribe((event) => told.push(event));
   const leaders = new ReplaySubject<Leadership>();
-  const subscription = cluster.leadership$.subscribe(leaders);
+  const subscription = cluster.storeLeader$.subscribe(leaders);
   const messages = firstValueFrom(
     cluster.messages$.pipe(
       filter(({ from, to }) => from.endsWith('/store') && to.endsWith('/store')),
@@ -223,7 +223,7 @@ test('events, leadership changes and messages are observable', async () => {
 test('@kubernetes/client-node works over HTTPS, through the death of the leading master', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const config = new KubeConfig();
-  config.loadFromOptions(cluster.kubeConfig());
+  config.loadFromFile(cluster.kubeconfigPath);
   const core = config.makeApiClient(CoreV1Api);
   const seen: string[] = [];
   const abort = await new Watch(config).watch(

@@ -47,7 +47,7 @@ afterEach(async () => {
 
 function configOf(started: Cluster): KubeConfig {
   const config = new KubeConfig();
-  config.loadFromOptions(started.kubeConfig());
+  config.loadFromFile(started.kubeconfigPath);
   return config;
 }
 

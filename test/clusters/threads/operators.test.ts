@@ -2,6 +2,7 @@
  * Goal: typical operators continue when the leading master dies. Method: the operators of test/support/operators over HTTPS,
  * with their servers in this process.
  */
+import { KubeConfig } from '@kubernetes/client-node';
 import { afterEach, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 import { backups } from '../../support/operators/backups.ts';
@@ -25,12 +26,10 @@ test.each([sites, backups, flunderNotes])(
     const started = await Cluster.start({ masters: 3, nodes: 0 });
     cluster = started;
     end = await operator.install(started, true);
+    const config = new KubeConfig();
+    config.loadFromFile(started.kubeconfigPath);
     await operator.run({
-      kubeConfig(KubeConfig) {
-        const config = new KubeConfig();
-        (config as unknown as { loadFromOptions(options: object): void }).loadFromOptions(started.kubeConfig());
-        return config;
-      },
+      config,
       sleep: (durationMs) => new Promise((resolve) => setTimeout(resolve, durationMs)),
       signal: incarnation.signal,
     });

@@ -58,7 +58,7 @@ async function eventsOf(name: string): Promise<string> {
 /** Runs a command in a pod as kubectl does; resolves with all that it wrote. */
 async function exec(name: string, ...command: string[]): Promise<string> {
   const config = new KubeConfig();
-  config.loadFromOptions(cluster.kubeConfig());
+  config.loadFromFile(cluster.kubeconfigPath);
   let text = '';
   const sink = (): Writable =>
     new Writable({

@@ -43,7 +43,7 @@ test('without a majority a write fails clearly, and it succeeds when the members
 test('a paused leader is replaced, and rejoins when it is resumed', async () => {
   cluster = await Cluster.start({ masters: 3, nodes: 0 });
   const first = await cluster.leader();
-  const next = firstValueFrom(cluster.leadership$.pipe(filter(({ leader }) => leader !== first.name)));
+  const next = firstValueFrom(cluster.storeLeader$.pipe(filter(({ leader }) => leader !== first.name)));
   await first.pause();
   const { leader } = await next;
   await cluster.store.put('while', 'paused', { replica: `${leader}/store` });

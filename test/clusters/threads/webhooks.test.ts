@@ -58,7 +58,7 @@ function configuration(type: 'Mutating' | 'Validating', path: string, fields: ob
 
 function clientOf(started: Cluster): CoreV1Api {
   const config = new KubeConfig();
-  config.loadFromOptions(started.kubeConfig());
+  config.loadFromFile(started.kubeconfigPath);
   return config.makeApiClient(CoreV1Api);
 }
 
@@ -192,7 +192,7 @@ test('conversion webhooks of CRDs are installed like admission webhooks', async 
     metadata: { name: 'one', namespace },
   });
   const config = new KubeConfig();
-  config.loadFromOptions(cluster.kubeConfig());
+  config.loadFromFile(cluster.kubeconfigPath);
   const objects = KubernetesObjectApi.makeApiClient(config);
   await objects.create(web('v1'));
   expect(await objects.read(web('v2') as never)).toMatchObject({ spec: { from: 'example.com/v1' } });

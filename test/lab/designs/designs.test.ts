@@ -46,18 +46,18 @@ test('a row has the median of all seeds, an interval, the worst outage and what 
       profile: 'fast',
       latency: {
         eu: {
-          p50: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
-          p99: { median: 11, interval: { low: 10, high: 12 }, margin: 3 },
+          p50: { median: 11, interval: { low: 10, high: 12 } },
+          p99: { median: 11, interval: { low: 10, high: 12 } },
         },
         'a & b': null,
       },
-      withoutService: { median: 200, interval: { low: 100, high: 300 }, margin: 300, worst: 300 },
-      messagesPerWrite: { median: 6, interval: { low: 6, high: 6 }, margin: 0 },
+      withoutService: { median: 200, interval: { low: 100, high: 300 }, worst: 300 },
+      messagesPerWrite: { median: 6, interval: { low: 6, high: 6 } },
       survives: 1,
-      failed: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
-      unclear: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
-      needlessElections: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
-      lostLeases: { median: 0, interval: { low: 0, high: 0 }, margin: 0 },
+      failed: { median: 0, interval: { low: 0, high: 0 } },
+      unclear: { median: 0, interval: { low: 0, high: 0 } },
+      needlessElections: { median: 0, interval: { low: 0, high: 0 } },
+      lostLeases: { median: 0, interval: { low: 0, high: 0 } },
       notReadyNodes: null,
       unusableRuns: 0,
       sites: [],
@@ -67,7 +67,7 @@ test('a row has the median of all seeds, an interval, the worst outage and what 
     /one <b> +11\.0 \[10\.0–12\.0\] \/ 11\.0 \[10\.0–12\.0\] +- +0\.20 \[0\.10–0\.30\] s +0\.30 s +6\.0 +1 master down/,
   );
   expect(report.text).toContain('In brackets: the range of the runs.');
-  expect(figureOf([5])).toEqual({ median: 5, interval: null, margin: null });
+  expect(figureOf([5])).toEqual({ median: 5, interval: null });
   expect(new DesignReport(['one'], [run('one', 1, 10)]).text).toContain('Use more seeds');
 });
 
@@ -104,8 +104,6 @@ test('the question of a sweep names the settings that vary', () => {
   const page = pageOf(new DesignReport(names, runs));
   expect(page.title).toBe('Which setting of election performs best without faults?');
   expect(page.result).toBe('There is no difference in median latency in eu (10 ms).');
-  // Programs for 0.3.0 can pass a map of pictures.
-  expect(pageOf(new DesignReport(names, runs, new Map([['one', '<svg/>']])))).toEqual(page);
 });
 
 test('a comparison that was interrupted before its first run has a page', () => {
@@ -152,7 +150,6 @@ test('alternatives in a setup give one for each combination', () => {
   expect(() => labSetups('readMode=fast')).toThrow('readMode must be readIndex or lease or local');
 });
 
-test('the deprecated toText returns the text, which is no part of the JSON', () => {
-  expect(report.toText()).toBe(report.text);
+test('the text is no part of the JSON', () => {
   expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['rows', 'runs']);
 });

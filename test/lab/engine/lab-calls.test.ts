@@ -10,7 +10,7 @@ import { writeFailure } from '../../../src/lab/engine/failure-file.ts';
 import type { FailedTrial } from '../../../src/lab/engine/reduce.ts';
 import * as lab from '../../../src/lab/index.ts';
 
-const { again, always, compare, eventually, exploreCrashes, hunt, measureFailover, score, shrink, stress } =
+const { always, compare, eventually, exploreCrashes, fuzz, measureFailover, replay, score, shrink, stress } =
   lab as unknown as Record<keyof typeof lab, (...args: unknown[]) => unknown>;
 const nothing = (): void => {};
 
@@ -20,10 +20,10 @@ test.each<readonly [() => unknown, string]>([
   [() => stress({ workloads: [{ run: 'counters', client: 2 }] }), 'unknown option workloads[0].client'],
   [() => stress({ workloads: ['constructor'] }), 'unknown workload "constructor"'],
   [() => stress({ workloads: ['counters'], seconds: '5' }), 'seconds must be a finite number above 0, not "5"'],
-  [() => hunt(5), 'module must be a path, a URL or null, not 5'],
-  [() => hunt(null, { threads: 0 }), 'threads must be an integer from 1'],
+  [() => fuzz(5), 'module must be a path, a URL or null, not 5'],
+  [() => fuzz(null, { threads: 0 }), 'threads must be an integer from 1'],
   [() => score({ seed: 3 }), 'unknown option seed'],
-  [() => again(), 'file must be the path of a failure file'],
+  [() => replay(), 'file must be the path of a failure file'],
   [() => exploreCrashes(), 'the options must be an object'],
   [() => exploreCrashes({ controller: nothing, scenario: nothing }), 'check must be a function'],
   [() => exploreCrashes({ program: 'manager', scenario: [] }), 'program must be a list'],

@@ -1,4 +1,4 @@
-/** The parts of `again` and `hunt` that decide: the trace of a violation, changed tests, and reports. */
+/** The parts of `replay` and `fuzz` that decide: the trace of a violation, changed tests, and reports. */
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { changesText } from '../../../src/lab/engine/core/message-change.ts';

@@ -85,13 +85,13 @@ test('a history with more actions than are recorded cannot be replayed', () => {
   expect(world.outside.history()).toBeNull();
 });
 
-test('the alias divert reseeds a generator and its forks deterministically, and a copy draws the same values', () => {
+test('reseed changes a generator and its forks deterministically, and a copy draws the same values', () => {
   const make = (...seeds: readonly number[]): readonly number[] => {
     const random = new Random(1, 'chance');
     const child = random.fork('child');
     for (const seed of seeds) {
       random.uint32();
-      random.divert(seed);
+      random.reseed(seed);
     }
     return [random.copy().uint32(), random.uint32(), child.uint32()];
   };

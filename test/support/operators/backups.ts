@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
-import { CoreV1Api, CustomObjectsApi, KubeConfig, type KubernetesObject } from '@kubernetes/client-node';
+import { CoreV1Api, CustomObjectsApi, type KubernetesObject } from '@kubernetes/client-node';
 import { closeServer } from '../flunder-server.ts';
 import { type Operator, type OperatorContext, ownerOf, type Tree, unless, work } from './work.ts';
 
@@ -104,7 +104,7 @@ function reviewed(path: string, { apiVersion, kind, request }: Tree): Tree {
 }
 
 async function run(context: OperatorContext): Promise<void> {
-  const config = context.kubeConfig(KubeConfig);
+  const { config } = context;
   const [core, custom] = [config.makeApiClient(CoreV1Api), config.makeApiClient(CustomObjectsApi)];
   const reconcile = async (backup: OldBackup): Promise<void> => {
     const { metadata: { name = '' } = {}, spec } = backup;

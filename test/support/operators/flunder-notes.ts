@@ -1,5 +1,5 @@
 /** An operator with its own extension API server. Each Flunder has a note: a ConfigMap that it owns. */
-import { CoreV1Api, CustomObjectsApi, KubeConfig, type KubernetesObject } from '@kubernetes/client-node';
+import { CoreV1Api, CustomObjectsApi, type KubernetesObject } from '@kubernetes/client-node';
 import { closeServer, startFlunderServer } from '../flunder-server.ts';
 import {
   FlunderStore,
@@ -15,7 +15,7 @@ import { type Operator, type OperatorContext, ownerOf, unless, work } from './wo
 const namespace = 'default';
 
 async function run(context: OperatorContext): Promise<void> {
-  const config = context.kubeConfig(KubeConfig);
+  const { config } = context;
   const [core, custom] = [config.makeApiClient(CoreV1Api), config.makeApiClient(CustomObjectsApi)];
   const place = { group, version: 'v1alpha1', namespace, plural: 'flunders' };
   const reconcile = async (object: KubernetesObject): Promise<void> => {

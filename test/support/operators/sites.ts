@@ -2,13 +2,7 @@
  * An operator on @kubernetes/client-node. Each Site has the requested number of pages, their number in its status, and
  * an archive after it was deleted.
  */
-import {
-  CoreV1Api,
-  CustomObjectsApi,
-  KubeConfig,
-  type KubernetesObject,
-  setHeaderOptions,
-} from '@kubernetes/client-node';
+import { CoreV1Api, CustomObjectsApi, type KubernetesObject, setHeaderOptions } from '@kubernetes/client-node';
 import { type Operator, type OperatorContext, ownerOf, type Tree, unless, work } from './work.ts';
 
 interface Site extends KubernetesObject {
@@ -42,7 +36,7 @@ spec:
 `;
 
 async function run(context: OperatorContext): Promise<void> {
-  const config = context.kubeConfig(KubeConfig);
+  const { config } = context;
   const [core, custom] = [config.makeApiClient(CoreV1Api), config.makeApiClient(CustomObjectsApi)];
   const patch = (name: string, body: object): Promise<unknown> =>
     custom.patchNamespacedCustomObject({ ...place, name, body }, mergePatch);

@@ -7,7 +7,7 @@ import type { Cluster } from '../../../src/index.ts';
 import type { ControllerContext } from '../../../src/lab/index.ts';
 
 export type Tree = ReturnType<typeof JSON.parse>;
-export type OperatorContext = Pick<ControllerContext, 'kubeConfig' | 'sleep' | 'signal'>;
+export type OperatorContext = Pick<ControllerContext, 'sleep' | 'signal'> & { readonly config: KubeConfig };
 
 export interface Operator {
   readonly name: string;

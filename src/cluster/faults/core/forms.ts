@@ -207,4 +207,6 @@ export const exclusiveFields = [
   ['every', 'within'],
 ];
 
-export const planFields = { name: text, description: text, seed, timeout: duration, patience: duration };
+export const planFields = { name: text, description: text, seed, timeout: duration };
+/** Stored plans can have `patience`, which was the name of `timeout` up to 0.2.0. */
+export const storedPlanFields = { ...planFields, patience: duration };

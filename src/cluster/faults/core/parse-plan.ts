@@ -3,7 +3,14 @@
 import type { PlannedAction } from './actions.ts';
 import { choicesOf } from './actions.ts';
 import type { Form } from './forms.ts';
-import { exclusiveFields, planFields, requestTimingFields, thatRequest, timingFields } from './forms.ts';
+import {
+  exclusiveFields,
+  planFields,
+  requestTimingFields,
+  storedPlanFields,
+  thatRequest,
+  timingFields,
+} from './forms.ts';
 import { type FaultName, type Fields, faultKinds, faultNames } from './kinds.ts';
 import { planFaultsMax } from './limits.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
@@ -53,7 +60,7 @@ const likelySecondsMax = 60;
 /** Throws FaultPlanError for the first error. */
 export function parseFaultPlan(plan: unknown): PlannedFaults {
   const { steps, ...rest } = objectAt(plan, '');
-  const fields = readFields(rest, '', planFields, [...Object.keys(planFields), 'steps']);
+  const fields = readFields(rest, '', storedPlanFields, [...Object.keys(planFields), 'steps']);
   if (!Array.isArray(steps) || steps.length === 0) throw new FaultPlanError('steps', 'a list of steps', shown(steps));
   const names = steps.map((step: unknown) => (step as Values | null)?.['name']);
   const planned = steps.map((step: unknown, index) => parseStep(objectAt(step, `steps[${index}]`), index, names));

@@ -173,7 +173,5 @@ export interface FaultPlan {
   readonly seed?: number;
   /** How long steps wait for their `when` trigger after all other steps have ended. Default: 30 s. */
   readonly timeout?: FaultDuration;
-  /** @deprecated Use {@link FaultPlan.timeout}. */
-  readonly patience?: FaultDuration;
   readonly steps: readonly FaultStep[];
 }

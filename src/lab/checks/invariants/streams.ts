@@ -57,6 +57,3 @@ export function leaderClaims$(cluster: Cluster): Observable<Leadership> {
   checkArguments({ cluster: [cluster, runningCluster] });
   return cluster.inspection.leaderClaims$;
 }
-
-/** @deprecated Use {@link leaderClaims$}. */
-export const leaders$: typeof leaderClaims$ = leaderClaims$;

@@ -28,13 +28,8 @@ export interface PlannedFault {
   readonly design?: string | undefined;
 }
 
-/** What the constructors of reports take. Programs for 0.3.0 can pass a map of pictures, which pages no longer use. */
-export type GivenExperiment = Experiment | ReadonlyMap<string, string>;
-
-export function experimentOf(given: GivenExperiment | undefined): Experiment {
-  if (given !== undefined && 'setups' in given) return given;
-  return { setups: new Map(), faults: [], load: [], recordings: new Map() };
-}
+/** For a report that is made from measurements alone. */
+export const unknownExperiment: Experiment = { setups: new Map(), faults: [], load: [], recordings: new Map() };
 
 /** Pages get passed around, and the values of other options can be secrets or paths. */
 const shownOptions: ReadonlySet<string> = new Set([

@@ -14,15 +14,7 @@ export interface Figure {
    * range of all seeds, and its confidence is lower. Null if there was only one seed.
    */
   readonly interval: { readonly low: number; readonly high: number } | null;
-  /**
-   * A wide, symmetric margin around the median, which can exceed the median. Null if there was only one seed.
-   * @deprecated Use {@link Figure.interval}.
-   */
-  readonly margin: number | null;
 }
-
-/** With few seeds, the largest known difference is probably not the largest one. */
-const unseenSeeds = 6;
 
 export interface LatencyFigures {
   readonly p50: Figure;
@@ -56,10 +48,7 @@ export interface DesignRow {
 
 /** Returns the figure for the values of all seeds. */
 export function figureOf(values: readonly number[]): Figure {
-  const median = quantile(values, 0.5);
-  if (values.length < 2) return { median, interval: null, margin: null };
-  const largest = Math.max(...values.map((value) => Math.abs(value - median)));
-  return { median, interval: medianInterval(values), margin: largest * (1 + unseenSeeds / values.length) };
+  return { median: quantile(values, 0.5), interval: values.length < 2 ? null : medianInterval(values) };
 }
 
 /** Returns the row of one design. There must be at least one run. */

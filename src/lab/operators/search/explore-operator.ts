@@ -40,7 +40,7 @@ export interface Presenter {
   readonly show?: (report: ProgramReport) => void;
 }
 
-/** Options that concern a whole search, and not the run of one failure. */
+/** Options that concern a whole search, and not the run of one failure. Files of 0.3.0 have `minutesMax`. */
 const ofSearch = Object.fromEntries(
   ['signal', 'junitFile', 'searchFile', 'resume', 'shard', 'runsMax', 'minutes', 'minutesMax'].map((name) => [
     name,
@@ -116,7 +116,7 @@ async function searchWith(
   isReplay: boolean,
   conclude: (searched: Searched, setup: OperatorSetup) => ProgramReport,
 ): Promise<ProgramReport> {
-  const { minutesMax = 60, minutes = minutesMax } = options;
+  const { minutes = 60 } = options;
   const limit = new AbortController();
   const reason = `at its time limit of ${countText(minutes, 'minute')}`;
   const timer = setTimeout(() => limit.abort(reason), timerDelayMs(minutes * 60_000));

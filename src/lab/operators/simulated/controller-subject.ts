@@ -37,7 +37,6 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     // Its error is thrown after the run, and is not the controller's.
     failing?.catch(() => {});
     const controller = new ControllerRun(cluster, options.controller, points, tell);
-    await options.prepare?.(cluster);
     await options.setup?.(cluster);
     running = controller;
     const play = (): Promise<Ending> => runScenario(options, cluster, controller);

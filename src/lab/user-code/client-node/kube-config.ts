@@ -53,6 +53,3 @@ export function clientNodeConfig<Config extends ClientNodeConfig>(
     },
   });
 }
-
-/** @deprecated Use {@link clientNodeConfig}. */
-export const kubeConfigFor: typeof clientNodeConfig = clientNodeConfig;

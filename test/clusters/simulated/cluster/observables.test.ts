@@ -26,7 +26,7 @@ async function failOver(seed: number): Promise<object> {
   await using cluster = await start(seed);
   const former = await cluster.leader();
   await former.kill();
-  const next = await firstValueFrom(cluster.leadership$.pipe(filter(({ leader }) => leader !== former.name)));
+  const next = await firstValueFrom(cluster.storeLeader$.pipe(filter(({ leader }) => leader !== former.name)));
   expect([next.atMs, next.wallMs]).toEqual([cluster.nowMs(), 1_700_000_000_000 + cluster.nowMs()]);
   return { next, trace: cluster.traceHash() };
 }

@@ -242,7 +242,7 @@ test('steps wait for each other, and a trigger that never fires is reported', as
   await using cluster = await Cluster.start({ simulated: { seed: 1 }, masters: 3, nodes: 0, controllers: [] });
   const seen = firstValueFrom(cluster.events$.pipe(filter(({ type }) => type === 'resumed')));
   const { faults } = await cluster.faults.run({
-    patience: '2s',
+    timeout: '2s',
     steps: [
       { name: 'first', at: '1s', pause: 'master-0', for: '1s' },
       { after: 'first', at: '1s', pause: 'master-1', for: '1s' },

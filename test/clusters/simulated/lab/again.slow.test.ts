@@ -9,7 +9,7 @@ import { parseCommandLine } from '../../../../src/cli/core/command-line.ts';
 import { runReplay } from '../../../../src/cli/lab/replay.ts';
 import type { Cluster } from '../../../../src/index.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
-import { again, exploreCrashes, type Run, type StressVerdict, stress } from '../../../../src/lab/index.ts';
+import { exploreCrashes, type Run, replay, type StressVerdict, stress } from '../../../../src/lab/index.ts';
 import { traceUntil } from '../../../../src/lab/replay/core/trace.ts';
 import { tracePageIn } from '../../../support/trace-page.ts';
 
@@ -26,7 +26,7 @@ beforeAll(async () => {
     seed += 1;
     verdict = await stress({ module, simulated: { seed }, failureFile: file });
   } while (verdict.ok && seed < 30);
-  run = await again(file);
+  run = await replay(file);
 }, 120_000);
 
 afterAll(() => {
@@ -121,10 +121,10 @@ test('a trace can end at a moment', () => {
   expect(run.about(seat, `message ${put?.number}`).messages.at(-1)).toEqual(put);
 });
 
-test('lab again --until prints the trace up to the moment, and tries no changes', async () => {
+test('lab replay --until prints the trace up to the moment, and tries no changes', async () => {
   const { number = 0 } = run.before(run.violation).messages.find(({ type }) => type === 'append') ?? {};
-  const invocation = parseCommandLine(['lab', 'again', file, '--until', `message ${number}`], '1.0.0');
-  if (invocation.type !== 'lab' || invocation.request.type !== 'again')
+  const invocation = parseCommandLine(['lab', 'replay', file, '--until', `message ${number}`], '1.0.0');
+  if (invocation.type !== 'lab' || invocation.request.type !== 'replay')
     throw new Error('the command is not understood');
   const lines: string[] = [];
   const print = (line: string): void => void lines.push(line);
@@ -161,7 +161,7 @@ test('the failure of a controller is repeated and explained', async () => {
   const failureFile = join(folder, 'pages.json');
   const report = await exploreCrashes({ module: new URL('pages.mjs', import.meta.url), failureFile });
   expect(report.text).toContain(`again: threemaster lab replay ${quoted(failureFile)}`);
-  using pages = await again(failureFile);
+  using pages = await replay(failureFile);
   expect(pages.isSame).toBe(true);
   expect(pages.violation).toMatchObject({ claim: "controller: it survives 'crash after request 1'", text: '2 pages' });
   expect(pages.before(pages.violation).text).toMatch(
@@ -178,11 +178,11 @@ test('an edited or invalid failure file is refused', async () => {
   const text = readFileSync(file, 'utf8');
   const refusal = async (changed: string): Promise<string> => {
     writeFileSync(join(folder, 'other.json'), changed);
-    return again(join(folder, 'other.json')).then(String, (error: Error) => error.message);
+    return replay(join(folder, 'other.json')).then(String, (error: Error) => error.message);
   };
   expect(await refusal(text.replace('"seed": ', '"seed": 4'))).toContain('was changed after it was written');
   expect(await refusal('{}')).toContain('is not a failure file');
-  await expect(again(join(folder, 'nothing.json'))).rejects.toThrow('does not exist');
+  await expect(replay(join(folder, 'nothing.json'))).rejects.toThrow('does not exist');
 });
 
 test('a test with functions needs a module to be saved, and a simulated run', async () => {

@@ -6,12 +6,12 @@ import * as clientNode2 from '@kubernetes/client-node';
 import * as clientNode1 from 'client-node-1';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
-import { kubeConfigFor } from '../../../../src/lab/index.ts';
+import { clientNodeConfig } from '../../../../src/lab/index.ts';
 
 /** Runs a small controller that copies ConfigMaps; returns what it saw and the digest of the run. */
 async function copyNotes(client: typeof clientNode2): Promise<{ seen: string[]; hash: string | null }> {
   await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated: { seed: 5 } });
-  const config = kubeConfigFor(cluster, client.KubeConfig);
+  const config = clientNodeConfig(cluster, client.KubeConfig);
   const core = config.makeApiClient(client.CoreV1Api);
   const seen: string[] = [];
   const informer = client.makeInformer(config, '/api/v1/namespaces/default/configmaps', () =>
@@ -47,7 +47,7 @@ test.for([
 
 test('client-node reports failures as it does over a socket, and refuses what needs one', async () => {
   await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated: { seed: 5 } });
-  const config = kubeConfigFor(cluster, clientNode2.KubeConfig);
+  const config = clientNodeConfig(cluster, clientNode2.KubeConfig);
   const core = config.makeApiClient(clientNode2.CoreV1Api);
   await expect(core.readNamespacedPod({ name: 'none', namespace: 'default' })).rejects.toMatchObject({ code: 404 });
   const exec = new clientNode2.Exec(config);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { again, fuzz, hunt, replay } from '../../../../src/lab/index.ts';
+import { fuzz, replay } from '../../../../src/lab/index.ts';
 import { tracePageIn } from '../../../support/trace-page.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'concurrency-'));
@@ -40,8 +40,4 @@ test('a search that is aborted reports what it has found', async () => {
     outcome: 'violated',
     undecided: [],
   });
-});
-
-test('the deprecated names are aliases', () => {
-  expect([hunt, again]).toEqual([fuzz, replay]);
 });

@@ -65,7 +65,7 @@ test('an injection point that no run reaches is refused', async () => {
 test('an operator that takes a conflict for success is detected', async () => {
   const { failures } = await exploreCrashes({
     cluster,
-    prepare: ({ api }) => api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'count' } }),
+    setup: ({ api }) => api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'count' } }),
     controller: async ({ api }) => {
       const count = await api.get('configmap/count');
       await api.update({ ...count, data: { value: '1' } }).catch((error: StatusError) => {
@@ -118,7 +118,7 @@ test('only reads that allow cached data get stale replies', async () => {
   const countBy = (options: ReadOptions) =>
     exploreCrashes({
       cluster,
-      prepare: ({ api }) => api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'count' } }),
+      setup: ({ api }) => api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'count' } }),
       controller: async ({ api }) => {
         for (const done of ['one', 'two']) {
           const { data } = await api.get<V1ConfigMap>('configmap/count', options);

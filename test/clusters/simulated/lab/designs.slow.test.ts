@@ -33,8 +33,11 @@ function rowOf(report: DesignReport, design: string): DesignRow {
   return row;
 }
 
+/** A figure without an interval is exact. */
+const rangeOf = ({ median, interval }: Figure) => interval ?? { low: median, high: median };
+
 function areDifferent(one: Figure, other: Figure): boolean {
-  return Math.abs(one.median - other.median) > (one.margin ?? Infinity) + (other.margin ?? Infinity);
+  return rangeOf(one).high < rangeOf(other).low || rangeOf(other).high < rangeOf(one).low;
 }
 
 /** Returns the medians of all columns by name. */
@@ -46,7 +49,7 @@ function columnsOf({ latency, withoutService, messagesPerWrite, survives }: Desi
     ...Object.fromEntries(times),
     withoutService,
     messagesPerWrite,
-    survives: { median: survives, interval: null, margin: 0 },
+    survives: { median: survives, interval: null },
   };
 }
 
@@ -123,8 +126,8 @@ test('equal designs differ by no more than the report says', async () => {
     reports.flatMap(({ runs }, index) => runs.map((run) => ({ ...run, design: String(index) }))),
   );
   expect(pageOf(asOne).result).toMatch(/^The downtime is .*, with differences that are within the noise/);
-  // The margins are not so large that they hide everything.
-  expect(rows.every(({ eu }) => (eu?.margin ?? Number.NaN) < 10)).toBe(true);
+  // The intervals are not so large that they hide everything.
+  expect(rows.every(({ eu }) => rangeOf(eu).high - rangeOf(eu).low < 10)).toBe(true);
 });
 
 test('wrong designs and options are refused before the first run', async () => {

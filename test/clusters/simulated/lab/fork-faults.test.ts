@@ -5,7 +5,7 @@ import { Cluster, type FaultPlan } from '../../../../src/index.ts';
 
 const plan: FaultPlan = {
   seed: 3,
-  patience: '2s',
+  timeout: '2s',
   steps: [
     { name: 'killed', at: '500ms', kill: 'leader', for: '2s' },
     { at: '1s', pause: 'node-0', for: '2s' },
@@ -99,7 +99,7 @@ test('a fork has the faults at messages once: those that are over, under way, st
       { name: 'never', message: 1e8, kill: 'master-2', for: '1s' },
       { after: 'never', isolate: 'master-2', for: '3s' },
     ] as const;
-    const running = original.faults.run({ patience: '1s', steps });
+    const running = original.faults.run({ timeout: '1s', steps });
     await original.sleep(forkedMs);
     await using fork = await original.fork();
     const ending = fork.faults.ended();

@@ -1,4 +1,4 @@
-/** A hunt finds a bug that needs a fault at the right message, and reduces the faults. */
+/** `fuzz` finds a bug that needs a fault at the right message, and reduces the faults. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,16 +8,16 @@ import { quoted } from '../../../../src/base/shell-word.ts';
 import type { Trial } from '../../../../src/lab/engine/core/trial.ts';
 import { reduceTrial } from '../../../../src/lab/engine/reduce.ts';
 import { runTrial } from '../../../../src/lab/engine/run-trial.ts';
-import { again, hunt } from '../../../../src/lab/index.ts';
+import { fuzz, replay } from '../../../../src/lab/index.ts';
 import { bareCluster } from '../../../../src/lab/stress/catalog.ts';
 import { bareVerdict, findingOf } from '../../../../src/lab/stress/core/verdict.ts';
 
 const module = new URL('seats.mjs', import.meta.url);
 
 test('fuzz finds a write without a reply, and its file repeats the failure', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));
   try {
-    const report = await hunt(module, { minutes: 5, runsMax: 20, threads: 1, folder });
+    const report = await fuzz(module, { minutes: 5, runsMax: 20, threads: 1, folder });
     const [failure] = report.failures;
     expect(failure?.claim).toBe('buy: it throws no error');
     // A lost reply, or a kill and perhaps faults that delay the reply until then.
@@ -27,7 +27,7 @@ test('fuzz finds a write without a reply, and its file repeats the failure', asy
     expect(report.neverTried).not.toContain('kill of a node');
     expect(report.neverReached).not.toContain('a request whose receiver died');
     expect(report.text).toContain(`again: threemaster lab replay ${quoted(join(folder, 'seats-1.json'))}`);
-    using run = await again(failure?.file ?? '');
+    using run = await replay(failure?.file ?? '');
     expect(run.isSame).toBe(true);
     expect(run.violation?.text).toMatch(/customer-\d+ has seat/);
   } finally {
@@ -36,16 +36,16 @@ test('fuzz finds a write without a reply, and its file repeats the failure', asy
 });
 
 test('fuzz finds the fault that a controller does not survive, and its file repeats the failure', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));
   try {
-    const report = await hunt(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
+    const report = await fuzz(new URL('pages.mjs', import.meta.url), { runsMax: 5, threads: 1, folder });
     // A crash and a lost reply have the same effect, so they are one failure.
     expect(report.failures).toMatchObject([{ runs: 2, wrong: '2 pages' }]);
     expect(report.text).toMatch(
       /^2 pages\n  at .*pages.mjs:\d+\n[^]*it survives '(crash after|lost answer to) request 1' \(2 runs\)/,
     );
     expect(report.neverReached).toEqual([]);
-    using run = await again(report.failures[0]?.file ?? '');
+    using run = await replay(report.failures[0]?.file ?? '');
     expect(run.isSame).toBe(true);
   } finally {
     rmSync(folder, { recursive: true });
@@ -102,9 +102,9 @@ test('a run of a search ends at its first violation, and its clients do nothing 
 });
 
 test('fuzz with the built-in workloads finds a write without a fence', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'hunt-'));
+  const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));
   try {
-    const { failures } = await hunt(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
+    const { failures } = await fuzz(null, { bugs: ['no-fence'], runsMax: 99, failuresMax: 1, threads: 1, folder });
     expect(failures).toMatchObject([{ claim: expect.stringContaining('agree with the committed log') }]);
   } finally {
     rmSync(folder, { recursive: true });
@@ -112,8 +112,8 @@ test('fuzz with the built-in workloads finds a write without a fence', async () 
 });
 
 test('fuzz refuses unknown bugs, and modules without a test', async () => {
-  await expect(hunt(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow(
+  await expect(fuzz(null, { bugs: ['nosuch' as 'lost-event'] })).rejects.toThrow(
     'bugs[0] must be one of stale-follower,',
   );
-  await expect(hunt('no-such-file.mjs')).rejects.toThrow('cannot be imported');
+  await expect(fuzz('no-such-file.mjs')).rejects.toThrow('cannot be imported');
 });

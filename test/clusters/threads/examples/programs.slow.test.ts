@@ -1,5 +1,5 @@
 /**
- * Goal: programs that import the package compile and run, including those for an earlier version (`before-*.ts`).
+ * Goal: programs that import the package compile and run.
  * Method: each file of test/support/programs runs in its own process with the built package, and checks its results itself.
  */
 import { execFile } from 'node:child_process';

@@ -178,7 +178,6 @@ export const rows: Readonly<Record<string, Row>> = {
     },
   ),
   'FaultPlans.ended': row(resolves(), resolves(), resolves(600_000))(({ cluster }) => cluster.faults.ended(), alone),
-  'FaultPlans.stop': anyTime(({ cluster }) => cluster.faults.stop(), alone),
 
   'Cluster.spawn': local(({ cluster, module }) => cluster.spawn('other', module), { inTurn: true }),
   'SpawnedActor.ask': row(
@@ -259,7 +258,7 @@ export const exemptions: Readonly<Record<string, RegExp>> = {
   'has the code of the same call of SpawnedActor or Cluster':
     /^(ActorMessages\.ask|ActorRef\.(ask|send|stop)|CustomActorContext\.spawn)$/,
   'starts its own cluster':
-    /^(Cluster\.(start|join)|Run\.\w+|ControllerContext\.sleep|again|compare|exploreCrashes|fuzz|hunt|measureFailover|replay|score|stress|sweep)$/,
+    /^(Cluster\.(start|join)|Run\.\w+|ControllerContext\.sleep|compare|exploreCrashes|fuzz|measureFailover|replay|score|stress|sweep)$/,
   'works on the files of a stopped cluster': /^recoverDataDirectory$/,
   'needs an etcd in place of the store': /^Cluster\.joinToken$/,
 };

@@ -5,7 +5,7 @@
 
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import type { Form } from '../forms.ts';
-import { planFields, timingFields } from '../forms.ts';
+import { storedPlanFields, timingFields } from '../forms.ts';
 import { faultKinds } from '../kinds.ts';
 
 const group = 'threemaster.dev';
@@ -59,7 +59,7 @@ function planSchema(): JsonObject {
       spec: {
         type: 'object',
         required: ['steps'],
-        properties: { ...propertiesOf(planFields), steps: { type: 'array', minItems: 1, items: step } },
+        properties: { ...propertiesOf(storedPlanFields), steps: { type: 'array', minItems: 1, items: step } },
         'x-kubernetes-validations': [
           { rule: 'self == oldSelf', message: 'a plan runs once and cannot be changed: create another one' },
         ],
