@@ -60,7 +60,7 @@ export class DashboardFeed {
     this.#cluster = cluster;
     this.#recorder = new RunRecorder(viewCluster(cluster), { clients: false });
     const { events$, logs$ } = cluster.reports;
-    const happenings$ = eventFeed({ events$, logs$, leadership$: leadershipOf(cluster.parts) });
+    const happenings$ = eventFeed({ events$, logs$, storeLeader$: leadershipOf(cluster.parts) });
     this.#subscription = happenings$.subscribe((entry) => {
       this.#recorder.keepLast(recordingKeptMs);
       this.#happenings.add(entry, cluster.parts.fabric.wallMs());

@@ -50,7 +50,7 @@ export class SimulationViews {
     this.#recorder = new RunRecorder(inspection, { startMs: 0 });
     this.#board = new Board(cluster.name);
     const { events$, logs$, clock } = inspection;
-    eventFeed({ events$, logs$, leadership$: this.#raft.leadership$ }).subscribe((entry) =>
+    eventFeed({ events$, logs$, storeLeader$: this.#raft.leadership$ }).subscribe((entry) =>
       this.#happenings.add(entry, clock.wallMs()),
     );
   }

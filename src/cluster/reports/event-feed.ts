@@ -9,15 +9,15 @@ export type FeedEntry = WithoutTime<TimelineEntry>;
 
 export interface FeedSources {
   readonly events$: Observable<ClusterEvent>;
-  readonly leadership$: Observable<Leadership>;
+  readonly storeLeader$: Observable<Leadership>;
   readonly logs$: Observable<LogEntry>;
 }
 
 /** Emits each event at once. Debug log entries are left out. */
-export function eventFeed({ events$, leadership$, logs$ }: FeedSources): Observable<FeedEntry> {
+export function eventFeed({ events$, storeLeader$, logs$ }: FeedSources): Observable<FeedEntry> {
   return merge(
     events$.pipe(mergeMap(fromEvent)),
-    leadership$.pipe(
+    storeLeader$.pipe(
       map(
         ({ leader, term }): FeedEntry => ({
           type: 'leader',

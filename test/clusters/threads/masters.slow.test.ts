@@ -61,7 +61,7 @@ test.for([1, 3] as const)(
     };
     const writing = write();
     const leaders: string[] = [];
-    started.leadership$.subscribe(({ leader }) => void leaders.push(leader));
+    started.storeLeader$.subscribe(({ leader }) => void leaders.push(leader));
     const joined = await Promise.all([started.addMaster(), started.addMaster()]);
     expect(joined.map(({ name }) => name)).toEqual(['master-1', 'master-2']);
     await started.ready();

@@ -21,7 +21,7 @@ test('a subscription that stays open changes nothing while calls are awaited', a
   expect(traces[1]).toEqual(traces[0]);
 });
 
-/** Kills the leader and waits for the next one by `leadership$` alone. */
+/** Kills the leader and waits for the next one by `storeLeader$` alone. */
 async function failOver(seed: number): Promise<object> {
   await using cluster = await start(seed);
   const former = await cluster.leader();
@@ -37,7 +37,7 @@ test('time passes for a program that awaits a new leader, and equal seeds stay e
   expect(await failOver(2)).not.toEqual(first);
 });
 
-test.each(['logs$', 'messages$', 'leadership$'] as const)('%s can be awaited', async (name) => {
+test.each(['logs$', 'messages$', 'storeLeader$'] as const)('%s can be awaited', async (name) => {
   await using cluster = await start();
   void cluster.leader().then((leader) => leader.kill());
   expect(await firstValueFrom<unknown>(cluster[name])).toBeDefined();
