@@ -12,6 +12,9 @@ const status: ClusterStatus = {
   term: 1,
   commitIndex: 1,
   revision: 1,
+  notes: [],
+  problems: [],
+  deadLetters: 0,
   masters: [],
   nodes: [],
 };
