@@ -2,7 +2,6 @@
 import './additions/lab.ts';
 
 export type { BugName } from './base/bugs.ts';
-export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export {
   always,
   type Breach,
@@ -22,7 +21,7 @@ export {
 } from './lab/checks/core/linearizability/history.ts';
 export { builtInInvariants } from './lab/checks/invariants/built-in.ts';
 export { type KeyChange, keys$ } from './lab/checks/invariants/feed.ts';
-export { leaderClaims$, leaders$, type ObjectsSeen, objects$ } from './lab/checks/invariants/streams.ts';
+export { leaderClaims$, type ObjectsSeen, objects$ } from './lab/checks/invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './lab/checks/invariants/watch-invariants.ts';
 export { compare } from './lab/designs/compare.ts';
 export type {
@@ -58,7 +57,7 @@ export { type SweepValues, sweep } from './lab/designs/sweep.ts';
 export { shrink } from './lab/engine/shrink.ts';
 export type { AppliedCheck } from './lab/fuzz/core/check-tally.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './lab/fuzz/core/report.ts';
-export { type FuzzOptions, fuzz, type HuntOptions, hunt } from './lab/fuzz/fuzz.ts';
+export { type FuzzOptions, fuzz } from './lab/fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './lab/fuzz/search-again.ts';
 export type { LabTest } from './lab/fuzz/setups.ts';
 export { type CrashPoint, type CrashType } from './lab/operators/core/crash-point.ts';
@@ -67,19 +66,15 @@ export type { FailoverTimes, UnleasedWrite } from './lab/operators/core/process/
 export type { ProgramFailover, ProgramFailure, ProgramReport } from './lab/operators/core/process/operator-report.ts';
 export { exploreCrashes } from './lab/operators/explore-crashes.ts';
 export type { CrashModuleOptions, CrashOptions, CrashProgress } from './lab/operators/options.ts';
-export type {
-  ProgramCrashOptions,
-  ProgramModuleOptions,
-  ScenarioCommand,
-  ScenarioFunction,
-  ScenarioStep,
-} from './lab/operators/program-options.ts';
+export type { ProgramCrashOptions, ProgramModuleOptions, ScenarioStep } from './lab/operators/program-options.ts';
+export type { ScenarioCommand, ScenarioFunction } from './lab/operators/program-options.ts';
 export type { Controller, ControllerContext } from './lab/operators/simulated/controller-run.ts';
 export type { RunChange } from './lab/replay/core/changed-trial.ts';
-export { again, Run, replay } from './lab/replay/replay.ts';
+export { Run, replay } from './lab/replay/replay.ts';
 export type { LatencySummary } from './lab/reports/core/latencies.ts';
 export type { LabReport } from './lab/reports/core/report.ts';
 export type { Distribution } from './lab/reports/core/statistics.ts';
+export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export { Timeline, type TimelineOptions } from './lab/reports/timeline.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from './lab/score/core/score-report.ts';
 export { type ScoreOptions, score } from './lab/score/score.ts';
@@ -93,4 +88,4 @@ export type { StressOptions, StressProgress, WorkloadOptions } from './lab/stres
 export type { PodCrash } from './lab/stress/pod-crashes.ts';
 export { stress } from './lab/stress/stress.ts';
 export type { OwnWorkload, OwnWorkloadContext } from './lab/stress/workloads/own.ts';
-export { type ClientNodeConfig, clientNodeConfig, kubeConfigFor } from './lab/user-code/client-node/kube-config.ts';
+export { type ClientNodeConfig, clientNodeConfig } from './lab/user-code/client-node/kube-config.ts';

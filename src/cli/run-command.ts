@@ -103,7 +103,7 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
       return watchStatus(surroundings, invocation.name, invocation.output);
     case 'list':
       return listClusters(surroundings, invocation.output);
-    case 'standby': {
+    case 'prewarm': {
       const { manageStandby } = await import('./standby/standby-command.ts');
       return manageStandby(surroundings, invocation.request, invocation.output);
     }

@@ -23,8 +23,6 @@ export interface CrashOptions {
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
   readonly setup?: (cluster: Cluster) => unknown;
-  /** @deprecated Use {@link CrashOptions.setup}. */
-  readonly prepare?: (cluster: Cluster) => unknown;
   readonly controller: Controller;
   /** Makes changes to the cluster while the controller runs. */
   readonly scenario: (cluster: Cluster) => unknown;
@@ -76,7 +74,6 @@ export const sharedFields = {
 const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
   ...sharedFields,
   setup: callback,
-  prepare: callback,
   bugs,
   fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),

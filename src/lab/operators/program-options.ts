@@ -95,8 +95,6 @@ export interface ProgramCrashOptions
   readonly runsMax?: number;
   /** Stops the test after this time, like `signal`. The runs without faults count, too. Default: 60. */
   readonly minutes?: number;
-  /** @deprecated Use {@link ProgramCrashOptions.minutes}. */
-  readonly minutesMax?: number;
   /** A step ends only after this long without changes. Default: 700. */
   readonly quietMs?: number;
   /** Stops the test. The report contains the faults that were tried until then. */
@@ -131,7 +129,6 @@ const operatorChecks = exactFields(
     replicas: oneOrTwo,
     runsMax: numberFrom(0),
     minutes: positive,
-    minutesMax: positive,
     quietMs: positive,
     signal,
   } satisfies Fields<Omit<ProgramCrashOptions, 'program' | 'scenario'>>,

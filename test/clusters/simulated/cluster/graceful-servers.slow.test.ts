@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { utf8Text } from '../../../../src/base/bytes.ts';
 import { apiServerPath } from '../../../../src/cluster/topology/names.ts';
 import { translateRequest } from '../../../../src/control-plane/apiserver/requests/gateway/translate.ts';
-import { Cluster, type EndpointSlice } from '../../../../src/index.ts';
+import { Cluster } from '../../../../src/index.ts';
+import { type EndpointSlice } from '../../../../src/kubernetes/kinds/endpointslice/types.ts';
 import type { Endpoints } from '../../../../src/kubernetes/kinds/endpoints/types.ts';
 import { compare } from '../../../../src/lab.ts';
 
