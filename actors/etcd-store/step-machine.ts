@@ -232,7 +232,9 @@ function look(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
   });
   const revision = retention.due(nowMs, state.revision);
   const compaction: readonly Effect[] =
-    revision === null ? [] : ask(state, { type: 'compact', revision }, args.retentionMs, nowMs, () => []);
+    revision === null || revision === state.revision
+      ? []
+      : ask(state, { type: 'compact', revision }, args.retentionMs, nowMs, () => []);
   return [
     ...effects,
     ...compaction,

@@ -351,7 +351,8 @@ function setTimer({ tickMs }: StoreArgs, running: Running, nowMs: MonotonicMs, e
 
 function compact({ replica, retention }: Running, nowMs: MonotonicMs): void {
   const revision = retention.due(nowMs, replica.revision, replica.hasSpace);
-  if (revision !== null) replica.request(ownHandle, { type: 'compact', revision });
+  if (revision !== null && revision > replica.keyspace.compactRevision)
+    replica.request(ownHandle, { type: 'compact', revision });
 }
 
 function diskDone(running: Running, event: Exclude<DiskEvent, { type: 'space' }>): readonly Effect[] {

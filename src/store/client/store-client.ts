@@ -283,7 +283,7 @@ export class StoreClient {
 
   async #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
     // Retries and forks send the request later, when the caller may have reused its bytes and lists.
-    const request = copyOf(given);
+    const request = ofClient(copyOf(given));
     const { timeoutMs = requestTimeoutMs } = options;
     const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
@@ -337,6 +337,14 @@ export function textOf(keyValue: KeyValue): string {
 export function putTransaction(key: string, value: string | Uint8Array, lease: LeaseId = noLease): Transaction {
   const bytes = typeof value === 'string' ? utf8(value) : value;
   return { compares: [], success: [putOperation(key, bytes, { lease })], failure: [] };
+}
+
+/** Drops the fields with which the cluster's own components write to a full store. */
+function ofClient(request: StoreRequest): StoreRequest {
+  if (request.type === 'transaction') return { type: 'transaction', transaction: request.transaction };
+  return request.type === 'leaseGrant'
+    ? { type: 'leaseGrant', id: request.id, ttlSeconds: request.ttlSeconds }
+    : request;
 }
 
 /** Copies plain data. `structuredClone` would copy the whole buffer behind each array of bytes. */

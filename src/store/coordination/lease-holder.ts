@@ -62,7 +62,7 @@ export class LeaseHolder {
   /** Sends a request once. After a failure, the next request goes to another replica. */
   *send(request: StoreRequest, timeoutMs: number = electionAskTimeoutMs): Flow<StoreResponse> {
     const replica = this.replicas.current;
-    const outcome = yield* ask(replica, 'request', request, timeoutMs);
+    const outcome = yield* ask(replica, 'request', this.#options.isReserved ? ofCluster(request) : request, timeoutMs);
     const reply = outcome.type === 'reply' ? outcome.reply : ({ type: 'failed', error: outcome.failure } as const);
     if (reply.type !== 'failed') return reply;
     const { code, definite } = reply.error;
@@ -72,10 +72,9 @@ export class LeaseHolder {
 
   /** Takes a new lease. */
   *grant(timeoutMs: number): Flow<Granted | FailedRequest> {
-    const { nowMs, isReserved } = this.#options;
-    const sinceMs = nowMs();
+    const sinceMs = this.#options.nowMs();
     const request = { type: 'leaseGrant', id: noLease, ttlSeconds: this.#ttlMs / 1000 } as const;
-    const granted = yield* this.send(isReserved ? { isReserved, ...request } : request, timeoutMs);
+    const granted = yield* this.send(request, timeoutMs);
     if (granted.type === 'failed') return granted;
     assert(granted.type === 'leaseGranted', 'a reply has the type of its request', { actual: granted.type });
     const lifetimeMs = granted.ttlSeconds * 1000;
@@ -130,4 +129,10 @@ export class LeaseHolder {
   shorten(): void {
     this.#ttlMs = this.#usualMs;
   }
+}
+
+/** Marks a request as one of the cluster's own elections, which go on in a full store. */
+function ofCluster(request: StoreRequest): StoreRequest {
+  if (request.type === 'leaseGrant') return { isReserved: true, ...request };
+  return request.type === 'transaction' ? { isVital: true, ...request } : request;
 }

@@ -11,4 +11,4 @@ export type MvccFailure =
   | { readonly type: 'leaseExists'; readonly lease: LeaseId }
   | { readonly type: 'keyNotFound'; readonly key: string }
   | { readonly type: 'duplicateKey'; readonly key: string }
-  | { readonly type: 'noSpace'; readonly bytes: number; readonly quotaBytes: number };
+  | { readonly type: 'noSpace'; readonly bytes: number; readonly neededBytes: number; readonly quotaBytes: number };

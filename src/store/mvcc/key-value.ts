@@ -31,7 +31,7 @@ export interface KeyValue {
 /**
  * The memory for a version in addition to its key and value: the objects, the array headers and its place in the index.
  */
-const overheadBytes = 256;
+export const overheadBytes = 256;
 
 /**
  * Returns the bytes by which a version counts against the quota. This decides which entries of a log are refused, so

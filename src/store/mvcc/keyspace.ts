@@ -50,6 +50,7 @@ export class Keyspace {
   #open: Event[] = [];
   #openVersions: StoredVersion[] = [];
   #bytes = 0;
+  #tombstoneBytes = 0;
   #pins = 0;
 
   /**
@@ -79,7 +80,12 @@ export class Keyspace {
     return this.#bytes;
   }
 
-  /** A hash of the same versions. */
+  /** The part of `bytes` that tombstones take. */
+  get tombstoneBytes(): number {
+    return this.#tombstoneBytes;
+  }
+
+  /** A hash of the versions that `bytes` counts. */
   get hash(): number {
     return this.#hash.value;
   }
@@ -217,6 +223,7 @@ export class Keyspace {
     assert(this.#open.length === 0, 'no compaction inside a transaction');
     this.#forEachUnreachable(this.#floor, revision, (keyValue) => {
       this.#bytes -= costBytes(keyValue);
+      if (isTombstone(keyValue)) this.#tombstoneBytes -= costBytes(keyValue);
     });
     assert(this.#bytes >= 0, 'what is compacted was counted', { bytes: this.#bytes });
     this.#hash.compact(this.#revision - revision);
@@ -275,6 +282,7 @@ export class Keyspace {
     if (isTombstone(stored)) this.#live.delete(key);
     else if (previous === null) this.#live.set(key, versions);
     this.#bytes += costBytes(stored);
+    if (isTombstone(stored)) this.#tombstoneBytes += costBytes(stored);
     return stored;
   }
 

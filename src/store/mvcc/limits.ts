@@ -1,6 +1,6 @@
 /** Limits of the keyspace. */
 
-/** Bytes of keys, values and their overhead, including the history. The same as etcd's default quota. */
+/** Bytes of keys, values, leases and their overhead, including the history. The same as etcd's default quota. */
 export const quotaBytesDefault = 2 * 1024 * 1024 * 1024;
 
 /** The largest chunk of a snapshot. A heartbeat has to wait for at most one chunk. */

@@ -26,7 +26,6 @@ import { findDuplicateKey } from './transaction-check.ts';
 import {
   checkPlan,
   checkRevision,
-  neededQuota,
   type PlanContext,
   planTransaction,
   type TransactionPlan,
@@ -85,13 +84,16 @@ export class Mvcc implements PlanContext {
 
   /**
    * Executes a transaction at one revision. If it fails, nothing changes. Without writes, the revision does not change.
-   * Fails with `noSpace` if its puts would take the keyspace beyond `quotaBytes`.
+   * `checkSpace` can refuse a plan that is otherwise possible.
    */
-  transact(transaction: Transaction, quotaBytes: number = Number.POSITIVE_INFINITY): TransactionResult | MvccFailure {
+  transact(
+    transaction: Transaction,
+    checkSpace?: (plan: TransactionPlan) => MvccFailure | null,
+  ): TransactionResult | MvccFailure {
     const duplicate = findDuplicateKey(transaction);
     if (duplicate !== null) return { type: 'duplicateKey', key: duplicate };
     const plan = planTransaction(this, transaction);
-    const failure = checkPlan(this, plan) ?? this.#checkSpace(plan, quotaBytes);
+    const failure = checkPlan(this, plan) ?? checkSpace?.(plan) ?? null;
     if (failure !== null) return failure;
     const results = this.#execute(plan);
     this.#commit();
@@ -157,11 +159,6 @@ export class Mvcc implements PlanContext {
       return true;
     });
     return { keyValues, count, more: !query.countOnly && keyValues.length < count };
-  }
-
-  #checkSpace(plan: TransactionPlan, quotaBytes: number): MvccFailure | null {
-    if (neededQuota(this, plan) <= quotaBytes) return null;
-    return { type: 'noSpace', bytes: this.#keyspace.bytes, quotaBytes };
   }
 
   #execute(plan: TransactionPlan): OperationResult[] {

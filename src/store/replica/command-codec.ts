@@ -1,6 +1,7 @@
 /**
- * The binary format of a log entry: version (one byte), origin, number of the first command, quota, count, commands.
- * It is deterministic and compact. Format 1, of versions up to 0.3.0, lacks the quota.
+ * The binary format of a log entry: version (one byte), origin, number of the first command, quota, reserve, count,
+ * commands. It is deterministic and compact. Format 2, of versions up to 0.8.0, lacks the reserve and the mark of vital
+ * commands. Format 1, of versions up to 0.3.0, also lacks the quota.
  */
 
 import { ByteReader } from '../../base/byte-reader.ts';
@@ -11,8 +12,11 @@ import type { ReplicaId } from '../raft/message.ts';
 import type { Command, CommandBatch, ProposalNumber, Session } from './command.ts';
 import { readList, readTransaction, writeTransaction } from './transaction-codec.ts';
 
-const formatVersion = 2;
+const formatVersion = 3;
+const formatWithoutReserve = 2;
 const formatWithoutQuota = 1;
+/** Added to the type of a command. */
+const vitalFlag = 0x80;
 const commandTypes: readonly Command['type'][] = [
   'transaction',
   'leaseGrant',
@@ -24,7 +28,8 @@ const commandTypes: readonly Command['type'][] = [
 /** Encodes one command. Batches are joined from encoded commands, so their size is known while they grow. */
 export function encodeCommand(command: Command): Uint8Array {
   const writer = new ByteWriter(commandCapacity(command), transientBytes);
-  writer.byte(commandTypes.indexOf(command.type));
+  const isVital = 'isVital' in command && command.isVital === true;
+  writer.byte(commandTypes.indexOf(command.type) + (isVital ? vitalFlag : 0));
   switch (command.type) {
     case 'transaction':
       writeTransaction(writer, command.transaction);
@@ -51,14 +56,16 @@ export function encodeCommand(command: Command): Uint8Array {
 
 /** Joins encoded commands into the bytes of an entry. */
 export function joinBatch(header: Omit<CommandBatch, 'commands'>, encoded: readonly Uint8Array[]): Uint8Array {
-  let length = 48;
+  const { quotaBytes, reserveBytes } = header;
+  let length = 56;
   for (const part of encoded) length += part.length;
   const writer = new ByteWriter(length);
-  writer.byte(header.quotaBytes === null ? formatWithoutQuota : formatVersion);
+  writer.byte(quotaBytes === null ? formatWithoutQuota : reserveBytes === null ? formatWithoutReserve : formatVersion);
   writer.varint(header.origin.replica);
   writer.varint(header.origin.session);
   writer.varint(header.firstNumber);
-  if (header.quotaBytes !== null) writer.varint(header.quotaBytes);
+  if (quotaBytes !== null) writer.varint(quotaBytes);
+  if (quotaBytes !== null && reserveBytes !== null) writer.varint(reserveBytes);
   writer.varint(encoded.length);
   for (const part of encoded) writer.raw(part);
   // The buffer has the exact size and no other user, so a view is enough, and the bytes are not copied.
@@ -73,16 +80,25 @@ export function encodeBatch(batch: CommandBatch): Uint8Array {
 export function decodeBatch(bytes: Uint8Array): CommandBatch | null {
   const reader = new ByteReader(bytes);
   const format = reader.byte();
-  if (format !== formatVersion && format !== formatWithoutQuota) return null;
+  if (format < formatWithoutQuota || format > formatVersion) return null;
   const origin = { replica: reader.varint() as ReplicaId, session: reader.varint() as Session };
   const firstNumber = reader.varint() as ProposalNumber;
   const quotaBytes = format === formatWithoutQuota ? null : reader.varint();
+  const reserveBytes = format === formatVersion ? reader.varint() : null;
   const commands = readList(reader, () => readCommand(reader));
-  return reader.isComplete ? { origin, firstNumber, quotaBytes, commands } : null;
+  return reader.isComplete ? { origin, firstNumber, quotaBytes, reserveBytes, commands } : null;
 }
 
 function readCommand(reader: ByteReader): Command {
-  const type = commandTypes[reader.byte()];
+  const code = reader.byte();
+  if (code < vitalFlag) return readFields(reader, commandTypes[code]);
+  const command = readFields(reader, commandTypes[code - vitalFlag]);
+  if (command.type === 'transaction' || command.type === 'leaseGrant') return { isVital: true, ...command };
+  reader.fail();
+  return command;
+}
+
+function readFields(reader: ByteReader, type: Command['type'] | undefined): Command {
   switch (type) {
     case 'transaction':
       return { type, transaction: readTransaction(reader) };

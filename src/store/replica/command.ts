@@ -23,9 +23,10 @@ export interface LeaseCheckpoint {
   readonly remainingTtlSeconds: number;
 }
 
+/** The quota does not apply to a vital command, which the cluster needs to continue or to free space. */
 export type Command =
-  | { readonly type: 'transaction'; readonly transaction: Transaction }
-  | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number }
+  | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
+  | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number; readonly isVital?: boolean }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
   | { readonly type: 'leaseCheckpoint'; readonly checkpoints: readonly LeaseCheckpoint[] }
   | { readonly type: 'compact'; readonly revision: Revision };
@@ -47,6 +48,11 @@ export interface CommandBatch {
    * see former-quota.ts.
    */
   readonly quotaBytes: number | null;
+  /**
+   * The proposer's reserve. Null in entries of the formats 1 and 2, where the quota applies to all puts and to no
+   * lease.
+   */
+  readonly reserveBytes: number | null;
   readonly commands: readonly Command[];
 }
 

@@ -8,6 +8,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import type { Space } from '../mvcc/space.ts';
 import type { Term } from '../raft/message.ts';
 import type { Origin, ProposalNumber } from './command.ts';
 import { joinBatch } from './command-codec.ts';
@@ -33,14 +34,14 @@ export interface ProposedBatch {
 
 export class ProposalQueue {
   readonly #origin: Origin;
-  readonly #quotaBytes: () => number;
+  readonly #space: Space;
   #waiting: Proposal[] = [];
   #hasLeaderOnly = false;
   readonly #inFlight = new Map<ProposalNumber, Proposal>();
   #nextNumber = 1;
 
-  constructor(origin: Origin, quotaBytes: () => number) {
-    this.#quotaBytes = quotaBytes;
+  constructor(origin: Origin, space: Space) {
+    this.#space = space;
     this.#origin = origin;
   }
 
@@ -148,7 +149,7 @@ export class ProposalQueue {
 
   #join(encoded: readonly Uint8Array[]): Uint8Array {
     return joinBatch(
-      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, quotaBytes: this.#quotaBytes() },
+      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, ...this.#space },
       encoded,
     );
   }

@@ -9,6 +9,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { mark } from '../../base/marks.ts';
+import type { Space } from '../mvcc/space.ts';
 import type { Term } from '../raft/message.ts';
 import type { RaftNode } from '../raft/node.ts';
 import type { Command, Origin, ProposalNumber } from './command.ts';
@@ -23,7 +24,7 @@ import type { RequestHandle } from './store-request.ts';
 
 export interface ProposerOptions {
   readonly origin: Origin;
-  readonly quotaBytes: () => number;
+  readonly space: Space;
   readonly raft: RaftNode;
   readonly effects: EffectQueue;
   /** With false, a lost command waits for its deadline and has an unknown outcome, as in etcd. */
@@ -40,12 +41,12 @@ export class Proposer {
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
 
-  constructor({ origin, quotaBytes, raft, effects, reportsLosses }: ProposerOptions, nowMs: MonotonicMs) {
+  constructor({ origin, space, raft, effects, reportsLosses }: ProposerOptions, nowMs: MonotonicMs) {
     this.#reportsLosses = reportsLosses;
     this.#origin = origin;
     this.#raft = raft;
     this.#effects = effects;
-    this.#queue = new ProposalQueue(origin, quotaBytes);
+    this.#queue = new ProposalQueue(origin, space);
     this.#proposedAtMs = nowMs;
   }
 

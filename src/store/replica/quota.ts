@@ -1,7 +1,8 @@
 /**
- * Decides whether a replica has room for new data: on its disk, and in its quota. A part of both is kept for requests
- * without which the cluster could not continue, or could never free space again.
+ * Tells whether a replica has room for new data, on its disk and in its quota. The replica refuses requests itself only
+ * for its disk. The quota is enforced when an entry is applied (../mvcc/space.ts), so concurrent writes cannot pass it.
  */
+import { checkSpace, type Space } from '../mvcc/space.ts';
 import { diskLowBytes, quotaReserveBytes, segmentBytesMax } from './limits.ts';
 
 /**
@@ -17,29 +18,37 @@ const scarceFactor = 2;
 const enoughFactor = 2;
 
 export class Quota {
-  readonly #quotaBytes: number;
-  readonly #reserveBytes: number;
-  /** The size of the state that the log had when the replica started. */
-  startBytes = 0;
+  /** What the entries of this replica record. */
+  readonly space: Space;
   #freeBytes = Number.POSITIVE_INFINITY;
   #disk: DiskSpace = 'enough';
+  /** The size of the last write that was refused, until there is room for it. */
+  #refusedBytes = 0;
+  #diskProblem: string | null = null;
+  #problem: string | null = null;
 
   constructor(quotaBytes: number) {
-    this.#quotaBytes = quotaBytes;
-    this.#reserveBytes = Math.min(quotaReserveBytes, quotaBytes / 10);
+    const whole = wholeQuota(quotaBytes);
+    this.space = { quotaBytes: whole, reserveBytes: Math.min(quotaReserveBytes, Math.floor(whole / 10)) };
   }
 
-  /**
-   * The quota that the entries of this start record. A store that starts full, or with a quota below its size,
-   * gets a whole reserve. Otherwise nobody could be elected, and nothing could be deleted.
-   */
-  get entryBytes(): number {
-    return wholeQuota(Math.max(this.#quotaBytes, this.startBytes + this.#reserveBytes));
-  }
-
-  /** The space on the disk, by the last call of `refusal`. */
   get disk(): DiskSpace {
     return this.#disk;
+  }
+
+  /** Why the disk has no room for new data, or null. */
+  get diskProblem(): string | null {
+    return this.#diskProblem;
+  }
+
+  /** Why all new data are refused, or null. */
+  get problem(): string | null {
+    return this.#problem;
+  }
+
+  /** Whether a compaction is urgent. A store that is not full can still lack the room for a large write. */
+  get isShort(): boolean {
+    return this.#problem !== null || this.#refusedBytes > 0;
   }
 
   /** Sets the free space on the disk. */
@@ -47,18 +56,32 @@ export class Quota {
     this.#freeBytes = bytes;
   }
 
-  /** Returns why new data are refused while the state has this size, or null if they are accepted. */
-  refusal(stateBytes: number): string | null {
-    const neededBytes = stateBytes + diskLowBytes * (this.#disk === 'low' ? enoughFactor : 1);
-    const isScarce = this.#freeBytes < (stateBytes + segmentBytesMax) * scarceFactor;
-    this.#disk = this.#freeBytes < neededBytes ? 'low' : isScarce ? 'scarce' : 'enough';
-    if (this.#disk === 'low') {
-      const free = megabytes(this.#freeBytes);
-      return `the disk has only ${free} of free space, and the store needs ${megabytes(neededBytes)}; free space on the disk, or delete objects`;
-    }
-    if (stateBytes + this.#reserveBytes <= this.#quotaBytes) return null;
-    return `the store is full: it has ${megabytes(stateBytes)} of ${megabytes(this.#quotaBytes)}; delete objects, or raise store.quotaBytes`;
+  /** Notes a write that the quota has refused. No compaction helps one that is larger than the quota. */
+  refused(neededBytes: number): void {
+    if (neededBytes <= this.space.quotaBytes) this.#refusedBytes = neededBytes;
   }
+
+  /** Updates the getters for a state of this size. */
+  measure(bytes: number): void {
+    const { quotaBytes, reserveBytes } = this.space;
+    const neededBytes = bytes + diskLowBytes * (this.#disk === 'low' ? enoughFactor : 1);
+    const isScarce = this.#freeBytes < (bytes + segmentBytesMax) * scarceFactor;
+    this.#disk = this.#freeBytes < neededBytes ? 'low' : isScarce ? 'scarce' : 'enough';
+    this.#diskProblem = this.#disk === 'low' ? lowDiskText(this.#freeBytes, neededBytes) : null;
+    this.#problem = this.#diskProblem ?? (bytes + reserveBytes > quotaBytes ? fullStoreText(bytes, quotaBytes) : null);
+    if (checkSpace(bytes, this.#refusedBytes, this.space) === null) this.#refusedBytes = 0;
+  }
+}
+
+/** Describes a store without room for new data, or for a write of `neededBytes`. */
+export function fullStoreText(bytes: number, quotaBytes: number, neededBytes = 0): string {
+  const needed =
+    bytes < quotaBytes && bytes + neededBytes > quotaBytes ? `, and the write needs ${neededBytes} bytes` : '';
+  return `the store is full: it has ${megabytes(bytes)} of ${megabytes(quotaBytes)}${needed}; delete objects, keys or leases, or raise store.quotaBytes`;
+}
+
+function lowDiskText(freeBytes: number, neededBytes: number): string {
+  return `the disk has only ${megabytes(freeBytes)} of free space, and the store needs ${megabytes(neededBytes)}; free space on the disk, or delete objects`;
 }
 
 /** Returns a quota with the same effect that can be stored: no fraction, and not infinite. */

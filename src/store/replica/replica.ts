@@ -18,6 +18,7 @@ import { hasShortcut } from '../../base/shortcuts.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import type { Keyspace } from '../mvcc/keyspace.ts';
 import { type LeaseTable } from '../mvcc/lease-table.ts';
+import { usedBytes } from '../mvcc/space.ts';
 import { isReadOnly } from '../mvcc/transaction.ts';
 import type { PullResult, WatcherId, WatchOptions } from '../mvcc/watcher.ts';
 import type { ReplicaId } from '../raft/message.ts';
@@ -59,16 +60,12 @@ export class Replica {
   readonly #reads: LinearizableReads;
   readonly #members: MemberChanges;
   readonly #startMs: MonotonicMs;
-  /** The end of the log at the start. */
-  readonly #startIndex: number;
   readonly #tickMs: number;
   readonly #deadlineTicks: number;
   /** No request waits longer, whatever its client's timeout is. */
   readonly #timeoutMsMax: number;
   #nowMs: MonotonicMs;
   readonly #quota: Quota;
-  /** Why new data are refused, as the host knows it; null if they are accepted. */
-  #noSpace: string | null = null;
   /** Ticks since the last check of deadlines. */
   #ticks = 0;
   #leadership: Leadership;
@@ -91,13 +88,11 @@ export class Replica {
     const { mvcc } = this.#machine;
     const { requestTimeoutMs, leaseCheckpointMs } = this.#settings;
     if (options.start.type === 'replayed') mark('logReplayed');
-    this.#startIndex = raft.status().lastIndex;
-    this.#quota.startBytes = mvcc.keyspace.bytes;
     this.#origin = { replica: id, session: session as Session };
     const reportsLosses = hasShortcut(timing, 'repeatedWrites');
     this.#timeoutMsMax = reportsLosses ? Number.POSITIVE_INFINITY : requestTimeoutMs;
-    const quotaBytes = (): number => this.#quota.entryBytes;
-    this.#proposer = new Proposer({ origin: this.#origin, quotaBytes, raft, effects, reportsLosses }, nowMs);
+    const { space } = this.#quota;
+    this.#proposer = new Proposer({ origin: this.#origin, space, raft, effects, reportsLosses }, nowMs);
     const electionMs = timing.electionTicks * tickMs;
     this.#lessor = new Lessor(mvcc, this.#proposer, { electionMs, requestTimeoutMs, leaseCheckpointMs });
     const readsLocally = timing.settings?.readMode === 'local';
@@ -142,7 +137,6 @@ export class Replica {
     this.#proposer.retry(nowMs);
     this.#log.retryTransfers(nowMs);
     this.#lessor.tick(nowMs);
-    this.#checkSpace();
   }
 
   /** Reports how many ticks later than planned the host ran, and how many the hosts of the others are behind. */
@@ -270,15 +264,16 @@ export class Replica {
       this.#reads.flush(leader, this.#nowMs);
     }
     this.#log.advance();
+    this.#checkSpace();
     this.#reads.serve(this.#log.appliedIndex, this.#isLeader, this.#nowMs);
     for (const watcher of this.#machine.mvcc.watches.takeReady()) this.#effects.add({ type: 'watchReady', watcher });
     this.#log.raft.awaitLeader(this.#isWaiting);
     return this.#effects.takeAll();
   }
 
-  /** Whether new data are accepted. */
+  /** False while writes are refused for lack of space. */
   get hasSpace(): boolean {
-    return this.#noSpace === null;
+    return !this.#quota.isShort;
   }
 
   /** The applied state, for checks. A snapshot replaces it. */
@@ -313,6 +308,7 @@ export class Replica {
   status(): StoreStatus {
     const { role, term, leader, commit, lastIndex } = this.#log.raft.status();
     const { mvcc } = this.#machine;
+    const { problem } = this.#quota;
     return {
       id: this.id,
       role,
@@ -324,10 +320,10 @@ export class Replica {
       snapshotIndex: this.#log.snapshotIndex,
       revision: mvcc.revision,
       compactRevision: mvcc.compactRevision,
-      bytes: mvcc.keyspace.bytes,
+      bytes: usedBytes(mvcc),
       quotaBytes: this.#settings.quotaBytes,
-      isFull: this.#noSpace !== null,
-      trouble: this.#noSpace === null ? null : `the store refuses writes: ${this.#noSpace}`,
+      isFull: problem !== null,
+      trouble: problem === null ? null : `the store refuses writes: ${problem}`,
       keys: mvcc.keyspace.liveKeys,
       leases: mvcc.leases.size,
       watchers: mvcc.watches.size,
@@ -363,8 +359,9 @@ export class Replica {
         else this.#proposer.propose(request, handle, deadlineMs);
         return;
       case 'leaseGrant': {
-        const id = request.id === 0 ? this.#chooseLeaseId(request.isReserved) : request.id;
-        this.#proposer.propose({ ...request, id }, handle, deadlineMs);
+        const { ttlSeconds, isReserved = false } = request;
+        const id = request.id === 0 ? this.#chooseLeaseId(isReserved) : request.id;
+        this.#proposer.propose({ type: 'leaseGrant', id, ttlSeconds, isVital: isReserved }, handle, deadlineMs);
         return;
       }
       case 'leaseRevoke':
@@ -389,14 +386,16 @@ export class Replica {
 
   /** Finds out whether there is room for new data, and reports a change. */
   #checkSpace(): void {
-    const noSpace = this.#quota.refusal(this.#machine.mvcc.keyspace.bytes);
-    this.#log.diskSpace = this.#quota.disk;
-    if ((noSpace === null) !== (this.#noSpace === null)) this.#effects.add({ type: 'space', noSpace });
-    this.#noSpace = noSpace;
+    const hadRoom = this.#quota.problem === null;
+    this.#quota.measure(usedBytes(this.#machine.mvcc));
+    const { disk, problem } = this.#quota;
+    this.#log.diskSpace = disk;
+    if (hadRoom !== (problem === null)) this.#effects.add({ type: 'space', noSpace: problem });
   }
 
   #checkLoad(request: StoreRequest): StoreError | null {
-    if (this.#noSpace !== null && takesSpace(request)) return definiteError('noSpace', this.#noSpace);
+    const { diskProblem } = this.#quota;
+    if (diskProblem !== null && takesSpace(request)) return definiteError('noSpace', diskProblem);
     const waiting = this.#proposer.length + this.#reads.length;
     return waiting < pendingRequestsMax
       ? null
@@ -407,7 +406,7 @@ export class Replica {
    * Lease ids are random, so replicas need no common counter. They are below 2^53, so that every client can represent
    * them exactly.
    */
-  #chooseLeaseId(isReserved?: boolean): LeaseId {
+  #chooseLeaseId(isReserved: boolean): LeaseId {
     for (;;) {
       const id = leaseIdFrom(this.#random.uint32() * 0x10_0000 + (this.#random.uint32() & 0xf_ffff), isReserved);
       if (id !== 0 && !this.#machine.mvcc.leases.has(id)) return id;
@@ -442,7 +441,7 @@ export class Replica {
 
   #complete(applied: AppliedBatch): void {
     if (applied.type === 'stale') return;
-    if (this.#log.appliedIndex <= this.#startIndex) this.#quota.startBytes = this.keyspace.bytes;
+    for (const { result } of applied.outcomes) if (result.type === 'noSpace') this.#quota.refused(result.neededBytes);
     this.#lessor.applied(applied.outcomes, this.#nowMs);
     this.#proposer.applied(applied);
   }

@@ -30,7 +30,7 @@ export function checkRequest(request: StoreRequest): StoreError | null {
 
 /**
  * Returns whether the request can store new data that the cluster can do without. All other requests are carried out
- * even if there is hardly any space: they free space, or keep the cluster alive.
+ * even if the disk is low: they free space, or keep the cluster alive.
  */
 export function takesSpace(request: StoreRequest): boolean {
   return request.type === 'transaction' && request.isVital !== true && putsSomething(request.transaction);

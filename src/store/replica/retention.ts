@@ -16,6 +16,7 @@ export class Retention {
   readonly #fullIntervalMs: number;
   #markedAtMs: MonotonicMs | null = null;
   #mark: Revision | null = null;
+  #hadSpace = true;
 
   constructor(intervalMs: number, settings: ShortcutSettings = {}) {
     assert(intervalMs > 0, 'history is kept for some time', { intervalMs });
@@ -27,15 +28,17 @@ export class Retention {
 
   /**
    * Returns the revision for compaction once per interval: the revision that was current one interval ago. Otherwise
-   * returns null. Without space, the history can be shorter, so that deleted data free space soon.
+   * returns null. Without space, the history can be shorter, so that deleted data free space soon. The first compaction
+   * that frees enough may fall into the middle of the deletions, so the next one is early, too.
    */
   due(nowMs: MonotonicMs, current: Revision, hasSpace = true): Revision | null {
-    const intervalMs = hasSpace ? this.#intervalMs : this.#fullIntervalMs;
+    const intervalMs = hasSpace && this.#hadSpace ? this.#intervalMs : this.#fullIntervalMs;
     if (this.#markedAtMs !== null && nowMs - this.#markedAtMs < intervalMs) return null;
     const due = this.#mark;
     assert(due === null || current >= due, 'revisions only rise', { due, current });
     this.#markedAtMs = nowMs;
     this.#mark = current;
-    return due === current ? null : due;
+    this.#hadSpace = hasSpace;
+    return due;
   }
 }

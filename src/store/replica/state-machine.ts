@@ -8,7 +8,9 @@ import type { MvccFailure } from '../mvcc/failure.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import { quotaBytesDefault } from '../mvcc/limits.ts';
 import { Mvcc } from '../mvcc/mvcc.ts';
+import { addedBytes, checkSpace, leaseBytes, usedBytes } from '../mvcc/space.ts';
 import type { TransactionResult } from '../mvcc/transaction.ts';
+import { neededQuota, type TransactionPlan } from '../mvcc/transaction-plan.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import {
   type Command,
@@ -73,7 +75,7 @@ export class StateMachine {
     const outcomes = batch.commands.map((command): CommandOutcome => {
       const before = this.mvcc.revision;
       observe?.(command, batch);
-      const result = this.#applyCommand(command, batch.quotaBytes ?? this.#formerQuotaBytes);
+      const result = this.#applyCommand(command, batch);
       const { revision } = this.mvcc;
       assert(revision === before || revision === before + 1, 'a command takes one revision at most', { before });
       return { revision, result };
@@ -98,12 +100,14 @@ export class StateMachine {
     assert(this.#sessions.size === sessions.length, 'a replica has one session', { sessions: sessions.length });
   }
 
-  #applyCommand(command: Command, quotaBytes: number): CommandResult {
+  #applyCommand(command: Command, batch: CommandBatch): CommandResult {
     switch (command.type) {
       case 'transaction':
-        return this.mvcc.transact(command.transaction, quotaBytes);
+        if (command.isVital === true) return this.mvcc.transact(command.transaction);
+        return this.mvcc.transact(command.transaction, (plan) => this.#checkPlanSpace(plan, batch));
       case 'leaseGrant': {
-        const result = this.mvcc.leaseGrant(command.id, command.ttlSeconds);
+        const refusal = command.isVital === true ? null : this.#checkSpace(leaseBytes, batch);
+        const result = refusal ?? this.mvcc.leaseGrant(command.id, command.ttlSeconds);
         return result.type === 'leaseGranted' ? { ...result, id: command.id, ttlSeconds: command.ttlSeconds } : result;
       }
       case 'leaseRevoke': {
@@ -118,6 +122,19 @@ export class StateMachine {
       case 'compact':
         return this.mvcc.compact(command.revision);
     }
+  }
+
+  #checkPlanSpace(plan: TransactionPlan, batch: CommandBatch): MvccFailure | null {
+    if (batch.reserveBytes !== null) return this.#checkSpace(addedBytes(this.mvcc, plan), batch);
+    const quotaBytes = batch.quotaBytes ?? this.#formerQuotaBytes;
+    const { bytes } = this.mvcc.keyspace;
+    const needed = neededQuota(this.mvcc, plan);
+    return needed <= quotaBytes ? null : { type: 'noSpace', bytes, neededBytes: needed - bytes, quotaBytes };
+  }
+
+  #checkSpace(neededBytes: number, { quotaBytes, reserveBytes }: CommandBatch): MvccFailure | null {
+    if (quotaBytes === null || reserveBytes === null) return null;
+    return checkSpace(usedBytes(this.mvcc), neededBytes, { quotaBytes, reserveBytes });
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { MvccFailure } from '../mvcc/failure.ts';
 import type { Revision } from '../mvcc/key-value.ts';
+import { fullStoreText } from './quota.ts';
 
 export type StoreErrorCode =
   | MvccFailure['type']
@@ -59,7 +60,7 @@ export function errorOf(failure: MvccFailure): StoreError {
     case 'duplicateKey':
       return error('a transaction can change a key only once');
     case 'noSpace':
-      return error(`the store is full: it has ${failure.bytes} of ${failure.quotaBytes} bytes`);
+      return error(fullStoreText(failure.bytes, failure.quotaBytes, failure.neededBytes));
   }
 }
 

@@ -36,17 +36,19 @@ export type StoreRequest =
        */
       readonly queuedAt?: Revision;
     }
-  /**
-   * A read-only transaction is not written to the log. A vital one is executed even if the store is almost out of
-   * space, because the cluster needs it to continue or to free space.
-   */
-  | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
+  /** A read-only transaction is not written to the log. */
+  | {
+      readonly type: 'transaction';
+      readonly transaction: Transaction;
+      /** For a component of the cluster, which needs the write even if the store is full. @internal */
+      readonly isVital?: boolean;
+    }
   /** With id 0, the store chooses the id. */
   | {
       readonly type: 'leaseGrant';
       readonly id: LeaseId;
       readonly ttlSeconds: number;
-      /** For a component of the cluster. The store chooses an id that pods cannot use. @internal */
+      /** For a component of the cluster. The store chooses an id that pods cannot use, even if it is full. @internal */
       readonly isReserved?: boolean;
     }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
@@ -118,6 +120,7 @@ export interface StoreStatus {
   readonly snapshotIndex: LogIndex;
   readonly revision: Revision;
   readonly compactRevision: Revision;
+  /** The bytes that keys, their history and leases use of the quota. */
   readonly bytes: number;
   readonly quotaBytes: number;
   /** Whether new data is rejected because the store is out of space. */

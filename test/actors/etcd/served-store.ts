@@ -106,7 +106,12 @@ export class ServedStore {
     if (!isWrite) return readReply(mvcc, request as never, true);
     this.#lastNumber += 1;
     const command = type === 'leaseGrant' && request.id === 0 ? { ...request, id: 1_000 + this.#lastNumber } : request;
-    const batch = { origin: { replica: 1, session: 1 }, firstNumber: this.#lastNumber, quotaBytes: 2 ** 30 };
+    const batch = {
+      origin: { replica: 1, session: 1 },
+      firstNumber: this.#lastNumber,
+      quotaBytes: 2 ** 30,
+      reserveBytes: 0,
+    };
     const applied = this.#machine.apply(encodeBatch({ ...batch, commands: [command] } as never));
     if (applied.type !== 'applied') throw new Error('a batch has a new number');
     return outcomeReply(applied.outcomes[0]);

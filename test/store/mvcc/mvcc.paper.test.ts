@@ -11,7 +11,9 @@ import type { LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';
 import { SnapshotExport } from '../../../src/store/mvcc/snapshot-export.ts';
 import { SnapshotImport } from '../../../src/store/mvcc/snapshot-import.ts';
+import { addedBytes, checkSpace, usedBytes } from '../../../src/store/mvcc/space.ts';
 import { type Operation, putOperation, rangeQuery } from '../../../src/store/mvcc/transaction.ts';
+import type { TransactionPlan } from '../../../src/store/mvcc/transaction-plan.ts';
 import type { WatcherId, WatchOptions } from '../../../src/store/mvcc/watcher.ts';
 
 function run(mvcc: Mvcc, ...success: Operation[]): void {
@@ -301,12 +303,14 @@ test('beyond the quota puts are refused with noSpace, and deleting and compactin
   const mvcc = new Mvcc();
   run(mvcc, putOperation('big', new Uint8Array(4000)));
   const more = { compares: [], success: [putOperation('more', new Uint8Array(4000))], failure: [] };
-  expect(mvcc.transact(more, 5000).type).toBe('noSpace');
+  const within = (quotaBytes: number) => (plan: TransactionPlan) =>
+    checkSpace(usedBytes(mvcc), addedBytes(mvcc, plan), { quotaBytes, reserveBytes: 0 });
+  expect(mvcc.transact(more, within(5000)).type).toBe('noSpace');
   expect(mvcc.revision).toBe(2);
-  mvcc.transact({ compares: [], success: [remove('big')], failure: [] }, 1);
+  mvcc.transact({ compares: [], success: [remove('big')], failure: [] }, within(1));
   run(mvcc, { type: 'range', query: rangeQuery(everyKey) });
   mvcc.compact(3 as Revision);
-  mvcc.transact(more, 5000);
+  mvcc.transact(more, within(5000));
   expect(mvcc.revision).toBe(4);
 });
 

@@ -63,6 +63,8 @@ const { transaction } = fc.letrec<{ transaction: Transaction; operation: Operati
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant('transaction' as const), transaction }),
   fc.record({ type: fc.constant('leaseGrant' as const), id: lease, ttlSeconds: number }),
+  fc.record({ type: fc.constant('transaction' as const), transaction, isVital: fc.constant(true) }),
+  fc.record({ type: fc.constant('leaseGrant' as const), id: lease, ttlSeconds: number, isVital: fc.constant(true) }),
   fc.record({ type: fc.constant('leaseRevoke' as const), id: lease }),
   fc.record({
     type: fc.constant('leaseCheckpoint' as const),
@@ -70,15 +72,18 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   }),
   fc.record({ type: fc.constant('compact' as const), revision }),
 );
-const batch: fc.Arbitrary<CommandBatch> = fc.record({
-  origin: fc.record({
-    replica: number.map((value) => value as ReplicaId),
-    session: number.map((value) => value as Session),
-  }),
-  firstNumber: number.map((value) => value as ProposalNumber),
-  quotaBytes: fc.option(number),
-  commands: fc.array(command, { maxLength: 4 }),
-});
+const batch: fc.Arbitrary<CommandBatch> = fc
+  .record({
+    origin: fc.record({
+      replica: number.map((value) => value as ReplicaId),
+      session: number.map((value) => value as Session),
+    }),
+    firstNumber: number.map((value) => value as ProposalNumber),
+    quotaBytes: fc.option(number),
+    reserveBytes: fc.option(number),
+    commands: fc.array(command, { maxLength: 4 }),
+  })
+  .filter(({ quotaBytes, reserveBytes }) => quotaBytes !== null || reserveBytes === null);
 
 test('every batch round-trips', () => {
   fc.assert(
@@ -115,6 +120,7 @@ test('a stored value does not hold on to the entry', () => {
     origin: { replica: 1 as ReplicaId, session: 1 as Session },
     firstNumber: 1 as ProposalNumber,
     quotaBytes: 1_000,
+    reserveBytes: 100,
     commands: [{ type: 'transaction', transaction: { compares: [], success: [put as Operation], failure: [] } }],
   });
   const decoded = decodeBatch(entry);

@@ -17,7 +17,12 @@ function oldStore(quotaBytes: number) {
     const compares =
       operand === undefined ? [] : [{ type: 'modRevision', range: singleKey(key), operator: '=', operand }];
     const transaction = { compares, success: [putOperation(key, new Uint8Array(bytes))], failure: [] };
-    const header = { origin: { replica: 1, session: 1 }, firstNumber: entries.length + 1, quotaBytes: null };
+    const header = {
+      origin: { replica: 1, session: 1 },
+      firstNumber: entries.length + 1,
+      quotaBytes: null,
+      reserveBytes: null,
+    };
     const data = encodeBatch({ ...header, commands: [{ type: 'transaction', transaction }] });
     entries.push({ type: 'command', index: entries.length + 2, term: 2, data });
     const [{ revision, result }] = machine.apply(data).outcomes;

@@ -35,6 +35,8 @@ import { draftOf } from './write-history.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
 
 const vitalResources: ReadonlySet<string> = new Set(['coordination.k8s.io/leases', '/nodes']);
+/** The users of the controllers, the scheduler and the kubelets. */
+const componentUser = /^system:(kube-|node:)/;
 
 export interface Write {
   readonly stored: StoredResource;
@@ -118,12 +120,21 @@ function ipAddressOperations(
 }
 
 /**
- * Returns whether the write must be possible without space for new data: because the object is being deleted, or
- * because the cluster would take its nodes or leaders for dead.
+ * Returns whether the write must be possible in a full store: because it advances a deletion, or because the cluster
+ * would take its nodes or leaders for dead. The quota does not limit such writes, so a client gets only those that
+ * it cannot repeat.
  */
-function isVital({ stored: { info }, next }: Write): boolean {
-  const isDeleted = next === null || next.object.metadata.deletionTimestamp !== undefined;
-  return isDeleted || vitalResources.has(`${info.group}/${info.resource}`);
+function isVital({ stored: { info }, previous, next, origin }: Write): boolean {
+  if (next === null) return true;
+  const { deletionTimestamp, finalizers = [] } = next.object.metadata;
+  if (deletionTimestamp === undefined && !vitalResources.has(`${info.group}/${info.resource}`)) return false;
+  if (origin === undefined || componentUser.test(origin.user.name)) return true;
+  if (deletionTimestamp === undefined || previous === null) return false;
+  const before = previous.object.metadata;
+  const losesFinalizer = finalizers.length < (before.finalizers?.length ?? 0);
+  return (
+    deletionTimestamp !== before.deletionTimestamp || (losesFinalizer && next.bytes.length <= previous.bytes.length)
+  );
 }
 
 /** Returns the lease for an object. Only Events have one; for other objects, returns `noLease`. */
