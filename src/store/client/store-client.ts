@@ -4,7 +4,20 @@
  * has to decide (StoreRequestError.definite).
  */
 
-import { concatMap, defer, EMPTY, from, merge, type Observable, tap, throwError } from 'rxjs';
+import {
+  concatMap,
+  defer,
+  EMPTY,
+  from,
+  ignoreElements,
+  merge,
+  type Observable,
+  of,
+  switchMap,
+  take,
+  tap,
+  throwError,
+} from 'rxjs';
 import { argumentProblem, callback, text } from '../../base/argument-checks.ts';
 import { assert, must } from '../../base/assert.ts';
 import { backoffMs } from '../../base/backoff.ts';
@@ -19,17 +32,19 @@ import { Deadline } from '../../waiting/deadline.ts';
 import { retry } from '../../waiting/retry.ts';
 import type { Event } from '../mvcc/event.ts';
 import { type KeyRange, prefixRange, singleKey } from '../mvcc/key-range.ts';
-import { type KeyValue, type LeaseId, noLease, type Revision } from '../mvcc/key-value.ts';
-import { putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
+import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from '../mvcc/key-value.ts';
+import { isReadOnly, putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
 import type { StoreRef, WatchItem } from '../protocol/store.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../replica/recipes/election.ts';
 import { requestProblem, watchProblem } from '../replica/request-shape.ts';
+import { definiteError } from '../replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { KeyUpdates, type ValueChange } from './key-updates.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
 import { resumingWatch, type WatchSources } from './store-watch.ts';
+import { WatchStarts } from './watch-starts.ts';
 
 export interface StoreRequestOptions {
   /** The timeout of the whole request, including retries. Default: 5 s. */
@@ -52,6 +67,7 @@ export class StoreClient {
   readonly #running: () => readonly StoreRef[];
   readonly #fullDisks: (() => readonly string[]) | undefined;
   readonly #updates: KeyUpdates;
+  readonly #watchStarts: WatchStarts;
   readonly #replicas = new FailoverList<StoreRef>([]);
 
   /**
@@ -69,6 +85,7 @@ export class StoreClient {
     this.#running = running;
     this.#fullDisks = fullDisks;
     this.#updates = new KeyUpdates(clock);
+    this.#watchStarts = new WatchStarts(connection, clock, running);
   }
 
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
@@ -194,22 +211,30 @@ export class StoreClient {
   }
 
   /**
-   * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on (0: from now on), in order and
-   * without gaps. It resumes on another replica after a failover, and errors with the code `compacted` if the history
-   * that it needs has been compacted. With the option `replica`, it errors with StreamEndedError when that replica
-   * dies.
+   * Watches a range, or all keys with a prefix. Emits the events from `fromRevision` on, in order and without gaps. It
+   * resumes on another replica after a failover, and errors with the code `compacted` if the history that it needs has
+   * been compacted. With the option `replica`, it errors with StreamEndedError when that replica dies.
+   *
+   * Without `fromRevision`, or with 0, it begins at the subscription: it emits no write that was acknowledged before,
+   * and every write that this client makes afterwards. A write of another client is only missed if it reaches the store
+   * before the watch does. To rule that out, pass `await store.revision() + 1`.
    * @example cluster.store.watch('seat/').subscribe(console.log);
    */
   watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
     const watched = typeof range === 'string' ? prefixRange(range) : range;
-    const request = { options: { range: watched, startRevision: fromRevision as Revision }, progressMs: 0 };
-    const problem = watchProblem(request.options);
+    const given = { range: watched, startRevision: fromRevision as Revision, previous: true };
+    const problem = watchProblem(given);
     if (problem !== null) return throwError(() => invalidRequest(problem));
-    const items =
-      options?.replica === undefined
+    const itemsFrom = (startRevision: Revision): Observable<WatchItem> => {
+      const request = { options: { ...given, startRevision }, progressMs: 0 };
+      return options?.replica === undefined
         ? resumingWatch(request.options, this.#watchSources(watched), this.#clock)
         : this.#connection.stream(this.#target(options), { type: 'watch', request });
-    return this.#clock.observable(items.pipe(concatMap((item) => eventsOf(item))));
+    };
+    // A chosen replica can die before the start is known.
+    const death$ = options?.replica === undefined ? EMPTY : defer(() => itemsFrom(noRevision)).pipe(ignoreElements());
+    const start$ = fromRevision === 0 ? merge(this.#watchStarts.start$(), death$) : of(given.startRevision);
+    return this.#clock.observable(start$.pipe(take(1), switchMap(itemsFrom), concatMap(eventsOf)));
   }
 
   /** Sends a raw store request. Resolves with the reply or rejects with StoreRequestError. */
@@ -270,9 +295,6 @@ export class StoreClient {
         const items$ = this.#connection.isClosed ? EMPTY : this.#connection.stream(to, { type: 'watch', request });
         return { items$, avoid: () => this.#replicas.next(to) };
       },
-      revisions$: askAll({ type: 'status' }).pipe(
-        concatMap((reply) => (reply.type === 'status' ? [reply.status.revision] : [])),
-      ),
       rangeCheck$: askAll({ type: 'range', query: rangeQuery(range, { countOnly: true }), serializable: true }).pipe(
         tap((reply) => {
           if (reply.type === 'failed' && reply.error.code === 'unsupported') throw new StoreRequestError(reply.error);
@@ -303,6 +325,9 @@ export class StoreClient {
     const isRetryable = (error: unknown): boolean =>
       error instanceof StoreRequestError && isElsewhereBetter(request, error) && (error.definite || isRead(request));
     try {
+      const started = makesEvents(request) ? this.#watchStarts.known(timeoutMs) : null;
+      if (started !== null && !(await started))
+        throw new StoreRequestError(definiteError('noLeader', 'no leader has confirmed the start of an earlier watch'));
       return await retry(deadline, attempt, { isRetryable, minMs: retryDelayMs });
     } catch (error) {
       if (!(error instanceof StoreRequestError)) throw error;
@@ -385,6 +410,10 @@ function isRead(request: StoreRequest): boolean {
     request.type === 'status' ||
     request.type === 'leaseList'
   );
+}
+
+function makesEvents(request: StoreRequest): boolean {
+  return request.type === 'leaseRevoke' || (request.type === 'transaction' && !isReadOnly(request.transaction));
 }
 
 function eventsOf(item: WatchItem): Observable<Event> {

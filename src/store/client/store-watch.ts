@@ -14,8 +14,6 @@ interface ReplicaStream {
 
 export interface WatchSources {
   readonly open: (request: WatchRequest) => ReplicaStream;
-  /** Asks all replicas for their revisions. */
-  readonly revisions$: Observable<Revision>;
   /** Errors if the store supports no such range. */
   readonly rangeCheck$: Observable<unknown>;
 }
@@ -26,28 +24,24 @@ const progressMs = 500;
 const silenceMs = 1_000;
 const retryMs = 50;
 
-/** Emits the items of all streams. Each event comes once. Completes after `compacted`, or when the cluster stops. */
+/**
+ * Emits the items of all streams, from a start revision above 0. Each event comes once. Completes after `compacted`, or
+ * when the cluster stops.
+ */
 export function resumingWatch(
   options: WatchOptions,
-  { open, revisions$, rangeCheck$ }: WatchSources,
+  { open, rangeCheck$ }: WatchSources,
   clock: Pick<StoreClock, 'after'>,
 ): Observable<WatchItem> {
   return new Observable((subscriber) => {
     let { startRevision } = options;
     let attempt = Subscription.EMPTY;
     let cancelTimer = (): void => {};
-    // The first replica can fail before it has reported where a watch from now on begins.
-    let fallback = startRevision;
-    const noteRevision = (revision: Revision): void => {
-      fallback = Math.max(fallback, revision + 1) as Revision;
-    };
-    if (startRevision === 0) subscriber.add(revisions$.subscribe(noteRevision));
     const stop = (): void => {
       cancelTimer();
       attempt.unsubscribe();
     };
     const connect = (): void => {
-      startRevision ||= fallback;
       const { items$, avoid } = open({ options: { ...options, startRevision }, progressMs, requiresLeader: true });
       let isHeard = true;
       const retry = (): void => {
@@ -77,8 +71,8 @@ export function resumingWatch(
   });
 }
 
-/** Returns the first revision that is still to come after an item. 0: the watch is from now on, and has not begun. */
+/** Returns the first revision that is still to come after an item. */
 function resumeFrom(before: Revision, item: WatchItem): Revision {
-  if (item.type === 'compacted' || (item.type === 'watching' && before !== 0)) return before;
+  if (item.type === 'compacted' || item.type === 'watching') return before;
   return Math.max(before, (item.type === 'events' ? item.throughRevision : item.revision) + 1) as Revision;
 }

@@ -120,12 +120,12 @@ export class WatchHub {
 
   /**
    * Returns the revision up to which the watcher has all events, for a progress notification. Null while events wait,
-   * or before the watch has reached its start revision.
+   * or while revisions before the start of the watch are still to come.
    */
   progress(id: WatcherId): Revision | null {
     const watcher = must(this.#watchers.get(id), 'a watcher asked for progress exists');
     const current = this.#keyspace.revision;
-    if (watcher.isPending || watcher.options.startRevision > current) return null;
+    if (watcher.isPending || watcher.options.startRevision > current + 1) return null;
     return current;
   }
 

@@ -53,6 +53,11 @@ export class ProposalQueue {
     return this.#inFlight.size;
   }
 
+  /** The number of the next command that is proposed. */
+  get nextNumber(): ProposalNumber {
+    return this.#nextNumber as ProposalNumber;
+  }
+
   /** True if a command may be waiting that only a leader may propose. */
   get hasLeaderOnly(): boolean {
     return this.#hasLeaderOnly;

@@ -31,12 +31,22 @@ export interface ProposerOptions {
   readonly reportsLosses: boolean;
 }
 
+/** A request for the revision before the first entry with at least this number. */
+interface Barrier {
+  readonly handle: RequestHandle;
+  readonly number: ProposalNumber;
+  readonly deadlineMs: MonotonicMs;
+}
+
+const emptyCommand: Command = { type: 'transaction', transaction: { compares: [], success: [], failure: [] } };
+
 export class Proposer {
   readonly #origin: Origin;
   readonly #raft: RaftNode;
   readonly #effects: EffectQueue;
   readonly #queue: ProposalQueue;
   readonly #reportsLosses: boolean;
+  #barriers: Barrier[] = [];
   /** True if a no-op must be proposed. Other commands make it unnecessary. */
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
@@ -55,9 +65,24 @@ export class Proposer {
     return this.#queue.waitingCount + this.#queue.inFlightCount;
   }
 
+  get hasBarriers(): boolean {
+    return this.#barriers.length > 0;
+  }
+
   /** Queues a client's command for the next `flush`. */
   propose(command: Command, handle: RequestHandle, deadlineMs: MonotonicMs): void {
     this.#queue.add({ handle, encoded: encodeCommand(command), deadlineMs, leaderTerm: null });
+  }
+
+  /**
+   * Responds with a revision that separates the writes that were acknowledged before from those that this replica takes
+   * later. A read cannot tell that, because later writes can commit while it is confirmed. The position of this
+   * replica's next entry in the log does, and if that entry is lost, so does the position of the one after it.
+   */
+  barrier(handle: RequestHandle, deadlineMs: MonotonicMs): void {
+    this.#barriers.push({ handle, number: this.#queue.nextNumber, deadlineMs });
+    if (this.#queue.waitingCount > 0) return;
+    this.#queue.add({ handle: null, encoded: encodeCommand(emptyCommand), deadlineMs, leaderTerm: null });
   }
 
   /**
@@ -109,10 +134,12 @@ export class Proposer {
    * Responds to the commands of an applied batch if they came from this replica, and commands that are known to be lost
    * after this batch.
    */
-  applied({ batch, outcomes }: AppliedBatch & { readonly type: 'applied' }): void {
+  applied({ batch, revisionBefore, outcomes }: AppliedBatch & { readonly type: 'applied' }): void {
     const { origin, firstNumber } = batch;
     if (origin.replica !== this.#origin.replica || origin.session !== this.#origin.session) return;
     assert(outcomes.length === batch.commands.length, 'every command has an outcome', { firstNumber });
+    for (const { handle } of this.#takeBarriers(({ number }) => number <= firstNumber))
+      this.#effects.reply(handle, { type: 'revision', revision: revisionBefore, isLeader: false });
     const lost = definiteError('proposalDropped', 'the proposal was lost and will never be applied');
     if (this.#reportsLosses) this.#failAll(this.#queue.takeBelow(firstNumber), lost);
     for (const [index, outcome] of outcomes.entries()) {
@@ -138,6 +165,15 @@ export class Proposer {
     const { neverProposed, unknown } = this.#queue.expire(nowMs);
     this.#failAll(neverProposed, definiteError('noLeader', 'no leader took the request in time'));
     this.#failAll(unknown, indefiniteError('timeout', 'the request was proposed, and its outcome is unknown'));
+    for (const { handle } of this.#takeBarriers(({ deadlineMs }) => deadlineMs <= nowMs))
+      this.#effects.fail(handle, definiteError('noLeader', 'no leader took the request in time'));
+  }
+
+  #takeBarriers(isDue: (barrier: Barrier) => boolean): readonly Barrier[] {
+    if (this.#barriers.length === 0) return this.#barriers;
+    const due = this.#barriers.filter(isDue);
+    this.#barriers = this.#barriers.filter((barrier) => !isDue(barrier));
+    return due;
   }
 
   #refuseWaiting(): void {

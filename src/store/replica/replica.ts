@@ -334,7 +334,7 @@ export class Replica {
 
   /** Whether there are unanswered requests. */
   get #isWaiting(): boolean {
-    return this.#proposer.length + this.#reads.length + this.#members.length > 0;
+    return this.#proposer.length + this.#reads.length + this.#members.length > 0 || this.#proposer.hasBarriers;
   }
 
   get #isLeader(): boolean {
@@ -352,7 +352,8 @@ export class Replica {
         this.#effects.reply(handle, readReply(this.#machine.mvcc, request, this.#isLeader));
         return;
       case 'readRevision':
-        this.#reads.read(handle, request, deadlineMs);
+        if (request.isBarrier === true) this.#proposer.barrier(handle, deadlineMs);
+        else this.#reads.read(handle, request, deadlineMs);
         return;
       case 'transaction':
         if (isReadOnly(request.transaction)) this.#reads.read(handle, request, deadlineMs);

@@ -42,7 +42,12 @@ export interface CommandOutcome {
  * before.
  */
 export type AppliedBatch =
-  | { readonly type: 'applied'; readonly batch: CommandBatch; readonly outcomes: readonly CommandOutcome[] }
+  | {
+      readonly type: 'applied';
+      readonly batch: CommandBatch;
+      readonly revisionBefore: Revision;
+      readonly outcomes: readonly CommandOutcome[];
+    }
   | { readonly type: 'stale'; readonly batch: CommandBatch };
 
 export interface SessionState {
@@ -72,6 +77,7 @@ export class StateMachine {
     const known = this.#sessions.get(replica);
     if (known !== undefined && isStale(known, batch)) return { type: 'stale', batch };
     this.#sessions.set(replica, { replica, session, lastNumber: lastNumberOf(batch) });
+    const revisionBefore = this.mvcc.revision;
     const outcomes = batch.commands.map((command): CommandOutcome => {
       const before = this.mvcc.revision;
       observe?.(command, batch);
@@ -80,7 +86,7 @@ export class StateMachine {
       assert(revision === before || revision === before + 1, 'a command takes one revision at most', { before });
       return { revision, result };
     });
-    return { type: 'applied', batch, outcomes };
+    return { type: 'applied', batch, revisionBefore, outcomes };
   }
 
   /** Returns the last applied number of a session, or 0. */

@@ -61,7 +61,11 @@ export type StoreRequest =
   | LeaderAsk
   | { readonly type: 'compact'; readonly revision: Revision }
   /** Returns the current revision, which is at least that of every write that was acknowledged before the request. */
-  | { readonly type: 'readRevision' }
+  | {
+      readonly type: 'readRevision';
+      /** The revision is also below that of every write that reaches the same replica later. @internal */
+      readonly isBarrier?: boolean;
+    }
   /** A digest of this replica's keys at a revision (0 for the current one), to compare replicas. */
   | { readonly type: 'hash'; readonly revision: Revision }
   | { readonly type: 'status' }

@@ -100,7 +100,7 @@ export class EtcdWatch {
       const isSplit = this.#revisionAt(count) === this.#revisionAt(count - 1);
       const isEnough = count >= eventsPerItem || bytes >= bytesPerItem;
       if (isEnough && (this.#options.fragment === true || !isSplit)) break;
-      bytes += this.#waiting[count]?.keyValue.value.length ?? 0;
+      bytes += bytesOf(this.#waiting[count] as Event);
       count += 1;
     }
     const last = this.#revisionAt(count - 1);
@@ -124,7 +124,7 @@ export class EtcdWatch {
       if (event.keyValue.modRevision < this.#nextRevision) continue;
       const shown = this.#shown(event);
       this.#waiting.push(shown);
-      this.#waitingBytes += shown.keyValue.value.length;
+      this.#waitingBytes += bytesOf(shown);
     }
     if (last >= this.#nextRevision) this.#nextRevision = (last + 1) as Revision;
   }
@@ -134,4 +134,8 @@ export class EtcdWatch {
     if (valuesOf === undefined || containsKey(valuesOf, event.keyValue.key)) return event;
     return { ...event, keyValue: { ...event.keyValue, value: emptyBytes }, previous: null };
   }
+}
+
+function bytesOf({ keyValue, previous }: Event): number {
+  return keyValue.value.length + (previous?.value.length ?? 0);
 }
