@@ -4,8 +4,9 @@
  */
 import { Observable } from 'rxjs';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
-import type { StoreClient } from '../../store/client/store-client.ts';
+import type { StoreClient, StoreReplyOf } from '../../store/client/store-client.ts';
 import { isTransient, StoreRequestError } from '../../store/client/store-request-error.ts';
+import type { Event } from '../../store/mvcc/event.ts';
 import { singleKey } from '../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../store/mvcc/key-value.ts';
 import { Deadline } from '../../waiting/deadline.ts';
@@ -30,15 +31,28 @@ export function valueOf$<Value>(
     new Observable<Value>((subscriber) => {
       let cancel = (): void => {};
       let last: Value | undefined;
+      /** The changes up to this revision have been emitted. */
+      let through = 0;
+      let formerRead: StoreReplyOf<'range'> | undefined;
+      const show = (found: KeyValue | undefined, revision: number): void => {
+        const value = read(found);
+        const isNew = last === undefined || !isSame(last, value);
+        last = value;
+        through = revision;
+        if (isNew) subscriber.next(value);
+      };
       const look = async (): Promise<void> => {
-        const { keyValues, revision } = await retry(new Deadline(fabric, Infinity), () => store.range(singleKey(key)), {
+        const reply = await retry(new Deadline(fabric, Infinity), () => store.range(singleKey(key)), {
           isRetryable: (error) => !subscriber.closed && isTemporary(error),
           minMs: retryMs,
         });
-        const value = read(keyValues[0]);
-        if (last === undefined || !isSame(last, value)) subscriber.next(value);
-        last = value;
-        if (!subscriber.closed) cancel = whenChanged(store, fabric, key, revision, lookOn);
+        // A read skips changes, so it only counts after a watch has had its time to deliver them. A recovery can take
+        // the revision back.
+        const known = formerRead === undefined || reply.revision < formerRead.revision ? reply : formerRead;
+        if (known === reply || known.revision > through) show(known.keyValues[0], known.revision);
+        formerRead = reply;
+        cancel();
+        if (!subscriber.closed) cancel = follow(store.watch(singleKey(key), through + 1), fabric, show, lookOn);
       };
       const fail = (error: unknown): void => {
         if (subscriber.closed) return;
@@ -58,30 +72,31 @@ function isTemporary(error: unknown): boolean {
   );
 }
 
-/** Calls `then` once, when a key may have changed after `revision`. The returned function cancels the call. */
-function whenChanged(
-  store: StoreClient,
+/** Shows each change until the returned function is called. Calls `look` once, when it is time to read the key again. */
+function follow(
+  events$: Observable<Event>,
   fabric: FabricClock,
-  key: string,
-  revision: Revision,
-  then: () => void,
+  show: (found: KeyValue | undefined, revision: Revision) => void,
+  look: () => void,
 ): () => void {
-  const stop = (): void => {
+  let isDue = true;
+  const lookOnce = (): void => {
+    isDue = false;
+    look();
+  };
+  let cancelTimer = fabric.after(lookAgainMs, lookOnce);
+  // The history that the watch needs may have been compacted.
+  const lookSoon = (): void => {
+    cancelTimer();
+    if (isDue) cancelTimer = fabric.after(retryMs, lookOnce);
+  };
+  const watching = events$.subscribe({
+    next: ({ type, keyValue }) => show(type === 'put' ? keyValue : undefined, keyValue.modRevision),
+    error: lookSoon,
+    complete: lookSoon,
+  });
+  return () => {
     cancelTimer();
     watching.unsubscribe();
   };
-  const end = (): void => {
-    stop();
-    then();
-  };
-  let cancelTimer = fabric.after(lookAgainMs, end);
-  // The watched replica may have just died. The next read chooses another one.
-  const endSoon = (): void => {
-    cancelTimer();
-    cancelTimer = fabric.after(retryMs, end);
-  };
-  const watching = store
-    .watch(singleKey(key), revision + 1)
-    .subscribe({ next: end, error: endSoon, complete: endSoon });
-  return stop;
 }

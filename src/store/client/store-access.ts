@@ -1,5 +1,5 @@
 /** The store and the locks of a spawned actor. Each connects at its first use. */
-import { defer, ignoreElements, map, merge, type Observable, of, Subject } from 'rxjs';
+import { defer, ignoreElements, map, merge, NEVER, type Observable, of, Subject } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
@@ -61,7 +61,7 @@ export class StoreAccess {
 
 function storeConnection(context: StreamContext): StoreConnection {
   return {
-    isClosed: false,
+    closed$: NEVER,
     ask: (to, { type, request }, timeoutMs) =>
       askOutcome<StoreReply>(context, { to, body: markCallSite({ type, request }), timeoutMs }),
     stream: (to, { type, request }) => context.stream$(subscription(to, type, request, watchCredit)),

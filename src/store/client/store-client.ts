@@ -15,6 +15,7 @@ import {
   of,
   switchMap,
   take,
+  takeUntil,
   tap,
   throwError,
 } from 'rxjs';
@@ -234,7 +235,8 @@ export class StoreClient {
     // A chosen replica can die before the start is known.
     const death$ = options?.replica === undefined ? EMPTY : defer(() => itemsFrom(noRevision)).pipe(ignoreElements());
     const start$ = fromRevision === 0 ? merge(this.#watchStarts.start$(), death$) : of(given.startRevision);
-    return this.#clock.observable(start$.pipe(take(1), switchMap(itemsFrom), concatMap(eventsOf)));
+    const events$ = start$.pipe(take(1), switchMap(itemsFrom), concatMap(eventsOf));
+    return this.#clock.observable(events$.pipe(takeUntil(this.#connection.closed$)));
   }
 
   /** Sends a raw store request. Resolves with the reply or rejects with StoreRequestError. */
@@ -292,7 +294,7 @@ export class StoreClient {
     return {
       open: (request) => {
         const to = this.#target(undefined);
-        const items$ = this.#connection.isClosed ? EMPTY : this.#connection.stream(to, { type: 'watch', request });
+        const items$ = this.#connection.stream(to, { type: 'watch', request });
         return { items$, avoid: () => this.#replicas.next(to) };
       },
       rangeCheck$: askAll({ type: 'range', query: rangeQuery(range, { countOnly: true }), serializable: true }).pipe(

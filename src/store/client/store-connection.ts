@@ -6,8 +6,8 @@ import type { StoreRef, WatchItem, WatchRequest } from '../protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
 export interface StoreConnection {
-  /** True after the cluster has ended. */
-  readonly isClosed: boolean;
+  /** Emits when the cluster has ended, also to later subscribers. */
+  readonly closed$: Observable<void>;
   ask(
     to: StoreRef,
     body: { readonly type: 'request'; readonly request: StoreRequest },

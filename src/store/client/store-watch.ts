@@ -25,8 +25,7 @@ const silenceMs = 1_000;
 const retryMs = 50;
 
 /**
- * Emits the items of all streams, from a start revision above 0. Each event comes once. Completes after `compacted`, or
- * when the cluster stops.
+ * Emits the items of all streams, from a start revision above 0. Each event comes once. Completes after `compacted`.
  */
 export function resumingWatch(
   options: WatchOptions,

@@ -30,7 +30,7 @@ export class WatchStarts {
     this.#running = running;
   }
 
-  /** Emits the first revision after the subscription, and completes. Emits nothing if the cluster stops before. */
+  /** Emits the first revision after the subscription, and completes. */
   start$(): Observable<Revision> {
     return new Observable((subscriber) => {
       const pending = new Promise<void>((resolve) => subscriber.add(resolve));
@@ -39,13 +39,11 @@ export class WatchStarts {
       let cancelTimer = (): void => {};
       const take = (to: StoreRef, outcome: AskOutcome<StoreReply>): void => {
         askedAtMs.delete(to);
-        if (outcome.type === 'reply' && outcome.reply.type === 'revision')
-          subscriber.next((outcome.reply.revision + 1) as Revision);
-        else if (!this.#connection.isClosed) return;
+        if (outcome.type !== 'reply' || outcome.reply.type !== 'revision') return;
+        subscriber.next((outcome.reply.revision + 1) as Revision);
         subscriber.complete();
       };
       const askAll = (): void => {
-        if (this.#connection.isClosed) return subscriber.complete();
         const nowMs = this.#clock.monotonicMs();
         for (const to of this.#running()) {
           if (nowMs - (askedAtMs.get(to) ?? -Infinity) < silenceMs) continue;

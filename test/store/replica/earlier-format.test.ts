@@ -85,22 +85,24 @@ function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): obje
     const digest = createHash('sha256').update(value).digest('hex').slice(0, 16);
     return [key, `${createRevision} ${modRevision} ${digest}`];
   });
-  return { revision: reply.revision, keys: Object.fromEntries(entries) };
+  const { keyspace, leases } = replica;
+  const hashes = [keyspace.hash, leases.hash];
+  return { revision: reply.revision, leases: leases.size, hashes, keys: Object.fromEntries(entries) };
 }
 
-test.for(['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges'] as const)(
+test.for(['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges', 'overfull'] as const)(
   'the logs of directory %s decode as in the version that wrote them',
   async (name) => {
     const folder = await unpack(name);
     try {
       const { clusterId } = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')) as { clusterId: string };
-      const { revision, keys } = contentsOf(name);
+      const { revision, keys, leases = expect.any(Number), hashes = expect.any(Array) } = contentsOf(name);
       const masters = readdirSync(folder).filter((file) => file.startsWith('master-'));
       expect(masters).toHaveLength(name === 'one' ? 1 : 3);
       for (const master of masters) {
         const id = replicaIdOf(master);
         const start = recover(join(folder, master), id, clusterId);
-        expect(contentsIn(start, id, clusterId)).toEqual({ revision, keys });
+        expect(contentsIn(start, id, clusterId)).toEqual({ revision, keys, leases, hashes });
       }
     } finally {
       rmSync(folder, { recursive: true });

@@ -57,14 +57,11 @@ export class Transcript {
     const [condition = '', success = '', failure = ''] = (isTransaction ? line.slice(4) : ` ? ${line}`).split(
       / ?[?:] ?/,
     );
-    const result = this.#mvcc.transact(
-      {
-        compares: condition.trim() === '' ? [] : condition.split(' & ').map(parseCompare),
-        success: parseOperations(success),
-        failure: parseOperations(failure),
-      },
-      4000,
-    );
+    const result = this.#mvcc.transact({
+      compares: condition.trim() === '' ? [] : condition.split(' & ').map(parseCompare),
+      success: parseOperations(success),
+      failure: parseOperations(failure),
+    });
     if (result.type !== 'transaction') return describe(result);
     const outcomes = result.results.map(describeResult).join('; ');
     return `${isTransaction ? `${result.succeeded} ` : ''}revision ${this.#mvcc.revision}${outcomes === '' ? '' : `: ${outcomes}`}`;

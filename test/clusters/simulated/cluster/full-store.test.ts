@@ -1,0 +1,58 @@
+/** A full store in simulation, with the default history. */
+import { expect, test } from 'vitest';
+import { Cluster, type ClusterOptions, putKey } from '../../../../src/index.ts';
+import { fill, fillings, fits, mostBytes, quotaBytes, testFullStore } from '../../../support/cases/full-store.ts';
+
+const simulated = { seed: 1 };
+
+function start(options: ClusterOptions = {}): Promise<Cluster> {
+  return Cluster.start({ kubernetes: false, store: { quotaBytes }, simulated, ...options });
+}
+
+testFullStore({ simulated });
+
+test.for(Object.keys(fillings))('a store that is full of %s has room after its cure and a restart', async (kind) => {
+  await using cluster = await start({ masters: 3 });
+  const cure = await fillings[kind](cluster);
+  await cure();
+  for (const master of cluster.masters()) await cluster.kill(master);
+  for (const master of cluster.masters()) await cluster.restart(master);
+  await cluster.sleep(21_000);
+  await cluster.store.put('next', 'x'.repeat(850_000));
+});
+
+test('leases that expire make room', async () => {
+  await using cluster = await start({ store: { quotaBytes: 100_000 } });
+  expect(await fill(() => cluster.store.grantLease(5))).toBe(352);
+  await cluster.sleep(6_000);
+  expect(await mostBytes(cluster)).toBe(0);
+  await cluster.store.grantLease(5);
+});
+
+test('a put that keeps its value counts with that value', async () => {
+  await using cluster = await start();
+  await cluster.store.put('a', 'x'.repeat(600_000));
+  const success = [{ ...putKey('a', ''), ignoreValue: true }];
+  await expect(cluster.store.transaction({ compares: [], success })).rejects.toMatchObject({
+    code: 'noSpace',
+    definite: true,
+    message: expect.stringContaining('it has 0.6 MB of 1.0 MB, and the write needs 600257 bytes; delete'),
+  });
+});
+
+test('a write that can never fit does not shorten the history', async () => {
+  await using cluster = await start();
+  for (const value of 'ab') await cluster.store.put('a', value);
+  expect(await fits(cluster.store.put('a', 'x'.repeat(quotaBytes)))).toBe(false);
+  await cluster.sleep(60_000);
+  expect((await cluster.storeStatuses())[0].compactRevision).toBe(0);
+});
+
+test('nodes and leaders stay alive although their heartbeats exceed the reserve', async () => {
+  await using cluster = await start({ kubernetes: true, masters: 1, nodes: 1, profile: 'kubernetes' });
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000 - (await mostBytes(cluster))));
+  await cluster.sleep(120_000);
+  expect(await mostBytes(cluster)).toBeGreaterThan(quotaBytes);
+  await cluster.waitFor('node/node-0', 'Ready', { timeoutMs: 100 });
+  expect((await cluster.status()).leaders).toMatchObject({ controllers: 'master-0', scheduler: 'master-0' });
+});
