@@ -637,7 +637,7 @@ export class Cluster implements AsyncDisposable {
    * @example cluster.leaderOf$('report').subscribe(console.log);
    */
   leaderOf$(name: string): Observable<string | null> {
-    return leaderOf$(this.store, this.#fabric, name);
+    return leaderOf$(this.#client, name);
   }
 
   /**
@@ -646,7 +646,7 @@ export class Cluster implements AsyncDisposable {
    * @example cluster.roleLeader$('scheduler').subscribe(console.log);
    */
   roleLeader$(role: 'controllers' | 'scheduler'): Observable<RoleLeader | null> {
-    return roleLeader$(this.store, this.#fabric, role);
+    return roleLeader$(this.#client, role);
   }
 
   // --- Forks, time and end -------------------------------------------------------------------------------------------

@@ -23,7 +23,6 @@ import {
 } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ValueChange } from '../../store/client/key-updates.ts';
 import { putTransaction, type StoreClient, type StoreReplyOf } from '../../store/client/store-client.ts';
 import {
@@ -107,14 +106,14 @@ export async function acquire(
  * Emits the leader of the election `name`, or null if there is none: now, and after each change. Completes when the
  * cluster stops.
  */
-export function leaderOf$(store: StoreClient, fabric: Fabric, name: string): Observable<string | null> {
-  return valueOf$(store, fabric, electionKey(name), (found) => (found === undefined ? null : utf8Text(found.value)));
+export function leaderOf$({ store, parts }: ProgramClient, name: string): Observable<string | null> {
+  const read = (found: KeyValue | undefined): string | null => (found === undefined ? null : utf8Text(found.value));
+  return valueOf$(store, parts.fabric, electionKey(name), read).pipe(takeUntil(parts.bridge.closed$));
 }
 
 /** Does the same as `leaderOf$` for an election of the masters. A holder that moves to another lease is no change. */
 export function roleLeader$(
-  store: StoreClient,
-  fabric: Fabric,
+  { store, parts }: ProgramClient,
   role: keyof typeof electionKeys,
 ): Observable<RoleLeader | null> {
   const key = electionKeys[role];
@@ -122,7 +121,9 @@ export function roleLeader$(
     found === undefined
       ? null
       : { leader: utf8Text(found.value), fence: { key, createRevision: found.createRevision } };
-  return valueOf$(store, fabric, key, read, (last, next) => last?.fence.createRevision === next?.fence.createRevision);
+  const isSame = (last: RoleLeader | null, next: RoleLeader | null): boolean =>
+    last?.fence.createRevision === next?.fence.createRevision;
+  return valueOf$(store, parts.fabric, key, read, isSame).pipe(takeUntil(parts.bridge.closed$));
 }
 
 class ProgramHold {

@@ -18,7 +18,7 @@ const lookAgainMs = 1_000;
 
 /**
  * Emits what `read` makes of a key, which is undefined if it does not exist: now, and whenever that is not the same as
- * before. Completes when the cluster stops.
+ * before. Completes if a read finds the cluster stopped.
  */
 export function valueOf$<Value>(
   store: StoreClient,

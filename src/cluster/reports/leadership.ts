@@ -10,6 +10,7 @@ import {
   type Observable,
   scan,
   switchMap,
+  takeUntil,
 } from 'rxjs';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { StoreLeadership } from '../../store/protocol/store.ts';
@@ -53,13 +54,14 @@ export function claimsOfLeadership(sources: LeadershipSources): Observable<Leade
 
 /**
  * Emits the current leader of the store, then each new one. Terms only increase, or stay the same if an etcd has the
- * data.
+ * data. Completes when the cluster stops.
  */
 export function leadershipOf(sources: LeadershipSources): Observable<Leadership> {
   return claimsOfLeadership(sources).pipe(
     // A former leader can send a report after its successor did.
     scan((best, next) => (next.term >= best.term ? next : best)),
     distinctUntilChanged((left, right) => left.term === right.term && left.leader === right.leader),
+    takeUntil(sources.bridge.closed$),
   );
 }
 

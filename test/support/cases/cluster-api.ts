@@ -97,7 +97,8 @@ export function testClusterApi(options: ClusterOptions): void {
 
   test('heal ends partitions and disturbances, but not the faults of a plan', async () => {
     const began = firstValueFrom(cluster.events$.pipe(filter(({ type }) => type === 'faultBegan')));
-    const plan = cluster.faults.run({ steps: [{ isolate: 'master-2', for: '1h' }] }).catch(String);
+    const ending = new AbortController();
+    const plan = cluster.faults.run({ steps: [{ isolate: 'master-2', for: '1h' }] }, { signal: ending.signal });
     await began;
     await cluster.partition(['master-0'], ['master-1']);
     await cluster.disturb({ from: 'master-0', to: 'master-1', delayMinMs: 1 });
@@ -105,7 +106,7 @@ export function testClusterApi(options: ClusterOptions): void {
     const { masters } = await cluster.status();
     expect(masters[0].cutOffFrom ?? []).not.toContain('master-1');
     expect([(await cutOff())[2], await disturbed()]).toEqual([true, [false, false, false]]);
-    await cluster.faults.stop();
+    ending.abort();
     await plan;
   });
 
@@ -167,9 +168,9 @@ export function testClusterApi(options: ClusterOptions): void {
       if (!isRunning) await own.kill('master-0');
       await own.sleep(70);
       expect(await Promise.race([own.stop().then(() => 'first'), own.stop().then(() => 'second')])).toBe('first');
-      await expect.poll(() => [...open]).toEqual([]);
+      expect([...open]).toEqual([]);
       subscribeAll();
-      await expect.poll(() => [...open]).toEqual([]);
+      expect([...open]).toEqual([]);
     },
   );
 }

@@ -10,7 +10,7 @@ describe('in both modes', () => testClusterApi({ simulated }));
 async function failureOf(cluster: Cluster, call: () => Promise<unknown>): Promise<unknown> {
   const startMs = cluster.nowMs();
   const name = await call().then(String, (error) => error.name);
-  return [name, Math.round((cluster.nowMs() - startMs) / 1_000)];
+  return [name, Math.floor((cluster.nowMs() - startMs) / 1_000)];
 }
 
 test('tryLock gives up after 30 s, and acquireLock does not', async () => {
