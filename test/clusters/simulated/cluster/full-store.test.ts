@@ -56,3 +56,47 @@ test('nodes and leaders stay alive although their heartbeats exceed the reserve'
   await cluster.waitFor('node/node-0', 'Ready', { timeoutMs: 100 });
   expect((await cluster.status()).leaders).toMatchObject({ controllers: 'master-0', scheduler: 'master-0' });
 });
+
+const template = {
+  metadata: { labels: { app: 'a' } },
+  spec: { restartPolicy: 'Always', containers: [{ name: 'a', image: 'web' }] },
+};
+const selector = { matchLabels: template.metadata.labels };
+const owners = {
+  Job: {
+    apiVersion: 'batch/v1',
+    spec: { template: { ...template, spec: { ...template.spec, restartPolicy: 'Never' } } },
+  },
+  Deployment: { apiVersion: 'apps/v1', spec: { selector, template } },
+  StatefulSet: { apiVersion: 'apps/v1', spec: { selector, template } },
+};
+const removals = {
+  delete: ({ api }: Cluster, pod: string) => api.delete(pod, { namespace: 'a' }),
+  evict: ({ api }: Cluster, pod: string) => api.evict(pod, { namespace: 'a' }),
+  owner: ({ api }: Cluster, _pod: string, kind: string) =>
+    api.delete(`${kind.toLowerCase()}/a`, { namespace: 'a', body: { propagationPolicy: 'Foreground' } }),
+  namespace: ({ api }: Cluster) => api.delete('namespace/a'),
+};
+
+test.for(Object.keys(owners).flatMap((kind) => Object.keys(removals).map((removal) => [kind, removal])))(
+  'in a full store, the pod of a %s goes away by: %s',
+  async ([kind, removal]) => {
+    await using cluster = await start({ kubernetes: true, nodes: 1 });
+    await cluster.apply([
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'a' } },
+      { kind, metadata: { name: 'a', namespace: 'a' }, ...owners[kind] },
+      {
+        apiVersion: 'policy/v1',
+        kind: 'PodDisruptionBudget',
+        metadata: { name: 'a', namespace: 'a' },
+        spec: { selector, minAvailable: 0 },
+      },
+    ]);
+    await cluster.waitFor('pdb/a', ({ status }) => status?.disruptionsAllowed === 1, { namespace: 'a' });
+    const [{ metadata }] = await cluster.api.list('pods', { namespace: 'a' });
+    await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000 - (await mostBytes(cluster))));
+    await removals[removal](cluster, `pod/${metadata.name}`, kind);
+    await cluster.waitForDeleted(`pod/${metadata.name}`, { namespace: 'a' });
+    expect(await fits(cluster.store.put('a', ''))).toBe(false);
+  },
+);

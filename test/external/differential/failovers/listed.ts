@@ -8,7 +8,6 @@ const written: Readonly<Record<string, readonly string[]>> = {
   'a client at the leader, which is cut off': ['a read'],
   'a client at the leader, whose replica is killed': ['a read'],
   'two of three replicas are killed': ['a read'],
-  'a quota of 8 MB, and updates of 200 kB': ['a new Lease'],
 };
 
 interface Difference {

@@ -34,7 +34,12 @@ import type { StoredResource } from './stored-resource.ts';
 import { draftOf } from './write-history.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
 
-const vitalResources: ReadonlySet<string> = new Set(['coordination.k8s.io/leases', '/nodes']);
+/** Heartbeats, and the budgets that an eviction has to update. */
+const vitalResources: ReadonlySet<string> = new Set([
+  'coordination.k8s.io/leases',
+  '/nodes',
+  'policy/poddisruptionbudgets',
+]);
 /** The users of the controllers, the scheduler and the kubelets. */
 const componentUser = /^system:(kube-|node:)/;
 
@@ -125,7 +130,7 @@ function ipAddressOperations(
  * it cannot repeat.
  */
 function isVital({ stored: { info }, previous, next, origin }: Write): boolean {
-  if (next === null) return true;
+  if (next === null || origin?.request.subresource === 'eviction') return true;
   const { deletionTimestamp, finalizers = [] } = next.object.metadata;
   if (deletionTimestamp === undefined && !vitalResources.has(`${info.group}/${info.resource}`)) return false;
   if (origin === undefined || componentUser.test(origin.user.name)) return true;
