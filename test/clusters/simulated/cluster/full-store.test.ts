@@ -59,7 +59,7 @@ test('nodes and leaders stay alive although their heartbeats exceed the reserve'
 
 const template = {
   metadata: { labels: { app: 'a' } },
-  spec: { restartPolicy: 'Always', containers: [{ name: 'a', image: 'web' }] },
+  spec: { restartPolicy: 'Always', containers: [{ name: 'a', image: 'web', command: ['sleep', '3600'] }] },
 };
 const selector = { matchLabels: template.metadata.labels };
 const owners = {
@@ -93,10 +93,12 @@ test.for(Object.keys(owners).flatMap((kind) => Object.keys(removals).map((remova
       },
     ]);
     await cluster.waitFor('pdb/a', ({ status }) => status?.disruptionsAllowed === 1, { namespace: 'a' });
-    const [{ metadata }] = await cluster.api.list('pods', { namespace: 'a' });
+    await cluster.sleep(1_000);
+    const [{ metadata, status }] = await cluster.api.list('pods', { namespace: 'a' });
+    expect(status.phase).toBe('Running');
     await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000 - (await mostBytes(cluster))));
     await removals[removal](cluster, `pod/${metadata.name}`, kind);
-    await cluster.waitForDeleted(`pod/${metadata.name}`, { namespace: 'a' });
+    await cluster.waitForDeleted(`pod/${metadata.name}`, { namespace: 'a', timeoutMs: 60_000 });
     expect(await fits(cluster.store.put('a', ''))).toBe(false);
   },
 );

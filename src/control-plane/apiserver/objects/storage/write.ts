@@ -34,12 +34,10 @@ import type { StoredResource } from './stored-resource.ts';
 import { draftOf } from './write-history.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
 
-/** Heartbeats, and the budgets that an eviction has to update. */
-const vitalResources: ReadonlySet<string> = new Set([
-  'coordination.k8s.io/leases',
-  '/nodes',
-  'policy/poddisruptionbudgets',
-]);
+/** Without these writes, the cluster would take its nodes or leaders for dead. */
+const heartbeatResources: ReadonlySet<string> = new Set(['coordination.k8s.io/leases', '/nodes']);
+/** The status of these objects records a pod before it can go. */
+const accountResources: ReadonlySet<string> = new Set(['batch/jobs', 'policy/poddisruptionbudgets']);
 /** The users of the controllers, the scheduler and the kubelets. */
 const componentUser = /^system:(kube-|node:)/;
 
@@ -125,21 +123,21 @@ function ipAddressOperations(
 }
 
 /**
- * Returns whether the write must be possible in a full store: because it advances a deletion, or because the cluster
- * would take its nodes or leaders for dead. The quota does not limit such writes, so a client gets only those that
- * it cannot repeat.
+ * Returns whether the write must be possible in a full store, because it is a heartbeat or advances a deletion. The
+ * quota does not limit such writes, so a client gets only the steps of a deletion, which it cannot repeat.
  */
 function isVital({ stored: { info }, previous, next, origin }: Write): boolean {
   if (next === null || origin?.request.subresource === 'eviction') return true;
   const { deletionTimestamp, finalizers = [] } = next.object.metadata;
-  if (deletionTimestamp === undefined && !vitalResources.has(`${info.group}/${info.resource}`)) return false;
-  if (origin === undefined || componentUser.test(origin.user.name)) return true;
+  if (origin === undefined || componentUser.test(origin.user.name)) {
+    const resource = `${info.group}/${info.resource}`;
+    const isAccount = previous !== null && accountResources.has(resource);
+    return deletionTimestamp !== undefined || isAccount || heartbeatResources.has(resource);
+  }
   if (deletionTimestamp === undefined || previous === null) return false;
   const before = previous.object.metadata;
-  const losesFinalizer = finalizers.length < (before.finalizers?.length ?? 0);
-  return (
-    deletionTimestamp !== before.deletionTimestamp || (losesFinalizer && next.bytes.length <= previous.bytes.length)
-  );
+  if (deletionTimestamp !== before.deletionTimestamp) return true;
+  return finalizers.length < (before.finalizers?.length ?? 0) && next.bytes.length <= previous.bytes.length;
 }
 
 /** Returns the lease for an object. Only Events have one; for other objects, returns `noLease`. */
