@@ -72,7 +72,7 @@ function isTemporary(error: unknown): boolean {
   );
 }
 
-/** Shows each change until the returned function is called. Calls `look` once, when it is time to read the key again. */
+/** Shows each change until the returned function is called. Calls `look` once, when the next read is due. */
 function follow(
   events$: Observable<Event>,
   fabric: FabricClock,

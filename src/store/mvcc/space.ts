@@ -1,6 +1,6 @@
 /**
- * Counts the bytes that a store uses of its quota, and decides whether a write fits. These rules determine which entries
- * of a log are refused, so other rules need another format of entries.
+ * Counts the bytes that a store uses of its quota, and decides whether a write fits. These rules determine which
+ * entries of a log are refused, so other rules need another format of entries.
  *
  * Versions and leases count. Tombstones do not, so that a deletion never needs space, and its compaction frees all that
  * the keys had taken. Each tombstone is smaller than the version that it ends, so their memory has the same bound.

@@ -50,7 +50,7 @@ export function checkPlan(context: PlanContext, plan: TransactionPlan): MvccFail
   return null;
 }
 
-/** Returns the smallest quota that allows the plan in log entries of the formats 1 and 2. Later ones follow space.ts. */
+/** Returns the smallest quota that allows the plan in entries of the formats 1 and 2. Later ones follow space.ts. */
 export function neededQuota({ keyspace }: PlanContext, plan: TransactionPlan): number {
   const added = planBytes(plan);
   return added === 0 ? 0 : keyspace.bytes + added;

@@ -46,7 +46,7 @@ export const diskLowBytes = 8 * 1024 * 1024;
 /** The part of the quota that is kept for vital commands: this many bytes, but not more than a tenth. */
 export const quotaReserveBytes = 32 * 1024 * 1024;
 
-/** The largest value of a key with a lease that is written although the disk is low. Locks and elections are smaller. */
+/** The largest value of a key with a lease that a low disk accepts. Locks and elections are smaller. */
 export const vitalValueBytesMax = 256;
 
 /** On a disk that is almost full, a snapshot is due when it frees this many bytes and half of its own size. */

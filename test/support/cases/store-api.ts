@@ -83,7 +83,7 @@ export function testStoreApi(options: () => ClusterOptions): void {
       expect(await holds({ ...valueIs('c/none', ''), operator }), operator).toBe(false);
   });
 
-  test('a put can keep the value or the lease of an existing key, and operations return previous versions', async () => {
+  test('a put can keep the value or the lease of a key, and operations return previous versions', async () => {
     const lease = await store.grantLease(60);
     await store.put('k', 'old', { lease });
     const run = (fields: object, key = 'k') =>
@@ -221,12 +221,13 @@ export function testStoreApi(options: () => ClusterOptions): void {
   });
 
   test('a wait for a lock ends with its timeout, or with the reason of its signal', async () => {
-    await using _held = await cluster.acquireLock('busy');
+    const held = await cluster.acquireLock('busy');
     await expect(cluster.acquireLock('busy', { timeoutMs: 50 })).rejects.toMatchObject({ name: 'WaitTimeoutError' });
     const ending = new AbortController();
     const waiting = cluster.acquireLock('busy', { signal: ending.signal });
     ending.abort('enough');
     await expect(waiting).rejects.toBe('enough');
     await expect(cluster.acquireLock('busy', { ttlSeconds: 0 })).rejects.toThrow('time to live of 0 s');
+    await held.release();
   });
 }

@@ -40,7 +40,7 @@ test('the last master cannot be removed, and a simulation has no access without 
   expect(() => cluster.access).toThrow(expect.objectContaining({ name: 'ClusterOptionsError' }));
 });
 
-test('an observer of an election follows it, although its replica is a leader that never learns of its successor', async () => {
+test('an election is observed although the watched replica never learns that it was deposed', async () => {
   await using cluster = await Cluster.start({ masters: 3, kubernetes: false, checkQuorum: false, simulated });
   const seen: (string | null)[] = [];
   const observing = cluster.leaderOf$('a').subscribe((leader) => seen.push(leader));

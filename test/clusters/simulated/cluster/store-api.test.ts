@@ -87,13 +87,13 @@ describe('a watch from now on', () => {
 
   test('stays at its replica while nothing is written', async () => {
     await using cluster = await start();
-    using _seen = keysOf(cluster);
+    using seen = keysOf(cluster);
     const places = new Set<string>();
     for (let second = 0; second < 10; second += 1) {
       await cluster.sleep(1_000);
       places.add((await cluster.storeStatuses()).map(({ watchers }) => watchers).join());
     }
-    expect([...places]).toEqual(['1,0,0']);
+    expect([[...places], seen.keys]).toEqual([['1,0,0'], []]);
   });
 
   test.for([true, false])(
