@@ -8,6 +8,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import type { Space } from '../mvcc/space.ts';
 import type { Term } from '../raft/message.ts';
 import type { Origin, ProposalNumber } from './command.ts';
 import { joinBatch } from './command-codec.ts';
@@ -33,14 +34,14 @@ export interface ProposedBatch {
 
 export class ProposalQueue {
   readonly #origin: Origin;
-  readonly #quotaBytes: () => number;
+  readonly #space: Space;
   #waiting: Proposal[] = [];
   #hasLeaderOnly = false;
   readonly #inFlight = new Map<ProposalNumber, Proposal>();
   #nextNumber = 1;
 
-  constructor(origin: Origin, quotaBytes: () => number) {
-    this.#quotaBytes = quotaBytes;
+  constructor(origin: Origin, space: Space) {
+    this.#space = space;
     this.#origin = origin;
   }
 
@@ -50,6 +51,11 @@ export class ProposalQueue {
 
   get inFlightCount(): number {
     return this.#inFlight.size;
+  }
+
+  /** The number of the next command that is proposed. */
+  get nextNumber(): ProposalNumber {
+    return this.#nextNumber as ProposalNumber;
   }
 
   /** True if a command may be waiting that only a leader may propose. */
@@ -148,7 +154,7 @@ export class ProposalQueue {
 
   #join(encoded: readonly Uint8Array[]): Uint8Array {
     return joinBatch(
-      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, quotaBytes: this.#quotaBytes() },
+      { origin: this.#origin, firstNumber: this.#nextNumber as ProposalNumber, ...this.#space },
       encoded,
     );
   }

@@ -9,6 +9,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { mark } from '../../base/marks.ts';
+import type { Space } from '../mvcc/space.ts';
 import type { Term } from '../raft/message.ts';
 import type { RaftNode } from '../raft/node.ts';
 import type { Command, Origin, ProposalNumber } from './command.ts';
@@ -23,12 +24,21 @@ import type { RequestHandle } from './store-request.ts';
 
 export interface ProposerOptions {
   readonly origin: Origin;
-  readonly quotaBytes: () => number;
+  readonly space: Space;
   readonly raft: RaftNode;
   readonly effects: EffectQueue;
   /** With false, a lost command waits for its deadline and has an unknown outcome, as in etcd. */
   readonly reportsLosses: boolean;
 }
+
+/** A request for the revision before the first entry with at least this number. */
+interface Barrier {
+  readonly handle: RequestHandle;
+  readonly number: ProposalNumber;
+  readonly deadlineMs: MonotonicMs;
+}
+
+const emptyCommand: Command = { type: 'transaction', transaction: { compares: [], success: [], failure: [] } };
 
 export class Proposer {
   readonly #origin: Origin;
@@ -36,16 +46,17 @@ export class Proposer {
   readonly #effects: EffectQueue;
   readonly #queue: ProposalQueue;
   readonly #reportsLosses: boolean;
+  #barriers: Barrier[] = [];
   /** True if a no-op must be proposed. Other commands make it unnecessary. */
   #isNoopDue = false;
   #proposedAtMs: MonotonicMs;
 
-  constructor({ origin, quotaBytes, raft, effects, reportsLosses }: ProposerOptions, nowMs: MonotonicMs) {
+  constructor({ origin, space, raft, effects, reportsLosses }: ProposerOptions, nowMs: MonotonicMs) {
     this.#reportsLosses = reportsLosses;
     this.#origin = origin;
     this.#raft = raft;
     this.#effects = effects;
-    this.#queue = new ProposalQueue(origin, quotaBytes);
+    this.#queue = new ProposalQueue(origin, space);
     this.#proposedAtMs = nowMs;
   }
 
@@ -54,9 +65,24 @@ export class Proposer {
     return this.#queue.waitingCount + this.#queue.inFlightCount;
   }
 
+  get hasBarriers(): boolean {
+    return this.#barriers.length > 0;
+  }
+
   /** Queues a client's command for the next `flush`. */
   propose(command: Command, handle: RequestHandle, deadlineMs: MonotonicMs): void {
     this.#queue.add({ handle, encoded: encodeCommand(command), deadlineMs, leaderTerm: null });
+  }
+
+  /**
+   * Responds with a revision that separates the writes that were acknowledged before from those that this replica takes
+   * later. A read cannot tell that, because later writes can commit while it is confirmed. The position of this
+   * replica's next entry in the log does, and if that entry is lost, so does the position of the one after it.
+   */
+  barrier(handle: RequestHandle, deadlineMs: MonotonicMs): void {
+    this.#barriers.push({ handle, number: this.#queue.nextNumber, deadlineMs });
+    if (this.#queue.waitingCount > 0) return;
+    this.#queue.add({ handle: null, encoded: encodeCommand(emptyCommand), deadlineMs, leaderTerm: null });
   }
 
   /**
@@ -108,10 +134,12 @@ export class Proposer {
    * Responds to the commands of an applied batch if they came from this replica, and commands that are known to be lost
    * after this batch.
    */
-  applied({ batch, outcomes }: AppliedBatch & { readonly type: 'applied' }): void {
+  applied({ batch, revisionBefore, outcomes }: AppliedBatch & { readonly type: 'applied' }): void {
     const { origin, firstNumber } = batch;
     if (origin.replica !== this.#origin.replica || origin.session !== this.#origin.session) return;
     assert(outcomes.length === batch.commands.length, 'every command has an outcome', { firstNumber });
+    for (const { handle } of this.#takeBarriers(({ number }) => number <= firstNumber))
+      this.#effects.reply(handle, { type: 'revision', revision: revisionBefore, isLeader: false });
     const lost = definiteError('proposalDropped', 'the proposal was lost and will never be applied');
     if (this.#reportsLosses) this.#failAll(this.#queue.takeBelow(firstNumber), lost);
     for (const [index, outcome] of outcomes.entries()) {
@@ -137,6 +165,15 @@ export class Proposer {
     const { neverProposed, unknown } = this.#queue.expire(nowMs);
     this.#failAll(neverProposed, definiteError('noLeader', 'no leader took the request in time'));
     this.#failAll(unknown, indefiniteError('timeout', 'the request was proposed, and its outcome is unknown'));
+    for (const { handle } of this.#takeBarriers(({ deadlineMs }) => deadlineMs <= nowMs))
+      this.#effects.fail(handle, definiteError('noLeader', 'no leader took the request in time'));
+  }
+
+  #takeBarriers(isDue: (barrier: Barrier) => boolean): readonly Barrier[] {
+    if (this.#barriers.length === 0) return this.#barriers;
+    const due = this.#barriers.filter(isDue);
+    this.#barriers = this.#barriers.filter((barrier) => !isDue(barrier));
+    return due;
   }
 
   #refuseWaiting(): void {
