@@ -11,7 +11,7 @@
  *   watermark.ID        how far the log of a replica has come, to notice an older copy of its folder
  *   before-upgrade/     a copy from before the first start of this version, if its quota was in doubt (log-checks.ts)
  *   nodes/              the files of real programs in pods; removed at the next start
- *   volumes/            persistent volumes of real programs
+ *   volumes/            persistent volumes of real programs; volumes/nodes/NODE/ has the host paths of a node
  *   registry/           images that were pushed to the cluster's own registry
  *   etcd/               certificates for clients of etcd
  *   webhooks/           certificate and key for the user's webhook server (webhooks.ts)
@@ -27,6 +27,8 @@ export const upgradeCopyFolder = 'before-upgrade';
 export const upgradeDraftFolder = `${upgradeCopyFolder}.draft`;
 export const nodesFolder = 'nodes';
 export const volumesFolder = 'volumes';
+/** Is inside of `volumesFolder`. */
+export const nodeDisksFolder = 'nodes';
 export const registryFolder = 'registry';
 export const etcdFolder = 'etcd';
 export const webhooksFolder = 'webhooks';

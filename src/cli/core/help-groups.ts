@@ -54,7 +54,8 @@ export const startFlagGroups: Readonly<Record<string, string>> = {
   'Data:': 'data-dir cut-damaged-log',
   'The Kubernetes API:': 'kubernetes emulated-version feature-gates runtime-config controllers',
   'Failover and Raft:': 'profile fence pre-vote check-quorum read-mode serve-fault-plans bug',
-  'Containers and their network:': 'runtime stages registry registry-mirror publish cni-conf-dir cni-bin-dir',
+  'Containers and their network:':
+    'runtime share-with-pods stages registry registry-mirror publish cni-conf-dir cni-bin-dir',
   'etcd and multi-machine clusters:': 'serve-etcd etcd-servers etcd-cafile etcd-certfile etcd-keyfile etcd-prefix bind',
 };
 

@@ -14,7 +14,8 @@ interface JoinCommandOptions extends Common {
   readonly detach: boolean;
 }
 
-const { masters, nodes, bind, runtime, dataDirectory, kubeconfigFile, registryMirrors, cni } = startOptions;
+const { masters, nodes, bind, runtime, dataDirectory, kubeconfigFile, shareWithPods, registryMirrors, cni } =
+  startOptions;
 
 const joinOptions = {
   masters: { ...masters, flag: { usage: masters.flag.usage, help: `${masters.help}, on this machine` } },
@@ -30,6 +31,7 @@ const joinOptions = {
   },
   runtime: { ...runtime, flag: { ...runtime.flag, default: 'the runtime of the cluster' } },
   kubeconfigFile,
+  shareWithPods,
   registryMirrors,
   cni,
 } as const;

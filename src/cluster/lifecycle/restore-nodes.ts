@@ -6,6 +6,7 @@ import { nodesMax } from '../options/core/table.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import { ungroupedCount } from '../topology/core/node-list.ts';
 import type { DataFolder } from '../topology/data-folder.ts';
+import { keepFormerHostPaths } from './former-host-paths.ts';
 import { laterNodes } from './node-waves.ts';
 import type { RunningCluster } from './running-cluster.ts';
 
@@ -53,6 +54,7 @@ export async function restoreNodes(
   if (count !== undefined && count !== ungroupedCount(list)) {
     options.progress(`keeping ${size} nodes instead of ${count}, because nodes were added or removed since`);
   }
+  await keepFormerHostPaths(cluster, folder, untilServing);
   nodes.plan(sized(Math.min(list.nodes.length, nodesMax)).nodesPerThread);
   const names = nodes.names();
   await launcher.startMembers(names.slice(0, names.length - laterNodes(names).length));

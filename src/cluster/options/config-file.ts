@@ -19,7 +19,7 @@ interface ConfigFile {
 
 /** Matches the options whose values are paths, and those that can also name a package. */
 const pathOptions =
-  /^(dataDirectory|stages|apply(\.\d+)?|images\..+|cni\.\w+|apiServer\.(certificateFolder|audit\.file))$/;
+  /^(dataDirectory|stages|apply(\.\d+)?|shareWithPods\.\d+|images\..+|cni\.\w+|apiServer\.(certificateFolder|audit\.file))$/;
 const moduleOptions = /^scheduler\.modules\.\d+$/;
 
 /** Returns all options of a start, given those of its file. */

@@ -7,6 +7,7 @@ import type { ActorPlan } from '../../runtime/fabric/topology.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { TimingProfile } from '../options/timing.ts';
+import type { FormerHostPaths } from './data-folder.ts';
 import type { ClusterIdentity, EtcdCertificates } from './identity.ts';
 import type { MemberList } from './member-list.ts';
 import { type Networks, networksOf } from './networks.ts';
@@ -22,6 +23,7 @@ export interface BlueprintOptions {
   readonly isExisting: boolean;
   /** See DataFolder. */
   readonly formerQuotaBytes?: number | undefined;
+  readonly formerHostPaths?: FormerHostPaths | undefined;
   readonly ownThread: string;
   /** Null in simulation, which has no HTTP server. */
   readonly identity: ClusterIdentity | null;

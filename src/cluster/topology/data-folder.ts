@@ -18,6 +18,8 @@ export interface DataFolder {
   readonly starts: number;
   /** The quota for entries of the logs that record none; see src/store/replica/former-quota.ts. */
   readonly formerQuotaBytes?: number | undefined;
+  /** Only a data directory can have any. */
+  readonly formerHostPaths?: FormerHostPaths | undefined;
   /** Facts about the data that the user must hear of. */
   readonly notes?: readonly string[];
   /** What this start has found to be lost. */
@@ -34,6 +36,14 @@ export interface DataFolder {
   eraseReplica(master: string): Promise<void>;
   /** Unlocks the folder, or removes it if it is temporary. */
   readonly cleanUp: () => Promise<void>;
+}
+
+/** The paths of the machine that pods have used as `hostPath` under a version up to 0.8.0. */
+export interface FormerHostPaths {
+  /** Returns those that the machine still has, or null if they were never saved. */
+  existing(): readonly string[] | null;
+  /** Saves those of the paths that the machine has. */
+  save(paths: readonly string[]): Promise<void>;
 }
 
 /** Returns a folder that does not exist on disk, because simulated disks are in memory. */

@@ -158,17 +158,18 @@ export interface ContainerStartup {
   readonly workingDirectory: string;
   readonly hostname: string;
   readonly user: ProgramUser;
-  /** The address on which the container listens. `localhost` refers to it. */
+  /** The address at which other pods reach the container. */
   readonly address: string;
-  /**
-   * True unless the pod uses the host's network. The container then listens only on its own address, whatever address
-   * its program requests.
-   */
+  /** False for a pod with `hostNetwork`, whose `address` is that of its node. */
   readonly hasOwnNetwork: boolean;
+  /** The ports at which the pod's loopback addresses lead to the machine. */
+  readonly sharedPorts: readonly number[];
+  /** How the addresses of nodes, pods and Services begin. */
+  readonly networks: readonly string[];
   /** The routes of connections to Services. Null if they will be sent soon. */
   readonly routes: RouteChanges | null;
-  /** The table of the ports of pods, and the id of the node's thread. Absent outside of a cluster. */
-  readonly podPorts?: { readonly memory: SharedArrayBuffer; readonly nodeThread: number };
+  /** The table of the ports of pods, and the id of the node's thread. */
+  readonly podPorts: { readonly memory: SharedArrayBuffer; readonly nodeThread: number };
   /** Absent if there is no name server. */
   readonly nameServer?: NameServerAddress;
   /** The address of the Service `kubernetes`. Absent outside of a cluster. */

@@ -355,6 +355,14 @@ export interface ProgramsArgs {
   readonly programs?: ProgramsSettings;
 }
 
+/** What the user's machine shares with pods. */
+export interface Shares {
+  /** Each node has the folder or file `source` of the machine at `nodePath`. */
+  readonly paths: readonly { readonly source: string; readonly nodePath: string }[];
+  /** The loopback address of a `worker` pod leads to that of the machine at these ports. */
+  readonly ports: readonly number[];
+}
+
 export interface ProgramsSettings {
   /** The user's modules by image name, as `file:` URLs. */
   readonly images: Readonly<Record<string, string>>;
@@ -364,8 +372,12 @@ export interface ProgramsSettings {
   readonly cni?: CniSettings;
   /** Created with the first pod, and removed at the end. */
   readonly folder: string;
-  /** Has a folder for each persistent volume. It is never removed. */
+  /** Has a folder for each persistent volume, and the host paths of each node. It is never removed. */
   readonly volumesFolder: string;
+  /** Default: nothing is shared. */
+  readonly shares?: Shares;
+  /** How the addresses of nodes, pods and Services begin, such as `127.70.`. Absent outside of a cluster. */
+  readonly networks?: readonly string[];
   /** The address of the node, for pods in the host's network. Absent if it is the machine's address. */
   readonly hostAddress?: string;
   /** The actor that sends Services with `setRoutes`, once it knows that a program starts. Absent if there is none. */

@@ -54,6 +54,8 @@ interface ClusterFile {
   readonly formerQuotaBytes?: number | null | undefined;
   /** Each start creates `contentFolders`, so one that is missing was lost. Absent in files of earlier versions. */
   readonly hasContentFolders?: true;
+  /** See FormerHostPaths. Absent in files of earlier versions. */
+  readonly formerHostPaths?: readonly string[] | undefined;
 }
 
 /** The folders with data that the store does not have, and the consequence of their loss. */
@@ -149,9 +151,12 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
     const warnings = known?.hasContentFolders === true ? lostFolders(path) : [];
     const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true } as const;
+    let formerHostPaths = isExisting ? known.formerHostPaths : [];
+    let savedMasters = known?.masters ?? 0;
     const save = async (masters: ClusterFile['masters']): Promise<void> => {
+      savedMasters = masters;
       for (const [name] of contentFolders) await mkdir(join(path, name), { recursive: true, mode: 0o700 });
-      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts });
+      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts, formerHostPaths });
     };
     if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
     else if (isExisting) await save(known.masters);
@@ -168,6 +173,13 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
       formerQuotaBytes: verdict?.formerQuotaBytes,
+      formerHostPaths: {
+        existing: () => formerHostPaths?.filter((each) => existsSync(each)) ?? null,
+        save: (paths) => {
+          formerHostPaths = paths.filter((each) => existsSync(each));
+          return save(savedMasters).catch(explainFullDisk(path));
+        },
+      },
       notes: verdict?.notes ?? [],
       warnings,
       saveRoster: (masters) => save(masters).catch(explainFullDisk(path)),
@@ -274,7 +286,7 @@ async function foundedCluster(path: string): Promise<ClusterFile> {
   if (clusterId === undefined) {
     throw new ClusterOptionsError(`expected the data directory of a cluster, but ${path} has no cluster`);
   }
-  if (others.length === 0) return { clusterId, masters: 0, isFounded: true };
+  if (others.length === 0) return { clusterId, masters: 0, isFounded: true, formerHostPaths: [] };
   throw new ClusterOptionsError(
     `${path} has no ${clusterFileName}, and its logs belong to different clusters (${[clusterId, ...others].join(', ')}). Move the folders of the other clusters' masters away`,
   );

@@ -133,8 +133,8 @@ export const internals = {
     sample: () => Object.create(builtIn('node:child_process').ChildProcess.prototype),
   },
   'pipe handles': {
-    neededFor: 'real servers in pods',
-    names: ['fd', 'readStop', 'setBlocking'],
+    neededFor: 'Unix sockets and real servers in pods',
+    names: ['bind', 'connect', 'close', 'fd', 'readStop', 'setBlocking'],
     sample() {
       const socket = builtIn('node:net').connect('/dev/null/none');
       const handle: unknown = Reflect.get(socket, '_handle');

@@ -1,6 +1,7 @@
 /**
- * The ports of pods that the machine cannot give them, each with the free port that stands for it. All threads of a
- * cluster share the memory of the table, so a port can be reached as soon as a program listens at it.
+ * The ports of pods that the machine cannot give them, each with the free port that stands for it, and the listeners of
+ * `worker` pods. All threads of a cluster share the memory of the table, so a port can be reached as soon as a program
+ * listens at it.
  */
 
 export type Protocol = 'tcp' | 'udp';
@@ -17,11 +18,31 @@ export interface PortOwner {
   readonly parent: number;
 }
 
+/** A socket of a `worker` pod. Only one at a loopback address can have another port on the machine. */
+export interface Listener {
+  readonly scope: 'everywhere' | 'address' | 'loopback';
+  readonly port: number;
+  readonly machinePort: number;
+}
+
 /** Ports of all pods of a cluster. Each is an open file of this process. */
 const mappedPortsMax = 16_384;
 
 /** `machine` marks a pod whose programs use the ports of the machine. `dialer` stands for all fake pods. */
-const kinds = { tcp: 1, udp: 2, machine: 3, dialer: 4, private: 5, namespace: 6 } as const;
+const kinds = {
+  tcp: 1,
+  udp: 2,
+  machine: 3,
+  dialer: 4,
+  private: 5,
+  namespace: 6,
+  'tcp everywhere': 7,
+  'tcp address': 8,
+  'tcp loopback': 9,
+  'udp everywhere': 10,
+  'udp address': 11,
+  'udp loopback': 12,
+} as const;
 /** The 32-bit cells of an entry. `key` has the kind and the port of the pod, and is 0 while the entry is not valid. */
 const cells = { thread: 0, parent: 1, address: 2, machinePort: 3, key: 4 } as const;
 const entryCells = 5;
@@ -51,6 +72,22 @@ export class PortTable {
     if (this.#find(key, pod.host, entry) === null) return () => this.#free(entry);
     this.#free(entry);
     return 'EADDRINUSE';
+  }
+
+  /** Records a listener of the pod with the address `host`. Returns the function that removes it. */
+  addListener(protocol: Protocol, host: string, { scope, port, machinePort }: Listener, owner: PortOwner): () => void {
+    return this.#record(keyOf(`${protocol} ${scope}`, port), host, machinePort, owner);
+  }
+
+  /** Returns the `machinePort` of a listener of a pod, or null if it has none at that port. */
+  listenerAt(protocol: Protocol, scope: Listener['scope'], { host, port }: PodPort): number | null {
+    const entry = this.#find(keyOf(`${protocol} ${scope}`, port), host);
+    return entry === null ? null : this.#read(entry, 'machinePort');
+  }
+
+  /** Returns the loopback port of a pod for which a port of the machine stands, or null. */
+  loopbackPortOf(protocol: Protocol, host: string, machinePort: number): number | null {
+    return this.podPortOf(`${protocol} loopback`, machinePort, host)?.port ?? null;
   }
 
   /** Records that the programs of a pod listen at the ports of the machine. Returns the function that undoes it. */
@@ -94,10 +131,10 @@ export class PortTable {
   }
 
   /** Returns the pod and the port for which a port of the machine stands, or null. `host` selects one pod. */
-  podPortOf(protocol: Protocol, machinePort: number, host: string | null = null): PodPort | null {
+  podPortOf(kind: Protocol | `${Protocol} loopback`, machinePort: number, host: string | null = null): PodPort | null {
     for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
       const key = this.#read(entry, 'key');
-      if (key >>> 16 !== kinds[protocol] || this.#read(entry, 'machinePort') !== machinePort) continue;
+      if (key >>> 16 !== kinds[kind] || this.#read(entry, 'machinePort') !== machinePort) continue;
       const address = this.#read(entry, 'address');
       if (host !== null && address !== numberOf(host)) continue;
       return { host: [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.'), port: key & 0xffff };

@@ -84,10 +84,14 @@ export class ContainerPaths {
     return { host: machinePathOf(path, this.#root, this.#mounts), path, isReadOnly, isInMemory };
   }
 
-  /** Returns whether a path outside of all mounts can be written. /dev is writable in every container. */
   #isWritable(path: string): boolean {
-    return this.#onlyWritableFile === null || path === this.#onlyWritableFile || path.startsWith('/dev/');
+    return isWritableInRoot(path, this.#onlyWritableFile);
   }
+}
+
+/** Returns whether a path outside of all mounts can be written. /dev is writable in every container. */
+export function isWritableInRoot(path: string, onlyWritableFile: string | null): boolean {
+  return onlyWritableFile === null || path === onlyWritableFile || path.startsWith('/dev/');
 }
 
 /** Throws EPERM on Windows, even for users who may make links: it would rewrite the target as a path of the machine. */

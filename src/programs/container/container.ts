@@ -11,7 +11,6 @@
 
 import { readlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
-import { isIP } from 'node:net';
 import { constants } from 'node:os';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
@@ -38,11 +37,10 @@ export class Container {
    */
   readonly user: ProgramUser;
   /**
-   * The address of the pod. The program listens at it, and `localhost` means this address. All containers of a pod
-   * share it.
+   * The address of the pod, at which other pods reach the program. All containers of a pod share it.
    */
   readonly address: string;
-  /** False for a pod with `hostNetwork`. For such a pod, 127.0.0.1 is also that of the machine. */
+  /** False for a pod with `hostNetwork`. Such a pod shares its addresses with its node. */
   readonly hasOwnNetwork: boolean;
   readonly workingDirectory: string;
   readonly tty: boolean;
@@ -118,8 +116,8 @@ export class Container {
 
   /** Returns the address for a host name. `localhost`, the pod's own name and its address mean the pod. */
   resolve(host: string): string {
-    const isOwn = host === 'localhost' || host === '127.0.0.1' || host === '::1' || host === this.hostname;
-    return isOwn && isIP(this.address) !== 0 ? this.address : host;
+    if (host === 'localhost' || host === '::1') return '127.0.0.1';
+    return host === this.hostname ? this.address : host;
   }
 
   /**
@@ -129,7 +127,7 @@ export class Container {
   listen(server: Server, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       server.once('error', reject);
-      server.listen(port, this.address, () => {
+      server.listen(port, '0.0.0.0', () => {
         server.off('error', reject);
         const bound = server.address();
         resolve(typeof bound === 'object' && bound !== null ? bound.port : port);

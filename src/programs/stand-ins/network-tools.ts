@@ -18,8 +18,6 @@ export interface Fetch extends HttpOptions {
 }
 
 const redirectsMax = 10;
-const loopback = '127.0.0.1';
-const loopbackNames = new Set([loopback, 'localhost']);
 
 /** Sends a request, and follows redirects. `localhost` means the pod. */
 export async function fetchUrl(
@@ -28,29 +26,13 @@ export async function fetchUrl(
   redirects = 0,
 ): Promise<IncomingMessage> {
   const url = new URL(/^https?:\/\//.test(asked.url) ? asked.url : `http://${asked.url}`);
-  const response = await responseOf(container, url, asked);
+  const address = asked.addresses?.get(`${url.hostname}:${url.port || (url.protocol === 'https:' ? 443 : 80)}`);
+  const response = await sendTo(container, url, asked, address);
   const { location } = response.headers;
   const isRedirect = [301, 302, 303, 307, 308].includes(response.statusCode ?? 0) && location !== undefined;
   if (!isRedirect || !asked.followsRedirects || redirects >= redirectsMax) return response;
   response.resume();
   return fetchUrl({ container }, { ...asked, url: new URL(location, url).href }, redirects + 1);
-}
-
-/**
- * Sends one request. In the network of the host, `localhost` means the machine first, and then the address of the node,
- * at which the programs of such pods listen.
- */
-async function responseOf(container: Container, url: URL, asked: Fetch): Promise<IncomingMessage> {
-  const address = asked.addresses?.get(`${url.hostname}:${url.port || (url.protocol === 'https:' ? 443 : 80)}`);
-  if (address !== undefined || container.hasOwnNetwork || !loopbackNames.has(url.hostname)) {
-    return sendTo(container, url, asked, address);
-  }
-  try {
-    return await sendTo(container, url, asked, loopback);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error;
-    return sendTo(container, url, asked);
-  }
 }
 
 /** `address` replaces the resolved address. */

@@ -164,6 +164,10 @@ export class PodLinks {
     return this.#faults.rules.length === 0 ? healthyLink : this.to(this.endAt(address));
   }
 
+  isEtcd({ host, port }: { readonly host: string; readonly port: number }): boolean {
+    return host === machineHost && this.#faults.etcdServers[port] !== undefined;
+  }
+
   /** Returns the link of a TCP connection. Faults leave pods connected to the other programs of the machine. */
   toPeer({ host, port }: { readonly host: string; readonly port: number }): Link {
     if (host !== machineHost) return this.toAddress(host);

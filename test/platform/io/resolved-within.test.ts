@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ProgramFolders } from '../../../src/platform/io/programs/folders.ts';
+import { HostPaths } from '../../../src/platform/io/programs/host-paths.ts';
 import { resolvedWithin } from '../../../src/platform/io/programs/resolved-within.ts';
 import { ContainerPath } from '../../../src/platform/system/container-path.ts';
 import { has } from '../../support/needs.ts';
@@ -51,7 +52,8 @@ test
 test.runIf(has('symbolicLinks'))(
   'a container cannot reach host files through subPath or its termination message file',
   async () => {
-    const folders = new ProgramFolders(join(folder, 'nodes', 'node-0'), join(folder, 'volumes'));
+    const hostPaths = new HostPaths(join(folder, 'disk'), [{ source: volume, nodePath: volume }]);
+    const folders = new ProgramFolders(join(folder, 'nodes', 'node-0'), join(folder, 'volumes'), hostPaths);
     await folders.setVolume('pod', 'v', { type: 'host', path: volume, hostPathType: '' });
     const mount = (subPath: string) => [{ volume: 'v', containerPath: '/w', subPath, isReadOnly: false }];
     await expect(folders.makeRoot('one', 'pod', mount('up'))).rejects.toThrow('subPath "up" leads out of its volume');

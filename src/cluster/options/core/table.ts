@@ -27,6 +27,7 @@ import { masterGroups, mastersMax } from './control-plane.ts';
 import { notSimulatedRow } from './not-simulated.ts';
 import { readPublishRequest } from './publish-request.ts';
 import type { Rows } from './row.ts';
+import { shareRow } from './share.ts';
 import {
   anyText,
   choice,
@@ -299,6 +300,7 @@ export const clusterOptions = {
     help: 'the folder, Dockerfile or module of each image, for the runtime `worker`',
     page: 'runtimes.md',
   },
+  shareWithPods: shareRow,
   notSimulated: notSimulatedRow,
   registry: {
     ...(port as ValueType<number | boolean>),

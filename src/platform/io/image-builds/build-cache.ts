@@ -6,7 +6,7 @@
  *   FOLDER/mounts/HEX    a folder of `RUN --mount=type=cache`
  */
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { hexOf } from '../../../node/images/digest.ts';
 import { hashOf } from '../images/content-hash.ts';
 import type { StoredLayer } from './layer-writer.ts';
@@ -41,7 +41,7 @@ export class BuildCache {
   }
 
   mount(id: string): string {
-    return join(this.#folder, 'mounts', hashOf(id));
+    return resolve(this.#folder, 'mounts', hashOf(id));
   }
 
   /** Returns the layer of a step. Null if the step changes nothing, and undefined if it is not known. */

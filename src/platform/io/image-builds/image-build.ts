@@ -28,6 +28,7 @@ import { pushLayers } from '../images/image-push.ts';
 import { ImageStore } from '../images/image-store.ts';
 import { ProgramFolders } from '../programs/folders.ts';
 import { Guard } from '../programs/guard.ts';
+import { HostPaths } from '../programs/host-paths.ts';
 import { pullBase } from './base-image.ts';
 import { BuildCache } from './build-cache.ts';
 import { BuildCommandError, BuildContainers, type OutputListener } from './build-containers.ts';
@@ -66,7 +67,9 @@ export async function buildImage(
     throw new Error(`there is no ${asked.dockerfile}`);
   });
   const dockerfile = new Dockerfile(asked, text);
-  const folders = new ProgramFolders(join(mkdtempSync(join(tmpdir(), 'threemaster-build-')), 'build'), '');
+  // The only host paths of a build are its cache mounts, which are folders of the machine.
+  const hostPaths = new HostPaths('', [{ source: '/', nodePath: '/' }]);
+  const folders = new ProgramFolders(join(mkdtempSync(join(tmpdir(), 'threemaster-build-')), 'build'), '', hostPaths);
   const guard = new Guard(folders.base());
   // The shells that prepare containers do not keep the process running.
   const running = setInterval(() => {}, aliveMs);

@@ -4,6 +4,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
+import { machineHost } from '../../../runtime/ports/pod-faults.ts';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { isPrivatePort } from '../../nodejs/sockets/private-ports.ts';
 import type { ProgramListener, RunningProgram } from './running-program.ts';
 
@@ -15,7 +17,10 @@ export class ConnectionProgram implements RunningProgram {
   constructor(host: string, port: number, listener: ProgramListener) {
     // A real server must see a forwarded connection come from its own pod.
     const source = isPrivatePort({ host, port }) && { localAddress: host };
-    this.#socket = connect({ host, port, ...source, noDelay: true, allowHalfOpen: true });
+    // As in Kubernetes, this reaches a server that listens only on the loopback address of the pod.
+    const hidden = portTable()?.listenerAt('tcp', 'loopback', { host, port }) ?? null;
+    const to = hidden === null ? { host, port } : { host: machineHost, port: hidden };
+    this.#socket = connect({ ...to, ...source, noDelay: true, allowHalfOpen: true });
     this.#socket.once('connect', () => {
       this.#isConnected = true;
       listener.started();

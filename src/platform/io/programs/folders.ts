@@ -8,14 +8,15 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { chmod, mkdir, writeFile } from 'node:fs/promises';
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmod, mkdir } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import type { ContainerFile, Mount, MountedImage, VolumeContent } from '../../../kubernetes/ports/programs-port.ts';
 import type { MountPoint } from '../../system/container-path.ts';
 import { ContainerPath, mountAt } from '../../system/container-path.ts';
 import { nameOnMachine } from '../../system/file-names.ts';
 import { removeTree, removeTreeSync } from '../../system/files.ts';
+import type { HostPaths } from './host-paths.ts';
 import { volumeFileBytesMax } from './limits.ts';
 import { linkMount } from './mount-links.ts';
 import { readEndWithin } from './open-within.ts';
@@ -63,6 +64,7 @@ export interface Volume {
 export class ProgramFolders {
   readonly #parent: string;
   readonly #volumesFolder: string;
+  readonly #hostPaths: HostPaths;
   #base = '';
   readonly #volumes = new Map<string, Map<string, Volume>>();
   /** The folders with the files of images that are volumes, by pod and by the image's id. */
@@ -70,9 +72,10 @@ export class ProgramFolders {
   readonly #mounts = new Map<string, readonly PlacedMount[]>();
 
   /** `parent` will contain a folder for this node, and `volumesFolder` a folder for each persistent volume. */
-  constructor(parent: string, volumesFolder: string) {
+  constructor(parent: string, volumesFolder: string, hostPaths: HostPaths) {
     this.#parent = parent;
     this.#volumesFolder = volumesFolder;
+    this.#hostPaths = hostPaths;
   }
 
   /** Returns the folder for this incarnation of the node. It is created at the first call. */
@@ -112,10 +115,11 @@ export class ProgramFolders {
         volumes.set(name, { path, isReadOnly: content.isReadOnly, content });
         return;
       }
-      case 'host':
-        await checkHostPath(content.path, content.hostPathType);
-        volumes.set(name, { path: content.path, isReadOnly: false, content });
+      case 'host': {
+        const path = await this.#hostPaths.open(content.path, content.hostPathType);
+        volumes.set(name, { path, isReadOnly: false, content });
         return;
+      }
     }
   }
 
@@ -241,7 +245,7 @@ export class ProgramFolders {
   }
 
   /**
-   * Deletes everything except for persistent volumes, synchronously. With `isInUse`, containers can still change the
+   * Deletes everything except for persistent volumes and host paths, synchronously. With `isInUse`, containers can still change the
    * folders for a moment. `rm` never follows a link that replaces a folder meanwhile, but Node.js can.
    */
   close(isInUse = false): void {
@@ -284,21 +288,4 @@ function placeImage(path: string, { containerPath, subPath, image }: Mount): Pla
     isInMemory: false,
     isData: true,
   };
-}
-
-/** Checks a hostPath volume. Models kubernetes pkg/volume/hostpath. */
-async function checkHostPath(path: string, type: string): Promise<void> {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (type === 'DirectoryOrCreate' && found === undefined) await mkdir(path, { recursive: true });
-  else if (type === 'FileOrCreate' && found === undefined) await writeFile(path, '');
-  const now = statSync(path, { throwIfNoEntry: false });
-  const isRight =
-    type === '' ||
-    (type.startsWith('Directory') && now?.isDirectory() === true) ||
-    (type.startsWith('File') && now?.isFile() === true) ||
-    (type === 'Socket' && now?.isSocket() === true) ||
-    (type === 'CharDevice' && now?.isCharacterDevice() === true) ||
-    (type === 'BlockDevice' && now?.isBlockDevice() === true);
-  if (!isRight) throw new Error(`hostPath type check failed: ${path} is not a ${type.replace('OrCreate', '')}`);
-  if (now === undefined) await mkdir(path, { recursive: true });
 }

@@ -10,7 +10,7 @@ const { existsSync, statSync } = fs;
 const tests = new WeakMap<Omissions, ReturnType<typeof omissionTest>>();
 
 /** Returns whether a path of the machine leads to or through a file of the project that the image lacks. */
-export function isOmitted(path: string, { folder, omissions }: ProjectPlace): boolean {
+export function isOmitted(path: string, { folder, omissions }: Pick<ProjectPlace, 'folder' | 'omissions'>): boolean {
   if (omissions === undefined || !isWithin(path, folder)) return false;
   const test = tests.get(omissions) ?? omissionTest(omissions);
   tests.set(omissions, test);

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type ResourceLimits, threadId, Worker } from 'node:worker_threads';
+import { must } from '../../../base/assert.ts';
 import { emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import {
   type ContainerStartup,
@@ -87,12 +88,12 @@ export class WorkerProgram implements ForegroundProgram {
     const { startup, env, memoryLimitBytes } = options;
     const outputBytes = new SharedArrayBuffer(4);
     this.#outputBytes = new Int32Array(outputBytes);
-    const ports = portTable();
-    const mapping = ports === null ? {} : { podPorts: { memory: ports.memory, nodeThread: threadId } };
+    const ports = must(portTable(), 'the thread of a node has the port table of its cluster');
+    const podPorts = { memory: ports.memory, nodeThread: threadId };
     const runState = new SharedArrayBuffer(4);
     this.#runState = new Int32Array(runState);
     const current = { routes: options.routes.whole(), faults: options.connections.faults };
-    const workerData: ContainerStartup = { ...startup, ...mapping, ...current, outputBytes, runState };
+    const workerData: ContainerStartup = { ...startup, podPorts, ...current, outputBytes, runState };
     const { resolve } = createRequire(import.meta.url);
     this.#worker = new Worker(pathToFileURL(resolve(entry)), {
       name: startup.container,
@@ -107,7 +108,7 @@ export class WorkerProgram implements ForegroundProgram {
       resourceLimits: limitsOf(memoryLimitBytes),
     });
     const { threadId: own } = this.#worker;
-    this.#worker.once('exit', () => ports?.forgetThread(own));
+    this.#worker.once('exit', () => ports.forgetThread(own));
     this.#listen();
   }
 

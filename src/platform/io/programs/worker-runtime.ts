@@ -143,7 +143,7 @@ export class WorkerRuntime implements ProgramRuntime {
   ): WorkerProgram {
     const { container, podUid, hostname, address, stdin, tty, user } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
-    const { nameServer, apiService, servesEtcd = false } = this.#node.settings;
+    const { nameServer, apiService, servesEtcd = false, shares, networks = [] } = this.#node.settings;
     const root = folders.root(container);
     const server = this.#servers.get(container);
     const mark = { name: markVariable, value: `${folders.base()}/${container}/${id}` };
@@ -162,6 +162,8 @@ export class WorkerRuntime implements ProgramRuntime {
         user,
         address: boundAddress(address),
         hasOwnNetwork: address !== null,
+        sharedPorts: shares?.ports ?? [],
+        networks,
         stdin,
         tty,
         mark,

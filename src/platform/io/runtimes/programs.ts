@@ -1,5 +1,8 @@
 /** The Programs port, with worker threads, processes, Linux containers, folders and sockets of this machine. */
 
+import { join } from 'node:path';
+import { nodeDisksFolder } from '../../../base/data-layout.ts';
+import type { ProbeAction } from '../../../kubernetes/ports/programs-port.ts';
 import {
   messageBytesMax,
   type ProgramReading,
@@ -13,11 +16,14 @@ import {
 import type { RouteChanges } from '../../../kubernetes/ports/routes.ts';
 import { type Address, memberOf } from '../../../runtime/actor/address.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
+import { machineHost } from '../../../runtime/ports/pod-faults.ts';
+import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { currentPodFaults } from '../../pod-fault-board.ts';
 import { ImageStore } from '../images/image-store.ts';
 import { ConnectionProgram } from '../programs/connection-program.ts';
 import { ProgramFolders } from '../programs/folders.ts';
 import { Guard } from '../programs/guard.ts';
+import { HostPaths } from '../programs/host-paths.ts';
 import { probeNetwork } from '../programs/network-probe.ts';
 import { PodPorts } from '../programs/pod-ports.ts';
 import { ProgramFaults } from '../programs/program-faults.ts';
@@ -58,7 +64,8 @@ class Programs {
   constructor(emit: Emit, node: string, settings: ProgramsSettings) {
     this.#emit = emit;
     this.#settings = settings;
-    this.#folders = new ProgramFolders(settings.folder, settings.volumesFolder);
+    const hostPaths = new HostPaths(join(settings.volumesFolder, nodeDisksFolder, node), settings.shares?.paths);
+    this.#folders = new ProgramFolders(settings.folder, settings.volumesFolder, hostPaths);
     this.#ports = new PodPorts((address) => this.#boundAddress(address));
     this.#routes = new WorkerRoutes({
       areExpected: settings.proxy !== undefined,
@@ -130,7 +137,7 @@ class Programs {
         return this.#measure(command);
       case 'probe': {
         const { id, probe, address, timeoutMs } = command;
-        void probeNetwork(probe, address ?? this.#hostAddress, timeoutMs).then((verdict) =>
+        void probeNetwork(this.#fromNode(probe), address ?? this.#hostAddress, timeoutMs).then((verdict) =>
           this.#tell({ type: 'probed', id, ...verdict }),
         );
         return undefined;
@@ -187,6 +194,14 @@ class Programs {
   }
 
   /** Returns the address at which a program listens. Null means that the pod is in the network of its host. */
+  /** The kubelet sends a probe, so `localhost` is the node, and not the user's machine. */
+  #fromNode(probe: ProbeAction): ProbeAction {
+    if (probe.type === 'grpc' || !/^(?:localhost|127\.0\.0\.1|::1)$/.test(probe.host)) return probe;
+    const node = { host: this.#boundAddress(null), port: probe.port };
+    const hidden = portTable()?.listenerAt('tcp', 'loopback', node) ?? null;
+    return { ...probe, ...(hidden === null ? node : { host: machineHost, port: hidden }) };
+  }
+
   #boundAddress(address: string | null): string {
     return boundAddress(address ?? this.#hostAddress);
   }

@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
+import { asLoader } from '../../nodejs/loader-reads.ts';
 import { libraries } from './libraries.ts';
 
 interface Tsconfig {
@@ -19,17 +20,17 @@ const tsconfigs = new Map<string, Tsconfig>();
 const manifests = new Map<string, { readonly version: string; readonly manifest: Manifest }>();
 
 /** Returns a string that changes whenever the file does. */
-export function versionOf(path: string): string {
+export const versionOf = asLoader((path: string): string => {
   const stats = statSync(path, { throwIfNoEntry: false });
   return `${stats?.ctimeMs} ${stats?.size}`;
-}
+});
 
 /** Returns whether the extension of a file, or else the `type` of its package, makes it an ES module. */
-export function isEsModule(path: string): boolean {
+export const isEsModule = asLoader((path: string): boolean => {
   if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
   const manifest = manifestOf(dirname(path));
   return manifest !== undefined && /\.[jt]sx?$/.test(path) && readManifest(manifest).type === 'module';
-}
+});
 
 /** Returns the packages that the project of a file exempts from being loaded anew in each simulation. */
 export function sharedPackagesOf(path: string): readonly string[] {
@@ -43,11 +44,11 @@ export function sharedPackagesOf(path: string): readonly string[] {
 }
 
 /** Returns the first `tsconfig.json` that includes a file, with all that it extends. */
-export function tsconfigFor(path: string): object | undefined {
+export const tsconfigFor = asLoader((path: string): object | undefined => {
   return tsconfigFiles(path)
     .map((file) => readTsconfig(file).optionsFor(path))
     .find((options) => options !== undefined);
-}
+});
 
 /** Returns the places to which `paths` and `baseUrl` can lead a specifier. */
 export function aliasesOf(specifier: string, importer: string): readonly string[] {
@@ -55,9 +56,9 @@ export function aliasesOf(specifier: string, importer: string): readonly string[
 }
 
 /** Returns the files that decide how a file is compiled. */
-export function settingsOf(path: string): readonly string[] {
+export const settingsOf = asLoader((path: string): readonly string[] => {
   return [...tsconfigFiles(path), manifestOf(dirname(path))].filter((file) => file !== undefined);
-}
+});
 
 /** tsx reads only the one of the working directory. The nearest one also serves a program that runs elsewhere. */
 function tsconfigFiles(path: string): readonly string[] {
@@ -108,6 +109,6 @@ function readManifest(path: string): Manifest {
 }
 
 /** Reads a file without its byte order mark. */
-export function readText(path: string): string {
+export const readText = asLoader((path: string): string => {
   return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
-}
+});

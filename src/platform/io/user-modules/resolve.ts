@@ -5,6 +5,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
+import { asLoader } from '../../nodejs/loader-reads.ts';
 import { isLibraryFile, isThreemasterFile } from '../../system/library-files.ts';
 import { libraries } from './libraries.ts';
 import { isInline, pathOf } from './module-url.ts';
@@ -30,7 +31,9 @@ const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Resolves a specifier in the file at the URL `parent`. Throws an error with the `code` of Node.js. */
-export function resolveLink(specifier: string, parent: string, kind: ImportKind): Link {
+export const resolveLink = asLoader(linkOf);
+
+function linkOf(specifier: string, parent: string, kind: ImportKind): Link {
   if (isBuiltin(specifier)) return { specifier, loader: 'require', url: specifier.replace(/^(node:)?/, 'node:') };
   if (isInline(specifier)) return { specifier, loader: 'own', url: specifier };
   if (/^(?!file:)[a-z][\w+.-]+:/i.test(specifier)) return { specifier, loader: 'import', url: specifier };

@@ -3,6 +3,7 @@ import Module from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type InternalModule, requireInternals } from '../internals.ts';
+import { asLoader } from '../loader-reads.ts';
 import { replace } from '../patch.ts';
 import type { PodPaths } from './pod-paths.ts';
 
@@ -11,7 +12,7 @@ interface ResolveContext {
   readonly parentURL: string | undefined;
 }
 
-type Resolve = (specifier: string, context: ResolveContext) => unknown;
+type Resolve = (specifier: string, context: ResolveContext) => { readonly url: string };
 
 interface WithHooks {
   registerHooks?(hooks: { resolve(specifier: string, context: ResolveContext, next: Resolve): unknown }): void;
@@ -20,20 +21,19 @@ interface WithHooks {
 const relativeForm = /^\.\.?(?:[/\\]|$)/;
 
 export function loadFromVolumes(paths: PodPaths): void {
-  if (!paths.canMoveModules) return;
   const internal = requireInternals('module loaders') as InternalModule;
-  const { _resolveFilename: resolveFilename } = internal;
+  const resolveFilename = asLoader(internal._resolveFilename.bind(Module));
   /** A module in a volume finds the packages around its mount paths. */
   const packagesOf = (file: string): readonly string[] =>
-    [paths.show(file), ...paths.mountedAt(file)]
+    [paths.showModule(file), ...paths.mountedAt(file)]
       .flatMap((path) => internal._nodeModulePaths(dirname(path)))
       .map((folder) => paths.findModule(folder));
   replace(Module as unknown as InternalModule, '_resolveFilename', (request, parent, isMain, options) => {
-    const from = options?.paths?.[0] ?? (parent?.filename ? dirname(paths.show(parent.filename)) : '.');
+    const from = options?.paths?.[0] ?? (parent?.filename ? dirname(paths.showModule(parent.filename)) : '.');
     const isPath = isAbsolute(request) || relativeForm.test(request);
     const path = isPath ? resolve(from, request) : request;
     const host = isPath ? paths.findModule(path) : path;
-    const isMoved = Boolean(parent?.filename) && paths.show(parent?.filename) !== parent?.filename;
+    const isMoved = Boolean(parent?.filename) && paths.showModule(parent?.filename ?? '') !== parent?.filename;
     const end = /[\\/]$/.test(request) ? sep : '';
     const asked = isPath && (isMoved || host !== path) ? host + end : request;
     const folders = options?.paths?.map((folder) => paths.findModule(folder));
@@ -41,17 +41,20 @@ export function loadFromVolumes(paths: PodPaths): void {
       isMoved && !isPath
         ? Object.create(parent ?? null, { paths: { value: packagesOf(parent?.filename ?? '') } })
         : parent;
-    return resolveFilename.call(Module, asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
+    return resolveFilename(asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
   });
   // Before Node.js 22.15, hooks for `import` need a further thread for each container.
   (Module as WithHooks).registerHooks?.({
     resolve(specifier, context, next) {
       if ([...context.conditions].includes('require') || !context.parentURL?.startsWith('file:'))
         return next(specifier, context);
-      const parentURL = moved(new URL(context.parentURL), (path) => paths.show(path));
-      if (!/^(?:\.{0,2}\/|file:)/.test(specifier)) return next(specifier, { ...context, parentURL });
-      const url = moved(new URL(specifier, parentURL), (path) => paths.findModule(path));
-      return next(url, context);
+      const parentURL = moved(new URL(context.parentURL), (path) => paths.showModule(path));
+      const findModule = (path: string): string => paths.findModule(path);
+      const found = /^(?:\.{0,2}\/|file:)/.test(specifier)
+        ? asLoader(next)(moved(new URL(specifier, parentURL), findModule), context)
+        : asLoader(next)(specifier, { ...context, parentURL });
+      if (found.url.startsWith('file:')) paths.addModule(fileURLToPath(found.url));
+      return found;
     },
   });
 }

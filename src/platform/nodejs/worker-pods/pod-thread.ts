@@ -5,6 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { MessagePort } from 'node:worker_threads';
 import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
+import { routeKey } from '../../../kubernetes/ports/routes.ts';
 import type { Container } from '../../../programs/container/container.ts';
 import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
@@ -14,11 +15,13 @@ import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
 import { keepOwnTimeZone } from '../time-zone.ts';
 import { enforceKeepAlive } from './keep-alive.ts';
 import { becomeProcess } from './own-process.ts';
-import { mountVolumes } from './pod-files.ts';
+import { type IsOfCluster, PodAddresses } from './pod-addresses.ts';
+import { confineFiles } from './pod-files.ts';
 import { loadFromVolumes } from './pod-loader.ts';
 import { confineToPod } from './pod-network.ts';
 import { PodPaths } from './pod-paths.ts';
 import { resolveAsPod } from './pod-resolver.ts';
+import { confineUnixSockets } from './pod-sockets.ts';
 import { leadToServices } from './service-connections.ts';
 import { enterWorkingDirectory } from './working-directory.ts';
 
@@ -30,29 +33,45 @@ export function becomePod(
 ): void {
   captureOutput(container);
   // This comes first, so that all other redirections see the addresses of pods.
-  if (startup.podPorts !== undefined) mapPodPorts(new PortTable(startup.podPorts.memory), startup.podPorts.nodeThread);
-  if (startup.hasOwnNetwork) {
-    allowPrivilegedPorts(startup.address);
-    confineToPod(startup.address, startup.hostname);
-  }
-  leadToServices(new ServiceRoutes(startup, port), faults);
+  const ports = new PortTable(startup.podPorts.memory);
+  mapPodPorts(ports, startup.podPorts.nodeThread);
+  allowPrivilegedPorts(startup.address);
+  const routes = new ServiceRoutes(startup, port);
+  leadToServices(routes, faults);
+  // This comes last, so that it sees the addresses that the program has asked for, and not the endpoints of Services.
+  confineToPod(new PodAddresses(startup, ports, servedByCluster(startup, routes, faults)));
   resolveAsPod(startup, faults);
   if (startup.start.type === 'module') showPod(startup, startup.start.url, port);
   if (startup.node?.isChild) passInput(container);
   replace(globalThis as { container?: Container }, 'container', container);
 }
 
-/** Gives a module and its packages the process, the volumes and the host name of the pod. */
+/** The API, etcd and the name server are at 127.0.0.1 of the machine, and the cluster tells pods these addresses. */
+function servedByCluster(
+  { nameServer }: ContainerStartup,
+  routes: ServiceRoutes,
+  faults: ContainerFaults,
+): IsOfCluster {
+  return (protocol, to) =>
+    routes.get(routeKey({ protocol, ...to })) !== undefined ||
+    (to.host === nameServer?.address && to.port === nameServer.port) ||
+    (protocol === 'tcp' && (routes.isApi(to) || faults.links.isEtcd(to)));
+}
+
+/** Gives a module and its packages the process, the files and the host name of the pod. */
 function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort): void {
   const paths = new PodPaths(startup, moduleUrl);
   becomeProcess(startup, port);
   enterWorkingDirectory(paths);
   enforceKeepAlive(startup.networkChannel);
-  mountVolumes(paths);
+  confineFiles(paths);
+  confineUnixSockets(paths, startup.address);
   loadFromVolumes(paths);
   keepOwnTimeZone();
   if (startup.node?.flags.includes('--expose-gc')) exposeGc();
   replace(os, 'hostname', () => startup.hostname);
+  replace(os, 'homedir', () => process.env['HOME'] ?? '/root');
+  replace(os, 'tmpdir', () => process.env['TMPDIR']?.replace(/(?<=.)\/$/, '') || '/tmp');
   publishPatches();
 }
 

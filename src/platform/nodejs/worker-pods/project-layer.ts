@@ -1,12 +1,16 @@
 /**
- * The writable layer of a container over its project, so that a program that empties its `workingDir` leaves the files
- * of the user alone. Before its first change, a file is copied, and a folder gets an empty placeholder for each entry.
+ * The writable layer of a container over its project or a package, so that a program that empties its `workingDir`
+ * leaves the files of the user alone. Before its first change, a file is copied, and a folder gets an empty placeholder
+ * for each entry.
  */
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { Access } from '../../../programs/container/container-paths.ts';
 import { isOmitted } from '../../io/programs/omitted-paths.ts';
+
+type Place = Pick<ProjectPlace, 'folder' | 'omissions'>;
 
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';
@@ -15,9 +19,11 @@ type State = 'placeholder' | 'copy' | 'own';
 const { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } = fs;
 
 export class ProjectLayer {
+  /** Has the changes. */
   readonly folder: string;
-  readonly #project: string;
-  readonly #place: ProjectPlace;
+  /** The folder or file of the machine. */
+  readonly original: string;
+  readonly #place: Place;
   /** By the path from the project. */
   readonly #states = new Map<string, State>();
   /** The threads of a container append each change of a state to this file, and read those of the others. */
@@ -25,20 +31,20 @@ export class ProjectLayer {
   #journalBytes = 0;
 
   /** `root` is the root folder of the container. */
-  constructor(place: ProjectPlace, root: string) {
-    this.#project = place.folder;
+  constructor(place: Place, root: string) {
+    this.original = place.folder;
     this.#place = place;
-    this.folder = join(root, '.project');
-    this.#journal = join(root, '.project-states');
+    this.folder = join(root, `.layer-${createHash('sha256').update(place.folder).digest('hex').slice(0, 8)}`);
+    this.#journal = `${this.folder}-states`;
   }
 
   /** Returns the place on the machine for a path in the project. It is in the layer unless the call only reads. */
   locate(path: string, access: Access): string {
     this.#readJournal();
     if (access === 'walks') return this.locate(path, 'reads') === path ? path : this.locate(path, 'moves');
-    if (access === 'reads' && isOmitted(path, this.#place)) return join(this.folder, relative(this.#project, path));
+    if (access === 'reads' && isOmitted(path, this.#place)) return join(this.folder, relative(this.original, path));
     if (this.#states.size === 0 && access === 'reads') return path;
-    const rest = relative(this.#project, path);
+    const rest = relative(this.original, path);
     const own = join(this.folder, rest);
     const names = rest === '' ? [] : rest.split(sep);
     for (const entry of ['', ...names.map((_, index) => names.slice(0, index + 1).join(sep))]) {
@@ -87,7 +93,7 @@ export class ProjectLayer {
 
   /** A symbolic link counts as its target, so no write can follow it out of the layer. */
   #addPlaceholder(entry: string): void {
-    const original = join(this.#project, entry);
+    const original = join(this.original, entry);
     const stats = existsSync(original) && !isOmitted(original, this.#place) ? statSync(original) : undefined;
     if (stats?.isDirectory()) mkdirSync(join(this.folder, entry), { recursive: true });
     // The loader of Node.js reads these without `node:fs`.
@@ -98,7 +104,7 @@ export class ProjectLayer {
   }
 
   #copy(entry: string): void {
-    const original = join(this.#project, entry);
+    const original = join(this.original, entry);
     if (statSync(original).isFile()) copyFileSync(original, join(this.folder, entry));
     else for (const name of readdirSync(original)) this.#addPlaceholder(join(entry, name));
     this.#note(entry, 'copy');

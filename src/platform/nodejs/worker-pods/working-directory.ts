@@ -14,8 +14,7 @@ interface WithDirectory {
 
 /** The caller must then call `publishPatches`. */
 export function enterWorkingDirectory(paths: PodPaths): void {
-  if (paths.workingDirectory === null) return;
-  replace(process, 'cwd', () => paths.workingDirectory as string);
+  replace(process, 'cwd', () => paths.workingDirectory);
   replace(process, 'chdir', (path) => {
     if (typeof path !== 'string') {
       const message = `The "directory" argument must be of type string. Received ${inspect(path)}`;

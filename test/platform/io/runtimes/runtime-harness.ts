@@ -33,7 +33,7 @@ const allCredit = 1_000_000;
 /** Files of tests run side by side, in processes of their own: each has other addresses. */
 const podRange = `${system.hasLoopbackNetwork ? '127.77' : defaultPodNetwork}.${process.pid % 256}`;
 // As the threads of a cluster do.
-if (!system.hasLoopbackNetwork) mapPodPorts(new PortTable());
+mapPodPorts(new PortTable());
 
 /** A stream that the client reads. */
 export interface Subscription<Item> {
@@ -45,6 +45,8 @@ export interface Subscription<Item> {
 export class RuntimeHarness implements AsyncDisposable {
   readonly folder: string;
   readonly handler: RuntimeHandler;
+  /** Must be filled before the start. */
+  readonly sharedPorts: number[] = [];
   readonly #probe = new Probe();
   readonly #own: OwnThread;
   readonly #world: ThreadWorld;
@@ -65,6 +67,8 @@ export class RuntimeHarness implements AsyncDisposable {
       images,
       folder: join(this.folder, 'nodes', 'node'),
       volumesFolder: join(this.folder, 'volumes'),
+      networks: ['127.77.'],
+      shares: { paths: [], ports: this.sharedPorts },
       ...(hostAddress === undefined ? {} : { hostAddress }),
     };
     const args: NodeRuntimeArgs = { handler: this.handler, programs };
