@@ -4,20 +4,23 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { clusterTest } from 'threemaster/vitest';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, expect } from 'vitest';
 
-const test = clusterTest(
-  { masters: 1, nodes: 3, runtime: 'worker', images: { jobs: './jobs.mjs' } },
-  { scope: 'file' },
-);
 const jobs = [];
 const server = createServer((request, response) =>
   json(request)
     .then((job) => jobs.push(job), console.error)
     .finally(() => response.end()),
 );
-beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
+await once(server.listen(0, '127.0.0.1'), 'listening');
 afterAll(() => void server.close());
+const { port } = server.address();
+
+// The pods report their jobs to this server, so they need its port.
+const test = clusterTest(
+  { masters: 1, nodes: 3, runtime: 'worker', images: { jobs: './jobs.mjs' }, shareWithPods: [port] },
+  { scope: 'file' },
+);
 
 /** Waits for five more jobs of a term after `term`, and returns the last one. */
 async function jobsAfter(term) {
@@ -37,7 +40,7 @@ const faults = {
 };
 
 test.for(Object.keys(faults))('there is one leader at a time under a %s', async (fault, { cluster }) => {
-  const data = { REPORT_URL: `http://127.0.0.1:${server.address().port}` };
+  const data = { REPORT_URL: `http://127.0.0.1:${port}` };
   await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'jobs' }, data });
   await cluster.apply(readFileSync('jobs.yaml', 'utf8'));
   jobs.length = 0;

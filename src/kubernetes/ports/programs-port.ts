@@ -407,3 +407,8 @@ export interface NameServerAddress {
 export const outputWindowBytes = 256 * 1024;
 /** The limit for a termination message, as in the kubelet. */
 export const messageBytesMax = 4_096;
+
+/** Returns the text of a file for a node that is simulated. Its own hosts file has only `localhost`. */
+export function textWithoutMachine({ head = '', machineFile, text }: ContainerFile): string {
+  return `${head}${machineFile === undefined ? '' : '127.0.0.1\tlocalhost\n'}${text}`;
+}

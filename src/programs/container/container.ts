@@ -23,6 +23,7 @@ import { exitCodeAfter, ignoredByNode } from '../shell/process.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
 import { Input, Output } from './container-streams.ts';
+import { resolveInPod } from './pod-names.ts';
 import { ShellFiles } from './shell-files.ts';
 
 /** The default export of a module that is an image. */
@@ -114,14 +115,13 @@ export class Container {
     this.#onResize = handler;
   }
 
-  /** Returns the address for a host name. `localhost`, the pod's own name and its address mean the pod. */
+  /** Returns the address for `localhost` and for the pod's own name. Other names stay as they are. */
   resolve(host: string): string {
-    if (host === 'localhost' || host === '::1') return '127.0.0.1';
-    return host === this.hostname ? this.address : host;
+    return resolveInPod(host, this);
   }
 
   /**
-   * Listens at the pod's address and resolves with the port. Rejects with EADDRINUSE if another container of the pod
+   * Listens at all addresses of the pod and resolves with the port. Rejects with EADDRINUSE if another container of the pod
    * uses the port.
    */
   listen(server: Server, port: number): Promise<number> {

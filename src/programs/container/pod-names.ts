@@ -162,3 +162,9 @@ function lookupError(code: keyof typeof errorNumbers, hostname: string): Error {
   const error = new Error(`getaddrinfo ${code} ${hostname}`);
   return Object.assign(error, { errno: errorNumbers[code], code, syscall: 'getaddrinfo', hostname });
 }
+
+/** Returns the address for a name of the pod itself. Other names stay as they are. */
+export function resolveInPod(host: string, pod: { readonly hostname: string; readonly address: string }): string {
+  if (host === 'localhost' || host === '::1') return '127.0.0.1';
+  return host === pod.hostname ? pod.address : host;
+}

@@ -13,6 +13,7 @@ import {
   type ProgramsCommand,
   type ProgramsEvent,
   type ProgramsSettings,
+  textWithoutMachine,
 } from '../../kubernetes/ports/programs-port.ts';
 import { ConnectionProgram } from '../../platform/io/programs/connection-program.ts';
 import { warnOfDockerfile } from '../../platform/io/programs/container-check.ts';
@@ -219,7 +220,7 @@ export class NodePrograms {
     const { volumes, simulation } = this.#world;
     const calls = this.#callsOf(podUid);
     const files = new ContainerFiles(calls, simulation.nowMs);
-    for (const { path, head = '', text } of extra) putFile(files.root, path, utf8(head + text), calls.wallMs());
+    for (const file of extra) putFile(files.root, file.path, utf8(textWithoutMachine(file)), calls.wallMs());
     for (const { volume: name, containerPath, subPath, isReadOnly } of mounts) {
       const found = volumes.get(podUid, name);
       if (found === undefined) throw this.#refusal(`the volume "${name}"`, 'use a ConfigMap, an emptyDir or a claim');

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import type { ProgramSpec } from '../../kubernetes/ports/programs-port.ts';
+import { resolveInPod } from '../../programs/container/pod-names.ts';
 import { notSimulated } from './not-simulated.ts';
 
 /** Must be called in the container's process. */
@@ -25,9 +26,9 @@ export function containerObject({ args, hostname, user, tty, ...spec }: ProgramS
       onSignal = handler;
     },
     onResize(): void {},
-    resolve: (host: string): string => (['localhost', '127.0.0.1', '::1', hostname].includes(host) ? address : host),
+    resolve: (host: string): string => resolveInPod(host, { hostname, address }),
     async listen(server: Server, port: number): Promise<number> {
-      await once(server.listen(port, address), 'listening');
+      await once(server.listen(port, '0.0.0.0'), 'listening');
       return (server.address() as AddressInfo).port;
     },
     get fs(): never {

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { registryOwner } from '../../../src/cluster/access.ts';
 import { Cluster } from '../../../src/index.ts';
 import { configBytes } from '../../../src/node/images/push-flow.ts';
@@ -65,7 +65,7 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
     writeFileSync(join(place, 'other/key'), text);
     // Containers may not see what is mounted later.
     execFileSync('mount', ['--bind', join(place, 'other'), join(place, 'below')]);
-    cluster = await Cluster.start({ nodes: 1, runtime: 'containers', registry: true });
+    cluster = await Cluster.start({ nodes: 1, runtime: 'containers', registry: true, shareWithPods: [place] });
     kubectl = new Kubectl(binary as Binary, cluster.access.kubeconfigPath);
     ({ image } = await cluster.pushImage('test/busybox:1', { directory: root, entrypoint: ['sh'] }));
   });
@@ -123,8 +123,6 @@ describe.skipIf(skipped !== null)(`Containment ${skipped === null ? '' : `(skipp
   });
 
   test('a subPath can be a file of a ConfigMap, or lead through a link within a folder of the machine', async () => {
-    const place = mkdtempSync(join(tmpdir(), 'threemaster-releases-'));
-    onTestFinished(() => rmSync(place, { recursive: true }));
     mkdirSync(join(place, 'one'));
     writeFileSync(join(place, 'one/file'), 'release one');
     symlinkSync(join(place, 'one'), join(place, 'current'));

@@ -19,9 +19,16 @@ describe.runIf(busybox !== undefined && containerBlocker() === null)('with the r
     const volumes = [{ name: 'node', hostPath: { path: process.execPath } }];
     return { container: { image, volumeMounts: [{ name: 'node', mountPath: '/node' }] }, spec: { volumes } };
   }
-  testPodFaults('containers', containerOf, { registry: true });
+  testPodFaults('containers', containerOf, { registry: true, shareWithPods: [process.execPath] });
   if (process.env['SECOND_RUNS'] === 'yes') {
-    testPodConnections('containers', (cluster) => containerOf(cluster, tcpPeer), { registry: true });
-    testTcpModel((cluster) => containerOf(cluster, tcpModel), { runtime: 'containers', registry: true });
+    testPodConnections('containers', (cluster) => containerOf(cluster, tcpPeer), {
+      registry: true,
+      shareWithPods: [process.execPath],
+    });
+    testTcpModel((cluster) => containerOf(cluster, tcpModel), {
+      runtime: 'containers',
+      registry: true,
+      shareWithPods: [process.execPath],
+    });
   }
 });

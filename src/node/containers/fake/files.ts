@@ -1,5 +1,7 @@
 /** The files of a fake container, in memory: a nearly empty root file system with its volumes. */
+
 import { utf8 } from '../../../base/bytes.ts';
+import { textWithoutMachine } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerConfig, Mount, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
 import { attempt } from '../../../programs/shell/files.ts';
 import { MemoryFiles, type MemoryMount } from '../../../programs/shell/memory-files.ts';
@@ -34,10 +36,7 @@ export function containerFiles(
   const mounts = new Map<string, MemoryMount>();
   const files = new MemoryFiles({ root, mounts, nowMs });
   for (const folder of rootFolders) files.mkdir(`/${folder}`, { recursive: true });
-  for (const { path, head = '', machineFile, text } of containerFilesOf(sandbox, config)) {
-    // The hosts file of a simulated machine only contains `localhost`.
-    writeText(files, path, `${head}${machineFile === undefined ? '' : '127.0.0.1\tlocalhost\n'}${text}`);
-  }
+  for (const file of containerFilesOf(sandbox, config)) writeText(files, file.path, textWithoutMachine(file));
   const outerFirst = config.mounts.toSorted((left, right) => left.containerPath.length - right.containerPath.length);
   for (const mount of outerFirst) {
     const placed = placedMount(mount, sandbox.uid, volumes, nowMs());

@@ -10,6 +10,7 @@ import { callbackify } from 'node:util';
 import type { Access } from '../../../programs/container/container-paths.ts';
 import { captureStack, framesOf } from '../../system/stack-frames.ts';
 import { globFunctions } from '../glob.ts';
+import { asLoader } from '../loader-reads.ts';
 import { replace } from '../patch.ts';
 import { errorNumber } from '../sockets/socket-handles.ts';
 import { OriginalDescriptors } from './original-descriptors.ts';
@@ -40,8 +41,8 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 };
 
 /** These calls act on a symbolic link itself. */
-const keepsLink = /^(?:l(?:stat|chmod|chown|utimes|ink)|readlink|mkdtemp\w*|rm|rmdir|unlink|rename|symlink|cp)$/;
-/** These calls return something else than a value, a Promise or the result of a callback. */
+const keepsLink = /^(?:l(?:stat|chmod|chown|utimes|ink)|readlink|mkdtemp\w*|rm|rmdir|unlink|rename|symlink)$/;
+/** These calls report their results in a way of their own, and return no path. */
 const returnsAtOnce = /^(?:exists|watch|watchFile|unwatchFile|openAsBlob)$/;
 
 /** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
@@ -79,6 +80,8 @@ function redirect(own: Call, name: string, style: Style, paths: PodPaths, descri
     const passed = args.map((each, index) => (found[index]?.isMoved ? found[index].host : each));
     const refused = found.find((each, index) => each?.isReadOnly && isWrite(name, index, args, each));
     if (refused) return fail(readOnlyError(name, refused.given), style, args);
+    // It passes the path on to `open`, which must find the same file.
+    if (name === 'readFile' && found[0]?.isOriginal) return asLoader(() => own.apply(this, passed))();
     const isAsGiven = name !== 'open' && found.every((each) => !each?.isMoved);
     if (isAsGiven || returnsAtOnce.test(name)) return own.apply(this, passed);
     const [first = null] = found;
@@ -102,12 +105,23 @@ function findArgument(
   const text = textOf(args[index]);
   // The target of a link is not relative to the working directory.
   if (call === 'symlink' && index === 0 && !isAbsolute(text)) return null;
-  const follows = !keepsLink.test(call) || /[\\/]$/.test(text) || (call === 'cp' && index === 1);
+  const follows = followsLink(call, index, args) || /[\\/]$/.test(text);
   const use = { call, access: accessOf(call, index, args), follows, isOfLoader };
   if (!call.startsWith('mkdtemp')) return paths.find(args[index], use);
   // The prefix is the beginning of a name, even if a folder has that very name.
   const found = text === '' && args[index] !== '' ? null : paths.find(`${text}XXXXXX`, use);
   return found && { ...found, given: text, host: found.host.slice(0, -'XXXXXX'.length) };
+}
+
+/** Returns whether a call follows a symbolic link at the end of a path. One that must create a new file does not. */
+function followsLink(call: string, index: number, [, second, third]: readonly unknown[]): boolean {
+  const { O_EXCL, O_NOFOLLOW = 0, COPYFILE_EXCL } = fs.constants;
+  if (call === 'cp') return index === 1;
+  if (call === 'copyFile') return index === 0 || (Number(third) & COPYFILE_EXCL) === 0;
+  if (call === 'mkdir') return Boolean(Reflect.get(Object(second), 'recursive'));
+  const flags: unknown = call === 'open' ? second : Reflect.get(Object(call === 'readFile' ? second : third), 'flag');
+  const isExclusive = typeof flags === 'number' ? (flags & (O_EXCL | O_NOFOLLOW)) !== 0 : /x/.test(textOf(flags));
+  return !isExclusive && !keepsLink.test(call);
 }
 
 interface Outcomes {

@@ -52,6 +52,7 @@ const systemFiles = /^\/(?:(?:usr\/(?:local\/)?)?(?:s?bin|lib\w*)|etc\/ssl\/cert
 
 export class PodPaths {
   workingDirectory: string;
+  readonly #main: string;
   readonly #root: string;
   /** The root folder, also without symbolic links. */
   readonly #roots: readonly string[];
@@ -66,6 +67,7 @@ export class PodPaths {
 
   constructor({ mounts, root, node, onlyWritableFile, workingDirectory }: ContainerStartup, moduleUrl: string) {
     const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+    this.#main = real(textOf(new URL(moduleUrl)));
     this.#root = root;
     this.#roots = [root, real(root)];
     this.#onlyWritableFile = onlyWritableFile;
@@ -173,11 +175,13 @@ export class PodPaths {
     const isReadOnly = this.#isReadOnly(path);
     const inRoot = inContainer(path).below(this.#root);
     const layer = this.#image.layerOf(path) ?? (existsSync(inRoot) ? undefined : this.#image.addPackages(path));
+    const original = { host: path, isReadOnly: true, isOriginal: true };
     if (layer !== undefined) {
       const host = layer.locate(path, isReadOnly ? 'reads' : access);
-      return { host, isReadOnly, isOriginal: host === path };
+      // The loader reads the main module again after it has run, by when the program can have removed it.
+      const isMain = path === this.#main && !existsSync(host) && (isLoading() || isOfLoader?.() === true);
+      return isMain ? original : { host, isReadOnly, isOriginal: host === path };
     }
-    const original = { host: path, isReadOnly: true, isOriginal: true };
     if (access !== 'reads' || existsSync(inRoot) || !existsSync(path)) return { host: inRoot, isReadOnly };
     if (kernelFolders.test(path) || path === process.execPath || (systemFiles.test(path) && isFile(path)))
       return original;

@@ -211,8 +211,9 @@ export class ContainerFiles {
   }
 
   remove(at: Found, isFolder: boolean): void {
+    const volume = writable(at);
     this.#checkReplaceable(at, isFolder);
-    this.calls.link(writable(at), { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
+    this.calls.link(volume, { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
   }
 
   rename(from: Found, to: Located): void {

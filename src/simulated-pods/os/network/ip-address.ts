@@ -1,4 +1,5 @@
 /** The addresses of a pod: one of IPv4, and the loopback addresses of both families. */
+import { inUsualNotation } from '../../../kubernetes/ports/connection-rules.ts';
 
 const mappedPrefix = '::ffff:';
 
@@ -14,7 +15,7 @@ export function canonical(address: string): string {
   if (!isIpv6(address)) return address;
   if (/^[0:]+$/.test(address)) return '::';
   if (/^[0:]+:0*1$/.test(address)) return loopbackV6;
-  return /^[0:]+:ffff:([\d.]+)$/i.exec(address)?.[1] ?? address;
+  return inUsualNotation(address) ?? address;
 }
 
 export function isWildcard(address: string): boolean {

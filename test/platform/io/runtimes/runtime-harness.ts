@@ -45,8 +45,7 @@ export interface Subscription<Item> {
 export class RuntimeHarness implements AsyncDisposable {
   readonly folder: string;
   readonly handler: RuntimeHandler;
-  /** Must be filled before the start. */
-  readonly sharedPorts: number[] = [];
+  readonly #sharedPorts: readonly number[];
   readonly #probe = new Probe();
   readonly #own: OwnThread;
   readonly #world: ThreadWorld;
@@ -54,7 +53,8 @@ export class RuntimeHarness implements AsyncDisposable {
   #lastPod = 0;
   #events: Subscription<RuntimeContainer> | undefined;
 
-  constructor(handler: RuntimeHandler) {
+  constructor(handler: RuntimeHandler, sharedPorts: readonly number[] = []) {
+    this.#sharedPorts = sharedPorts;
     this.handler = handler;
     this.folder = mkdtempSync(join(tmpdir(), 'threemaster-runtime-'));
     const roles = [nodeRuntimeRole, this.#probe.role()];
@@ -68,7 +68,7 @@ export class RuntimeHarness implements AsyncDisposable {
       folder: join(this.folder, 'nodes', 'node'),
       volumesFolder: join(this.folder, 'volumes'),
       networks: ['127.77.'],
-      shares: { paths: [], ports: this.sharedPorts },
+      shares: { paths: [], ports: this.#sharedPorts },
       ...(hostAddress === undefined ? {} : { hostAddress }),
     };
     const args: NodeRuntimeArgs = { handler: this.handler, programs };

@@ -173,18 +173,21 @@ test.runIf(has('linux'))('netstat shows the servers and the connections of the p
   peer.destroy();
 });
 
-test.runIf(has('loopbackNetwork'))('in the network of the host, 127.0.0.1 is the machine, then the node', async () => {
-  const hostAddress = `127.78.${process.pid % 256}.1`;
-  await using host = await new RuntimeHarness('worker').start({}, hostAddress);
-  const { sandboxId } = await host.sandbox({ podIp: null });
-  const port = await freePort();
-  const command = ['sh', '-c', `while true; do echo -e "HTTP/1.1 200 OK\\n\\nnode" | nc -l -p ${port}; done`];
-  const containerId = await host.create(sandboxId, containerConfig({ command }));
-  await host.ask('startContainer', { containerId });
-  const ask = () => host.sh(containerId, `curl -s http://127.0.0.1:${port}`);
-  await expect.poll(ask, patience).toBe('node\n');
-  const machine = createHttpServer((_request, response) => response.end('machine')).listen(port, '127.0.0.1');
-  await once(machine, 'listening');
-  expect(await ask()).toBe('machine');
-  machine.close();
-});
+test.runIf(has('loopbackNetwork'))(
+  'in the network of the host, 127.0.0.1 is the node, and not the machine',
+  async () => {
+    const hostAddress = `127.78.${process.pid % 256}.1`;
+    await using host = await new RuntimeHarness('worker').start({}, hostAddress);
+    const { sandboxId } = await host.sandbox({ podIp: null });
+    const port = await freePort();
+    const command = ['sh', '-c', `while true; do echo -e "HTTP/1.1 200 OK\\n\\nnode" | nc -l -p ${port}; done`];
+    const containerId = await host.create(sandboxId, containerConfig({ command }));
+    await host.ask('startContainer', { containerId });
+    const ask = () => host.sh(containerId, `curl -s http://127.0.0.1:${port}`);
+    await expect.poll(ask, patience).toBe('node\n');
+    const machine = createHttpServer((_request, response) => response.end('machine')).listen(port, '127.0.0.1');
+    await once(machine, 'listening');
+    await expect.poll(ask, patience).toBe('node\n');
+    machine.close();
+  },
+);

@@ -269,8 +269,6 @@ describe('a pod', () => {
       ['nowhere in particular', 'port'],
       ['at 0.0.0.0', "port, '0.0.0.0'"],
       ['at :: by options', "{ port, host: '::' }"],
-      ['at localhost', "port, 'localhost'"],
-      ['at 127.0.0.1', "{ port, host: '127.0.0.1' }"],
     ])(
       'a program that listens %s: two pods have the same port, and no other address of the machine has it',
       async (name, listen) => {
@@ -301,7 +299,7 @@ describe('a pod', () => {
       },
     );
 
-    test('a program reaches itself at localhost and at 127.0.0.1, and the machine at any other port there', async () => {
+    test('a program reaches itself at localhost and at 127.0.0.1, and the machine at a shared port', async () => {
       const text = `import { createServer } from 'node:http';
         export default async (container) => {
           const server = createServer((request, response) => response.end('pod'));
@@ -313,9 +311,10 @@ describe('a pod', () => {
       const machine = createServer((_request, response) => response.end('machine')).listen(0, '127.0.0.1');
       await once(machine, 'listening');
       const ports = [await portFreeEverywhere(), (machine.address() as AddressInfo).port];
-      const { containerId } = await node.run({ image: module('both', text), args: ports.map(String) });
-      expect(await node.exited(containerId)).toMatchObject({ exitCode: 0 });
-      expect(await node.logs(containerId)).toBe('pod\npod\nmachine\n');
+      await using sharing = await new RuntimeHarness('worker', ports.slice(1)).start();
+      const { containerId } = await sharing.run({ image: module('both', text), args: ports.map(String) });
+      expect(await sharing.exited(containerId)).toMatchObject({ exitCode: 0 });
+      expect(await sharing.logs(containerId)).toBe('pod\npod\nmachine\n');
       machine.close();
     });
 
@@ -338,7 +337,7 @@ describe('a pod', () => {
       expect(await node.logs(containerId)).toMatch(`at ${address}, to localhost`);
     });
 
-    test('a hostNetwork pod listens on the address that it specifies', async () => {
+    test('a hostNetwork pod listens on the address of its node', async () => {
       const { sandboxId } = await node.sandbox({ podIp: null });
       const port = await portFreeEverywhere();
       const image = module('host', serves.replace('LISTEN', "port, '0.0.0.0'"));

@@ -1,0 +1,117 @@
+/** What a pod on threads has of the machine: only what `shareWithPods` names, and the host paths of earlier versions. */
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../../../src/index.ts';
+import { temporaryProject, writeFiles } from '../../platform/io/user-modules/projects.ts';
+import { evaluating, evaluator, logOf, resultOf } from '../../support/cases/pod-isolation.ts';
+import { unpack } from '../../support/fixtures/data-directories/directories.ts';
+import { has } from '../../support/needs.ts';
+
+const options = { masters: 1, nodes: 1, runtime: 'worker' } as const;
+const volumeMounts = [{ name: 'host', mountPath: '/host' }];
+const app = { 'app/package.json': '{}', 'app/main.cjs': evaluator };
+const imagesIn = (folder: string) => ({ app: join(folder, 'app/main.cjs') });
+
+function inHostPath(cluster: Cluster, path: string, line: string, spec: object = {}): Promise<string> {
+  const container = { name: 'main', image: 'busybox', command: ['sh', '-c', line], volumeMounts };
+  return logOf(cluster, container, { volumes: [{ name: 'host', hostPath: { path } }], ...spec });
+}
+
+async function machineServer(at: object): Promise<number> {
+  const server = createServer((_, reply) => reply.end('machine')).listen(at);
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+test('a config file shares folders and a port, and nothing else', async () => {
+  const loopback = { port: 0, host: '127.0.0.1' };
+  const [shared, other] = [await machineServer(loopback), await machineServer(loopback)];
+  const folder = temporaryProject({
+    ...app,
+    ...Object.fromEntries(['same/a', 'moved/deep/b', 'private/c'].map((name) => [name, ''])),
+    'cluster.yaml': `shareWithPods: [./same, './moved:/data', ${shared}]`,
+  });
+  const config = join(folder, 'cluster.yaml');
+  await using cluster = await Cluster.start({ ...options, config, images: imagesIn(folder) });
+  expect(await inHostPath(cluster, join(folder, 'same'), 'ls /host')).toBe('a\n');
+  expect(await inHostPath(cluster, '/data/deep', 'ls /host; touch /host/new')).toBe('b\n');
+  expect(readdirSync(join(folder, 'moved/deep'))).toEqual(['b', 'new']);
+  expect(await inHostPath(cluster, join(folder, 'private'), 'ls /host')).toBe('');
+  const body = `return Promise.all(['localhost:${shared}', '127.0.0.1:${shared}', 'localhost:${other}'].map((at) => outcome(async () => (await fetch('http://' + at)).text())));`;
+  expect(await resultOf(cluster, evaluating(body))).toEqual(['machine', 'machine', 'ECONNREFUSED']);
+});
+
+test('a path that does not exist cannot be shared', async () => {
+  const missing = join(temporaryProject({}), 'missing');
+  await expect(Cluster.start({ shareWithPods: [`${missing}:/data`] })).rejects.toThrow(`${missing} does not exist`);
+});
+
+test.runIf(has('posixFileNames'))('a Unix socket of the machine is reached only through a shared volume', async () => {
+  const folder = temporaryProject({ ...app, 'run/note': '' });
+  const [inProject, outside, shared] = ['app/db', 'run/other', 'run/db'].map((name) => join(folder, `${name}.sock`));
+  for (const path of [inProject, outside, shared]) await machineServer({ path });
+  const shareWithPods = [`${shared}:/run/db.sock`];
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder), shareWithPods });
+  // In its folder on the machine, this path is too long for a socket.
+  const own = `/tmp/${'long'.repeat(15)}/own.sock`;
+  const body = `const get = (socketPath) => outcome(async () => String((await events.once((await events.once(http.get({ socketPath }), 'response'))[0], 'data'))[0]));
+    fs.mkdirSync(path.dirname('${own}'));
+    const server = http.createServer((_, reply) => reply.end('own')).listen('${own}');
+    const replies = await Promise.all(${JSON.stringify([inProject, outside, '/host', own])}.map(get));
+    server.close();
+    return [...replies, fs.existsSync('${own}')];`;
+  const volumes = [{ name: 'host', hostPath: { path: '/run/db.sock', type: 'Socket' } }];
+  const result = await resultOf(cluster, evaluating(body, { volumeMounts }), { volumes });
+  expect(result).toEqual(['ENOENT', 'ENOENT', 'machine', 'own', false]);
+});
+
+test.runIf(has('symbolicLinks'))('a hostPath follows no link out of its node', async () => {
+  const folder = temporaryProject({ mine: '' });
+  await using cluster = await Cluster.start(options);
+  await inHostPath(cluster, '/data', `ln -s '${folder}' /host/link`);
+  expect(await inHostPath(cluster, '/data/link', 'ls /host; touch /host/new')).toBe('');
+  expect(readdirSync(folder)).toEqual(['mine']);
+});
+
+test.runIf(has('posixFileNames'))(
+  'a data directory keeps the host paths of its nodes, also for processes',
+  async () => {
+    const folder = temporaryProject({ 'machine/mine': '' });
+    const given = { ...options, dataDirectory: join(folder, 'data') };
+    const path = join(folder, 'machine');
+    {
+      await using cluster = await Cluster.start(given);
+      const line = 'ls "$HOME/host/"; touch "$HOME/host/kept"';
+      expect(await inHostPath(cluster, path, line, { runtimeClassName: 'process' })).toBe('');
+      const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path } };
+      await cluster.apply({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'stays' }, spec });
+    }
+    await using cluster = await Cluster.start(given);
+    expect(await inHostPath(cluster, path, 'ls /host')).toBe('kept\n');
+    expect(readdirSync(path)).toEqual(['mine']);
+  },
+);
+
+test.runIf(has('posixFileNames'))('the pods of a data directory of 0.8.0 still find their files', async () => {
+  // The objects of the directory name this path. If somebody else has it, `mkdirSync` fails.
+  const machine = '/tmp/threemaster-former-host-paths';
+  mkdirSync(machine);
+  const dataDirectory = await unpack('host-paths');
+  onTestFinished(() => [machine, dataDirectory].forEach((path) => void rmSync(path, { recursive: true })));
+  writeFiles(machine, { 'notes/starts': 'started\n', 'reports/old': '', 'disk/old': '', 'other/mine': '' });
+  for (const starts of [2, 3]) {
+    await using cluster = await Cluster.start({ ...options, name: 'host-paths', dataDirectory });
+    await expect.poll(() => readFileSync(join(machine, 'notes/starts'), 'utf8')).toBe('started\n'.repeat(starts));
+    for (const name of ['reports', 'disk'])
+      expect(await inHostPath(cluster, join(machine, name), 'ls /host')).toBe('old\n');
+    await inHostPath(cluster, join(machine, 'other'), 'rm -f /host/mine');
+    expect(existsSync(join(machine, 'other/mine'))).toBe(true);
+    // The paths stay shared without the objects that named them.
+    if (starts === 2) await cluster.api.delete('cronjob/reports', { namespace: 'shop' });
+  }
+});
