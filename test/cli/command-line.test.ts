@@ -95,6 +95,10 @@ describe('valid arguments', () => {
         request: { registryMirrors: { 'docker.io': '127.0.0.1:5000', 'ghcr.io': 'a.b/c' } },
       },
     ],
+    [
+      'start --share-with-pods ./data:/data --share-with-pods 5432',
+      { type: 'start', ...inText, isDetached: false, request: { shareWithPods: ['./data:/data', 5432] } },
+    ],
     ['start --no-registry-mirror', { type: 'start', ...inText, isDetached: false, request: { registryMirrors: {} } }],
     ['start --registry 5000', { type: 'start', ...inText, isDetached: false, request: { registry: 5000 } }],
     [

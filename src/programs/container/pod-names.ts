@@ -74,13 +74,18 @@ export class PodNames {
     };
   }
 
+  /** Returns the addresses in the hosts file. That of a node can lack `localhost`, as on Windows. */
+  listed(name: string): readonly LookupAddress[] {
+    const addresses = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name);
+    return (addresses.length === 0 && name === 'localhost' ? ['127.0.0.1', '::1'] : addresses).map(withFamily);
+  }
+
   /**
    * Resolves with all addresses. Rejects with the errors of getaddrinfo: ENOTFOUND, or EAI_AGAIN if no server has
    * replied.
    */
   async find(name: string, family: Family): Promise<readonly LookupAddress[]> {
-    const listed = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name).map(withFamily);
-    const own = listed.filter((found) => family === 0 || found.family === family);
+    const own = this.listed(name).filter((found) => family === 0 || found.family === family);
     if (own.length > 0) return own;
     const key = `${family} ${name}`;
     const kept = this.#kept.get(key);

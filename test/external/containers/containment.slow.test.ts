@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { registryOwner } from '../../../src/cluster/access.ts';
 import { Cluster } from '../../../src/index.ts';
 import { configBytes } from '../../../src/node/images/push-flow.ts';

@@ -146,7 +146,7 @@ export function testPodIsolation(mode: ClusterOptions): void {
           fs.writeFileSync(file, 'own');
           return existed + ' ' + fs.readFileSync(file, 'utf8');
         });`;
-      for (const _ of ['first', 'second']) expect(await run(body)).toEqual(Array(6).fill('false own'));
+      for (const pod of ['first', 'second']) expect(await run(body), pod).toEqual(Array(6).fill('false own'));
       expect(stateOf(folder)).toEqual(before);
     });
 
@@ -166,7 +166,10 @@ export function testPodIsolation(mode: ClusterOptions): void {
         return [await write('/tmp/a'), await write('a'), await write('/data/a'), await outcome(() => fs.mkdtempSync('/tmp/')), missing];`;
       const container = { ...readOnly, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
       expect(await run(body, container, { volumes: [{ name: 'data', emptyDir: {} }] })).toEqual([
-        ...['EROFS', 'EROFS', 'ok', 'EROFS'],
+        'EROFS',
+        'EROFS',
+        'ok',
+        'EROFS',
         "ENOENT: no such file or directory, open '/tmp/none'",
       ]);
     });

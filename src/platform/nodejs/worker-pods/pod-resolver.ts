@@ -37,19 +37,20 @@ export function resolveAsPod(startup: ContainerStartup, faults: ContainerFaults)
     startup.nameServer,
     askingServers(queries),
   );
-  if (names.servers.servers.length === 0) return;
-  leadLookups(names);
-  leadResolvers(names, queries);
+  const hasServers = names.servers.servers.length > 0;
+  leadLookups(names, (name) => hasServers || names.listed(String(name)).length > 0);
+  if (hasServers) leadResolvers(names, queries);
   publishPatches();
 }
 
-function leadLookups(names: PodNames): void {
+/** The machine looks up the names for which `isOfPod` returns false. */
+function leadLookups(names: PodNames, isOfPod: (name: unknown) => boolean): void {
   for (const [module, find] of [
     [dns, lookUp],
     [dns.promises, lookUpLater],
   ] as const) {
     const apply = (real: Functions[string], _: unknown, args: unknown[]): unknown =>
-      find(names, args, () => real(...args));
+      isOfPod(args[0]) ? find(names, args, () => real(...args)) : real(...args);
     replace(module, 'lookup', new Proxy(module.lookup as Functions[string], { apply }) as never);
   }
 }

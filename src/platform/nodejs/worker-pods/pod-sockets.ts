@@ -12,7 +12,7 @@ import type { PodPaths } from './pod-paths.ts';
 
 interface PipeHandle {
   bind(path: string): number;
-  connect(request: object, path: string): number | undefined;
+  connect(request: { oncomplete(status: number, ...rest: unknown[]): void }, path: string): number | undefined;
   close(...args: unknown[]): void;
 }
 
@@ -56,8 +56,10 @@ export function confineUnixSockets(paths: PodPaths, address: string): void {
     if (namespace.test(path)) return connect.call(this, request, inPod(path));
     const found = paths.find(path);
     // A socket in the project belongs to a program of the machine.
-    if (found === null || found.isOriginal) return errorNumber('ENOENT');
-    return withShortPath(found.host, (short) => connect.call(this, request, short));
+    if (found !== null && !found.isOriginal)
+      return withShortPath(found.host, (short) => connect.call(this, request, short));
+    setImmediate(() => request.oncomplete(errorNumber('ENOENT'), this, request, false, false));
+    return 0;
   });
   replace(prototype, 'close', function (this: PipeHandle, ...args): void {
     close.apply(this, args);
