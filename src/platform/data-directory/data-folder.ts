@@ -33,6 +33,7 @@ import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { acceptLiveCopy } from './copied-directory.ts';
 import { explainFullDisk } from './full-disk.ts';
 import { readKept, writeKept } from './kept-file.ts';
+import { KeptHostPaths } from './kept-host-paths.ts';
 import { claimNetworks, type NetworkClaim } from './network-claim.ts';
 import { lockFolder } from './process-lock.ts';
 import { clusterIdsOfLogs, watermarkPath } from './replica-files.ts';
@@ -151,12 +152,14 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const starts = isExisting ? (known.starts ?? 1) + 1 : 1;
     const warnings = known?.hasContentFolders === true ? lostFolders(path) : [];
     const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true } as const;
-    let formerHostPaths = isExisting ? known.formerHostPaths : [];
     let savedMasters = known?.masters ?? 0;
+    const hostPaths = new KeptHostPaths(isExisting ? known.formerHostPaths : [], () =>
+      save(savedMasters).catch(explainFullDisk(path)),
+    );
     const save = async (masters: ClusterFile['masters']): Promise<void> => {
       savedMasters = masters;
       for (const [name] of contentFolders) await mkdir(join(path, name), { recursive: true, mode: 0o700 });
-      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts, formerHostPaths });
+      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts, formerHostPaths: hostPaths.saved });
     };
     if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false });
     else if (isExisting) await save(known.masters);
@@ -173,13 +176,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
       formerQuotaBytes: verdict?.formerQuotaBytes,
-      formerHostPaths: {
-        existing: () => formerHostPaths?.filter((each) => existsSync(each)) ?? null,
-        save: (paths) => {
-          formerHostPaths = paths.filter((each) => existsSync(each));
-          return save(savedMasters).catch(explainFullDisk(path));
-        },
-      },
+      formerHostPaths: hostPaths,
       notes: verdict?.notes ?? [],
       warnings,
       saveRoster: (masters) => save(masters).catch(explainFullDisk(path)),

@@ -121,8 +121,8 @@ export class Container {
   }
 
   /**
-   * Listens at all addresses of the pod and resolves with the port. Rejects with EADDRINUSE if another container of the pod
-   * uses the port.
+   * Listens at all addresses of the pod and resolves with the port. Rejects with EADDRINUSE if another container of the
+   * pod uses the port.
    */
   listen(server: Server, port: number): Promise<number> {
     return new Promise((resolve, reject) => {

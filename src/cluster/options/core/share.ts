@@ -16,5 +16,9 @@ export const shareRow = {
     simulated:
       'a simulation must replay from its seed, so it cannot use files or ports of the machine. Put the files into a ConfigMap and the server into a pod, or run on threads',
   },
-  flag: { usage: '--share-with-pods <path|port>', isRepeatable: true, negation: { value: [], help: 'shares nothing' } },
+  flag: {
+    usage: '--share-with-pods <path-or-port>',
+    isRepeatable: true,
+    negation: { value: [], help: 'shares nothing' },
+  },
 } as const;

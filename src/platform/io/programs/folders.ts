@@ -245,8 +245,8 @@ export class ProgramFolders {
   }
 
   /**
-   * Deletes everything except for persistent volumes and host paths, synchronously. With `isInUse`, containers can still change the
-   * folders for a moment. `rm` never follows a link that replaces a folder meanwhile, but Node.js can.
+   * Deletes everything except for persistent volumes and host paths, synchronously. With `isInUse`, containers can
+   * still change the folders for a moment. `rm` never follows a link that replaces a folder meanwhile, but Node.js can.
    */
   close(isInUse = false): void {
     if (this.#base === '') return;
