@@ -35,6 +35,7 @@ import { servedMembership, writeBootstrapLogs } from './bootstrap.ts';
 import { acceptLiveCopy } from './copied-directory.ts';
 import { explainFullDisk } from './full-disk.ts';
 import { readKept, writeKept } from './kept-file.ts';
+import { KeptHostPaths } from './kept-host-paths.ts';
 import { claimNetworks, type NetworkClaim } from './network-claim.ts';
 import { hasKernelLockFile, lockFolder } from './process-lock.ts';
 import { clusterIdsOfLogs, watermarkPath } from './replica-files.ts';
@@ -59,6 +60,8 @@ interface ClusterFile {
   readonly hasContentFolders?: true;
   /** The directory itself did not exist before the cluster, so it is removed with it. */
   readonly ownsFolder?: boolean;
+  /** See FormerHostPaths. Absent in files of earlier versions. */
+  readonly formerHostPaths?: readonly string[] | undefined;
 }
 
 /** The folders with data that the store does not have, and the consequence of their loss. */
@@ -159,9 +162,14 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
     const warnings = known?.hasContentFolders === true ? lostFolders(path) : [];
     const ownsFolder = known?.ownsFolder ?? isCreated;
     const facts = { starts, ...store, inode, formerQuotaBytes, hasContentFolders: true, ownsFolder } as const;
+    let savedMasters = known?.masters ?? 0;
+    const hostPaths = new KeptHostPaths(isExisting ? known.formerHostPaths : [], () =>
+      save(savedMasters).catch(explainFullDisk(path)),
+    );
     const save = async (masters: ClusterFile['masters']): Promise<void> => {
+      savedMasters = masters;
       for (const [name] of contentFolders) await mkdir(join(path, name), { recursive: true, mode: 0o700 });
-      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts });
+      await writeCluster(path, { clusterId, masters, isFounded: true, ...facts, formerHostPaths: hostPaths.saved });
     };
     if (known === null) await writeCluster(path, { clusterId, masters: 0, isFounded: false, ownsFolder });
     else if (isExisting) await save(known.masters);
@@ -178,6 +186,7 @@ export async function persistentFolder(path: string, options: FolderOptions = {}
       },
       keepReserve: () => writeReserve(join(path, reserveName)),
       formerQuotaBytes: verdict?.formerQuotaBytes,
+      formerHostPaths: hostPaths,
       notes: verdict?.notes ?? [],
       warnings,
       saveRoster: (masters) => save(masters).catch(explainFullDisk(path)),
@@ -285,7 +294,7 @@ async function foundedCluster(path: string): Promise<ClusterFile> {
   if (clusterId === undefined) {
     throw new ClusterOptionsError(`expected the data directory of a cluster, but ${path} has no cluster`);
   }
-  if (others.length === 0) return { clusterId, masters: 0, isFounded: true };
+  if (others.length === 0) return { clusterId, masters: 0, isFounded: true, formerHostPaths: [] };
   throw new ClusterOptionsError(
     `${path} has no ${clusterFileName}, and its logs belong to different clusters (${[clusterId, ...others].join(', ')}). Move the folders of the other clusters' masters away`,
   );

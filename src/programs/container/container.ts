@@ -11,7 +11,6 @@
 
 import { readlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
-import { isIP } from 'node:net';
 import { constants } from 'node:os';
 import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
@@ -24,6 +23,7 @@ import { exitCodeAfter, ignoredByNode } from '../shell/process.ts';
 import { ContainerFiles } from './container-files.ts';
 import { ContainerPaths } from './container-paths.ts';
 import { Input, Output } from './container-streams.ts';
+import { resolveInPod } from './pod-names.ts';
 import { ShellFiles } from './shell-files.ts';
 
 /** The default export of a module that is an image. */
@@ -38,11 +38,10 @@ export class Container {
    */
   readonly user: ProgramUser;
   /**
-   * The address of the pod. The program listens at it, and `localhost` means this address. All containers of a pod
-   * share it.
+   * The address of the pod, at which other pods reach the program. All containers of a pod share it.
    */
   readonly address: string;
-  /** False for a pod with `hostNetwork`. For such a pod, 127.0.0.1 is also that of the machine. */
+  /** False for a pod with `hostNetwork`. Such a pod shares its addresses with its node. */
   readonly hasOwnNetwork: boolean;
   readonly workingDirectory: string;
   readonly tty: boolean;
@@ -116,20 +115,19 @@ export class Container {
     this.#onResize = handler;
   }
 
-  /** Returns the address for a host name. `localhost`, the pod's own name and its address mean the pod. */
+  /** Returns the address for `localhost` and for the pod's own name. Other names stay as they are. */
   resolve(host: string): string {
-    const isOwn = host === 'localhost' || host === '127.0.0.1' || host === '::1' || host === this.hostname;
-    return isOwn && isIP(this.address) !== 0 ? this.address : host;
+    return resolveInPod(host, this);
   }
 
   /**
-   * Listens at the pod's address and resolves with the port. Rejects with EADDRINUSE if another container of the pod
-   * uses the port.
+   * Listens at all addresses of the pod and resolves with the port. Rejects with EADDRINUSE if another container of the
+   * pod uses the port.
    */
   listen(server: Server, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       server.once('error', reject);
-      server.listen(port, this.address, () => {
+      server.listen(port, '0.0.0.0', () => {
         server.off('error', reject);
         const bound = server.address();
         resolve(typeof bound === 'object' && bound !== null ? bound.port : port);
