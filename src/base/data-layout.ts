@@ -68,8 +68,8 @@ export const nodeFolders: OwnEntry = { name: /^nodes$/, inside: [{ name: /\.run-
 /** Everything but the lock files. `cluster.json` comes last, so that a removal can be repeated. */
 export const clusterEntries: readonly OwnEntry[] = [
   nodeFolders,
-  // The handle of each volume has a slash.
-  { name: /^volumes$/, inside: [{ name: /%2f/ }] },
+  // The handle of each persistent volume has a slash.
+  { name: /^volumes$/, inside: [{ name: /%2f|^nodes$/ }] },
   { name: /^registry$/, inside: [{ name: /^(blobs|documents|uploads)$/ }] },
   { name: /^etcd$/, inside: [{ name: /^(ca\.crt|client\.crt|client\.key)$/ }] },
   { name: /^(webhooks|extensions)$/, inside: [{ name: /^tls\.(crt|key)$/ }] },
