@@ -2,6 +2,7 @@
 import './additions/lab.ts';
 
 export type { BugName } from './base/bugs.ts';
+export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export {
   always,
   type Breach,
@@ -66,15 +67,19 @@ export type { FailoverTimes, UnleasedWrite } from './lab/operators/core/process/
 export type { ProgramFailover, ProgramFailure, ProgramReport } from './lab/operators/core/process/operator-report.ts';
 export { exploreCrashes } from './lab/operators/explore-crashes.ts';
 export type { CrashModuleOptions, CrashOptions, CrashProgress } from './lab/operators/options.ts';
-export type { ProgramCrashOptions, ProgramModuleOptions, ScenarioStep } from './lab/operators/program-options.ts';
-export type { ScenarioCommand, ScenarioFunction } from './lab/operators/program-options.ts';
+export type {
+  ProgramCrashOptions,
+  ProgramModuleOptions,
+  ScenarioCommand,
+  ScenarioFunction,
+  ScenarioStep,
+} from './lab/operators/program-options.ts';
 export type { Controller, ControllerContext } from './lab/operators/simulated/controller-run.ts';
 export type { RunChange } from './lab/replay/core/changed-trial.ts';
 export { Run, replay } from './lab/replay/replay.ts';
 export type { LatencySummary } from './lab/reports/core/latencies.ts';
 export type { LabReport } from './lab/reports/core/report.ts';
 export type { Distribution } from './lab/reports/core/statistics.ts';
-export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export { Timeline, type TimelineOptions } from './lab/reports/timeline.ts';
 export type { BugScore, ControlFailure, ScoreReport, Sighting } from './lab/score/core/score-report.ts';
 export { type ScoreOptions, score } from './lab/score/score.ts';

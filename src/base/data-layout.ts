@@ -11,7 +11,7 @@
  *   watermark.ID        how far the log of a replica has come, to notice an older copy of its folder
  *   before-upgrade/     a copy from before the first start of this version, if its quota was in doubt (log-checks.ts)
  *   nodes/              the files of real programs in pods; removed at the next start
- *   volumes/            persistent volumes of real programs
+ *   volumes/            persistent volumes of real programs; volumes/nodes/NODE/ has the host paths of a node
  *   registry/           images that were pushed to the cluster's own registry
  *   etcd/               certificates for clients of etcd
  *   webhooks/           certificate and key for the user's webhook server (webhooks.ts)
@@ -32,6 +32,8 @@ export const nodesFolder = 'nodes';
 /** Follows the name of a node in that of its folder, and is followed by a random part. */
 export const nodeFolderSuffix = '.run';
 export const volumesFolder = 'volumes';
+/** Is inside of `volumesFolder`. */
+export const nodeDisksFolder = 'nodes';
 export const registryFolder = 'registry';
 export const etcdFolder = 'etcd';
 export const webhooksFolder = 'webhooks';
@@ -66,8 +68,8 @@ export const nodeFolders: OwnEntry = { name: /^nodes$/, inside: [{ name: /\.run-
 /** Everything but the lock files. `cluster.json` comes last, so that a removal can be repeated. */
 export const clusterEntries: readonly OwnEntry[] = [
   nodeFolders,
-  // The handle of each volume has a slash.
-  { name: /^volumes$/, inside: [{ name: /%2f/ }] },
+  // The handle of each persistent volume has a slash.
+  { name: /^volumes$/, inside: [{ name: /%2f|^nodes$/ }] },
   { name: /^registry$/, inside: [{ name: /^(blobs|documents|uploads)$/ }] },
   { name: /^etcd$/, inside: [{ name: /^(ca\.crt|client\.crt|client\.key)$/ }] },
   { name: /^(webhooks|extensions)$/, inside: [{ name: /^tls\.(crt|key)$/ }] },

@@ -1,4 +1,5 @@
 /** Checks the options of `Cluster.start`, and fills in their defaults. */
+
 import { anything, exactFields, object, pathOrUrl, shown, wholeNumber } from '../../base/argument-checks.ts';
 import { chooseControllers, defaultControllers } from '../../control-plane/controllers/choose-controllers.ts';
 import type { RuntimeHandler } from '../../kubernetes/protocol/runtime-handlers.ts';
@@ -26,6 +27,7 @@ import {
 } from './options.ts';
 import { ClusterOptionsError, requireOption } from './options-error.ts';
 import { checkSchedulerOptions } from './scheduler-options.ts';
+import { checkShares } from './share-options.ts';
 import { checkStages } from './stage-options.ts';
 import { startsAtOnceFor, threadCountsOf } from './thread-defaults.ts';
 import {
@@ -80,6 +82,7 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
     images: Object.fromEntries(
       Object.entries(all.images).map(([name, location]) => [name, fileUrl(String(location), os)]),
     ),
+    shareWithPods: refuse(checkShares(all.shareWithPods, os)),
     stages: refuse(checkStages(all.stages)),
     apply: [all.apply].flat(),
     registry: registry === false ? null : withRegistryDefaults(registry === true ? {} : registry),

@@ -75,13 +75,18 @@ export class PodNames {
     };
   }
 
+  /** Returns the addresses in the hosts file. That of a node can lack `localhost`, as on Windows. */
+  listed(name: string): readonly LookupAddress[] {
+    const addresses = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name);
+    return (addresses.length === 0 && name === 'localhost' ? ['127.0.0.1', '::1'] : addresses).map(withFamily);
+  }
+
   /**
    * Resolves with all addresses. Rejects with the errors of getaddrinfo: ENOTFOUND, or EAI_AGAIN if no server has
    * replied.
    */
   async find(name: string, family: Family): Promise<readonly LookupAddress[]> {
-    const listed = this.#hosts.read(this.#textOf('/etc/hosts')).addressesOf(name).map(withFamily);
-    const own = listed.filter((found) => family === 0 || found.family === family);
+    const own = this.listed(name).filter((found) => family === 0 || found.family === family);
     if (own.length > 0) return own;
     const key = `${family} ${name}`;
     const kept = this.#kept.get(key);
@@ -162,4 +167,10 @@ const errorNumbers = { ENOTFOUND: -3008, EAI_AGAIN: -3001 } as const;
 function lookupError(code: keyof typeof errorNumbers, hostname: string): Error {
   const error = new Error(`getaddrinfo ${code} ${hostname}`);
   return Object.assign(error, { errno: errorNumbers[code], code, syscall: 'getaddrinfo', hostname });
+}
+
+/** Returns the address for a name of the pod itself. Other names stay as they are. */
+export function resolveInPod(host: string, pod: { readonly hostname: string; readonly address: string }): string {
+  if (host === 'localhost' || host === '::1') return '127.0.0.1';
+  return host === pod.hostname ? pod.address : host;
 }

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { restoreSnapshot } from '../../../src/platform/recovery/restore-snapshot.ts';
 import { isElectionOfMasters } from '../../../src/cluster/topology/names.ts';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { restoreSnapshot } from '../../../src/platform/recovery/restore-snapshot.ts';
 import { releases, savedContents, savedFile } from '../../support/fixtures/saved-files/saved-files.ts';
 
 test.for(releases)('the backup of %s is restored completely', async (release, { onTestFinished }) => {

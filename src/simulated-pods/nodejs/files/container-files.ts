@@ -1,5 +1,5 @@
 /** The files of one simulated process: its root with its mounts, and the system calls that change their names. */
-import {  isAbsolute, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import { utf8Text } from '../../../base/bytes.ts';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { foldersAround, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
@@ -201,8 +201,9 @@ export class ContainerFiles {
   }
 
   remove(at: Found, isFolder: boolean): void {
+    const volume = writable(at);
     this.#checkReplaceable(at, isFolder);
-    this.calls.link(writable(at), { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
+    this.calls.link(volume, { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
   }
 
   rename(from: Found, to: Located): void {

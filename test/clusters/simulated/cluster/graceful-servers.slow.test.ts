@@ -4,8 +4,8 @@ import { utf8Text } from '../../../../src/base/bytes.ts';
 import { apiServerPath } from '../../../../src/cluster/topology/names.ts';
 import { translateRequest } from '../../../../src/control-plane/apiserver/requests/gateway/translate.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { type EndpointSlice } from '../../../../src/kubernetes/kinds/endpointslice/types.ts';
 import type { Endpoints } from '../../../../src/kubernetes/kinds/endpoints/types.ts';
+import { type EndpointSlice } from '../../../../src/kubernetes/kinds/endpointslice/types.ts';
 import { compare } from '../../../../src/lab.ts';
 
 const servers = { nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } } as const;

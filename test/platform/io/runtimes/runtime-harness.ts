@@ -36,7 +36,7 @@ const allCredit = 1_000_000;
 /** Files of tests run side by side, in processes of their own: each has other addresses. */
 const podRange = `${system.hasLoopbackNetwork ? '127.77' : defaultPodNetwork}.${process.pid % 256}`;
 // As the threads of a cluster do.
-if (!system.hasLoopbackNetwork) mapPodPorts(new PortTable());
+mapPodPorts(new PortTable());
 
 /** A stream that the client reads. */
 export interface Subscription<Item> {
@@ -48,6 +48,7 @@ export interface Subscription<Item> {
 export class RuntimeHarness implements AsyncDisposable {
   readonly folder: string;
   readonly handler: RuntimeHandler;
+  readonly #sharedPorts: readonly number[];
   readonly #probe = new Probe();
   readonly #own: OwnThread;
   readonly #world: ThreadWorld;
@@ -55,7 +56,8 @@ export class RuntimeHarness implements AsyncDisposable {
   #lastPod = 0;
   #events: Subscription<RuntimeContainer> | undefined;
 
-  constructor(handler: RuntimeHandler) {
+  constructor(handler: RuntimeHandler, sharedPorts: readonly number[] = []) {
+    this.#sharedPorts = sharedPorts;
     this.handler = handler;
     this.folder = mkdtempSync(join(tmpdir(), 'threemaster-runtime-'));
     const roles = [nodeRuntimeRole(nodeAdditions, openPrograms), this.#probe.role()];
@@ -68,6 +70,8 @@ export class RuntimeHarness implements AsyncDisposable {
       images,
       folder: join(this.folder, 'nodes', 'node'),
       volumesFolder: join(this.folder, 'volumes'),
+      networks: ['127.77.'],
+      shares: { paths: [], ports: this.#sharedPorts },
       ...(hostAddress === undefined ? {} : { hostAddress }),
     };
     const args: NodeRuntimeArgs = { handler: this.handler, programs };
