@@ -21,14 +21,14 @@ import { writeTypes } from './types.ts';
 /** This is a script. A thread that begins with a module has to start the module loader of Node.js first. */
 const workerEntry = 'src/platform/threads/worker-entry.ts';
 const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
-const containerEntry = 'src/programs/container-thread.ts';
+const containerEntry = 'src/additions/node-pods/container-thread.ts';
 const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** The module that the workload `actors` spawns. */
 const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
 /** Threads of pools. They share their code with the entry points of the package. */
 const poolEntries = {
   'workers/certificates': 'src/platform/io/pools/certificates.ts',
-  'workers/image': 'src/platform/io/pools/image.ts',
+  'workers/image': 'src/additions/containers/image-thread.ts',
   'workers/history': 'src/lab/checks/history-thread.ts',
   // A test imports the lab, and must get the classes with which this thread runs it.
   'workers/lab': 'src/lab-thread.ts',
@@ -104,11 +104,11 @@ async function writeEntryPoints(): Promise<void> {
     ...asScript,
     ...small,
     outdir: 'dist',
-    entryPoints: { envtest: 'src/cli/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
+    entryPoints: { envtest: 'src/additions/operators/envtest/program.ts', 'hand-over': 'src/cli/standby/hand-over.ts' },
   });
   // The machine of the user compiles these.
-  await cp('src/simulated-pods/servers/lockstep/library', 'dist/lockstep', { recursive: true });
-  await copyFile('src/simulated-pods/servers/postgres/postgres-hooks.c', 'dist/lockstep/postgres-hooks.c');
+  await cp('src/additions/node-pods/servers/lockstep/library', 'dist/lockstep', { recursive: true });
+  await copyFile('src/additions/node-pods/servers/postgres/postgres-hooks.c', 'dist/lockstep/postgres-hooks.c');
   await writeFile('dist/descriptions.json.br', compressedDescriptions());
   // Libraries are bundled, so that a program starts without resolving hundreds of files. RxJS is not, so that Observables
   // are instances of the class that the program imports.
@@ -125,7 +125,7 @@ async function writeEntryPoints(): Promise<void> {
       vitest: 'src/vitest.ts',
       command: 'src/command.ts',
       standby: 'src/standby.ts',
-      'envtest-cluster': 'src/cli/envtest/cluster-process.ts',
+      'envtest-cluster': 'src/additions/operators/envtest/cluster-process.ts',
     },
     outdir: 'dist',
     splitting: true,

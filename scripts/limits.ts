@@ -4,6 +4,10 @@
  */
 
 import { writeFileSync } from 'node:fs';
+import * as images from '../src/additions/containers/images/limits.ts';
+import * as programs from '../src/additions/containers/programs/limits.ts';
+import * as playground from '../src/additions/pages/playground/core/limits.ts';
+import * as shell from '../src/additions/shell/interpreter/limits.ts';
 import * as faults from '../src/cluster/faults/core/limits.ts';
 import { faultPlanSchema } from '../src/cluster/faults/core/schema.ts';
 import { configSchemaText } from '../src/cluster/options/config-schema.ts';
@@ -12,12 +16,8 @@ import { nodesMax } from '../src/cluster/options/core/table.ts';
 import { documentCharactersMax, manifestCharactersMax } from '../src/cluster/options/yaml-file.ts';
 import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookResponseBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
-import * as images from '../src/node/images/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
 import * as forwarding from '../src/platform/io/forwarding/limits.ts';
-import * as programs from '../src/platform/io/programs/limits.ts';
-import * as playground from '../src/playground/core/limits.ts';
-import * as shell from '../src/programs/shell/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
 import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
 import * as store from '../src/store/replica/limits.ts';

@@ -4,10 +4,10 @@ import { type BuildOptions, build } from 'esbuild';
 
 const common: BuildOptions = { bundle: true, minify: true, platform: 'browser', target: 'es2022', logLevel: 'warning' };
 
-/** Writes a script and a style sheet for each page of src/pages, the worker of the playground, and the library. */
+/** Writes a script and a style sheet for each page of src/additions/pages/browser, the worker of the playground, and the library. */
 export async function writeBrowserBundles(): Promise<void> {
-  const mainOf = (name: string): string => `src/pages/${name}/main.tsx`;
-  const names = readdirSync('src/pages').filter((name) => existsSync(mainOf(name)));
+  const mainOf = (name: string): string => `src/additions/pages/browser/${name}/main.tsx`;
+  const names = readdirSync('src/additions/pages/browser').filter((name) => existsSync(mainOf(name)));
   const pages = names.map((name) => ({ in: mainOf(name), out: name }));
   const worker = { in: 'actors/entries/browser/playground.ts', out: 'playground-worker' };
   const library = { browser: 'actors/entries/browser/library.ts' };

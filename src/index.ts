@@ -2,6 +2,12 @@
 import './additions/cluster.ts';
 import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 
+export type { Container, ContainerMain } from './additions/node-pods/container/container.ts';
+export type { ContainerFiles } from './additions/node-pods/container/container-files.ts';
+export type {
+  Input as ContainerInput,
+  Output as ContainerOutput,
+} from './additions/node-pods/container/container-streams.ts';
 export type { BugName } from './base/bugs.ts';
 export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
@@ -172,12 +178,6 @@ export type { NodeDescription } from './node/kubelet/node/node-object.ts';
 export { Cluster } from './platform/cluster/node-platform.ts';
 export { TextFileError } from './platform/io/files/text-file.ts';
 export { recoverDataDirectory } from './platform/recovery/recover-directory.ts';
-export type { Container, ContainerMain } from './programs/container/container.ts';
-export type { ContainerFiles } from './programs/container/container-files.ts';
-export type {
-  Input as ContainerInput,
-  Output as ContainerOutput,
-} from './programs/container/container-streams.ts';
 export type { LogLevel } from './runtime/actor/effect.ts';
 export type { ActorStatus, SendFailure, SendFailureCode, StreamEndReason } from './runtime/actor/failure.ts';
 export { AskFailedError, StreamEndedError } from './runtime/actor/failure.ts';

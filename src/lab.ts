@@ -1,6 +1,16 @@
 /** The entry `threemaster/lab`: experiments with clusters, and checks of the results. */
 import './additions/lab.ts';
 
+export type { FailoverTimes, UnleasedWrite } from './additions/operators/core/election.ts';
+export type { ProgramFailover, ProgramFailure, ProgramReport } from './additions/operators/core/operator-report.ts';
+export { exploreCrashes } from './additions/operators/explore-crashes.ts';
+export type {
+  ProgramCrashOptions,
+  ProgramModuleOptions,
+  ScenarioCommand,
+  ScenarioFunction,
+  ScenarioStep,
+} from './additions/operators/program-options.ts';
 export type { BugName } from './base/bugs.ts';
 export type { TimelineEntry } from './cluster/reports/core/timeline-entry.ts';
 export {
@@ -24,6 +34,10 @@ export { builtInInvariants } from './lab/checks/invariants/built-in.ts';
 export { type KeyChange, keys$ } from './lab/checks/invariants/feed.ts';
 export { leaderClaims$, type ObjectsSeen, objects$ } from './lab/checks/invariants/streams.ts';
 export { type InvariantWatch, type Violation, watchInvariants } from './lab/checks/invariants/watch-invariants.ts';
+export { type CrashPoint, type CrashType } from './lab/controllers/core/crash-point.ts';
+export type { CrashReport, CrashRun } from './lab/controllers/core/crash-report.ts';
+export type { CrashModuleOptions, CrashOptions, CrashProgress } from './lab/controllers/options.ts';
+export type { Controller, ControllerContext } from './lab/controllers/simulated/controller-run.ts';
 export { compare } from './lab/designs/compare.ts';
 export type {
   FailoverFault,
@@ -61,20 +75,6 @@ export type { FuzzFailure, FuzzProgress, FuzzReport } from './lab/fuzz/core/repo
 export { type FuzzOptions, fuzz } from './lab/fuzz/fuzz.ts';
 export type { ReplayOptions, ReplaySearch } from './lab/fuzz/search-again.ts';
 export type { LabTest } from './lab/fuzz/setups.ts';
-export { type CrashPoint, type CrashType } from './lab/operators/core/crash-point.ts';
-export type { CrashReport, CrashRun } from './lab/operators/core/crash-report.ts';
-export type { FailoverTimes, UnleasedWrite } from './lab/operators/core/process/election.ts';
-export type { ProgramFailover, ProgramFailure, ProgramReport } from './lab/operators/core/process/operator-report.ts';
-export { exploreCrashes } from './lab/operators/explore-crashes.ts';
-export type { CrashModuleOptions, CrashOptions, CrashProgress } from './lab/operators/options.ts';
-export type {
-  ProgramCrashOptions,
-  ProgramModuleOptions,
-  ScenarioCommand,
-  ScenarioFunction,
-  ScenarioStep,
-} from './lab/operators/program-options.ts';
-export type { Controller, ControllerContext } from './lab/operators/simulated/controller-run.ts';
 export type { RunChange } from './lab/replay/core/changed-trial.ts';
 export { Run, replay } from './lab/replay/replay.ts';
 export type { LatencySummary } from './lab/reports/core/latencies.ts';

@@ -1,7 +1,7 @@
 /** The thread of one node: kubelet, container runtime and proxy. */
 
+import { openPrograms } from '../../src/additions/containers/port/programs.ts';
 import { nodeAdditions } from '../../src/additions/node.ts';
-import { openPrograms } from '../../src/platform/io/runtimes/programs.ts';
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { kubeletRole, nodeRuntimeRole } from '../kubelet/main.ts';
 import { proxyRole } from '../proxy/main.ts';

@@ -6,21 +6,21 @@ cliAdditions.provide({
   async run(context, invocation, version) {
     switch (invocation.type) {
       case 'playground':
-        return (await import('../cli/playground.ts')).writePlayground(context.terminal, invocation.file);
+        return (await import('./pages/cli.ts')).writePlayground(context.terminal, invocation.file);
       case 'push': {
-        const { pushFolder } = await import('../cli/push.ts');
+        const { pushFolder } = await import('./containers/cli/push.ts');
         return pushFolder(context, invocation.name, invocation.request, invocation.output);
       }
       case 'image': {
-        const { manageImages } = await import('../cli/images.ts');
+        const { manageImages } = await import('./containers/cli/images.ts');
         return manageImages(context, invocation.name, invocation.request, invocation.output);
       }
       case 'envtest':
-        return (await import('../cli/envtest/make-programs.ts')).printPrograms(context, version, invocation);
+        return (await import('./operators/envtest/make-programs.ts')).printPrograms(context, version, invocation);
     }
   },
   prepareLab: () => import('./lab.ts'),
-  testOperator: async (...call) => (await import('../cli/lab/operator.ts')).testOperator(...call),
-  replayOperator: async (...call) => (await import('../cli/lab/operator.ts')).replayOperator(...call),
-  blockerOfContainers: async () => (await import('../platform/io/linux/node-namespaces.ts')).blockerOfContainers(),
+  testOperator: async (...call) => (await import('./operators/cli.ts')).testOperator(...call),
+  replayOperator: async (...call) => (await import('./operators/cli.ts')).replayOperator(...call),
+  blockerOfContainers: async () => (await import('./containers/linux/node-namespaces.ts')).blockerOfContainers(),
 });

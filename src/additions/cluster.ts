@@ -4,10 +4,11 @@ import { clusterAdditions } from '../platform/cluster/cluster-additions.ts';
 import { unscoped } from '../platform/nodejs/scopes/scope.ts';
 
 clusterAdditions.provide({
-  loadPods: async () => (await unscoped(() => import('../simulated-pods/cluster/simulated-pods.ts'))).openSimulatedPods,
+  loadPods: async () => (await unscoped(() => import('./node-pods/simulation/simulated-pods.ts'))).openSimulatedPods,
   async pushImage({ access }, name, content) {
-    const { pushTo } = await import('../platform/cluster/push-image.ts');
+    const { pushTo } = await import('./containers/push-image.ts');
     return pushTo(access?.registry ?? null, name, content, access === null ? null : registryOwner(access));
   },
-  dashboard: async (cluster, options) => (await import('../dashboard/dashboard.ts')).openDashboard(cluster, options),
+  dashboard: async (cluster, options) =>
+    (await import('./pages/dashboard/dashboard.ts')).openDashboard(cluster, options),
 });

@@ -1,4 +1,4 @@
-/** Only src/platform/nodejs and src/simulated-pods/nodejs change Node.js or use its private names. */
+/** Only src/platform/nodejs and src/additions/node-pods/simulated-nodejs change Node.js or use its private names. */
 import { code, fileRule, matches } from './rule.ts';
 
 fileRule('patches are installed through patch.ts', {

@@ -1,4 +1,4 @@
-/** Only src/simulated-pods/servers knows the real servers. All other code asks its catalog, or gets a `Server`. */
+/** Only src/additions/node-pods/servers knows the real servers. All other code asks its catalog, or gets a `Server`. */
 import { code, fileRule, matches } from './rule.ts';
 
 /** The stand-in `threemaster/redis` is a program of our own, and the demo is a manifest like that of a user. */

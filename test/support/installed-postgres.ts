@@ -1,7 +1,7 @@
 /** Finds what the image `postgres` needs of the machine. See installed.ts. */
 import { join } from 'node:path';
-import { machineVariables } from '../../src/platform/io/programs/environment.ts';
-import { findInstallation, type Installation } from '../../src/simulated-pods/servers/postgres/installation.ts';
+import { machineVariables } from '../../src/additions/containers/programs/environment.ts';
+import { findInstallation, type Installation } from '../../src/additions/node-pods/servers/postgres/installation.ts';
 import { findPackaged } from './installed.ts';
 import { has } from './needs.ts';
 

@@ -1,7 +1,7 @@
 /** The Web Worker of the playground. */
 import { expose, proxy } from 'comlink';
-import type { PlaygroundWorker } from '../../../src/playground/core/remote.ts';
-import { Playground } from '../../../src/playground/playground.ts';
+import type { PlaygroundWorker } from '../../../src/additions/pages/playground/core/remote.ts';
+import { Playground } from '../../../src/additions/pages/playground/playground.ts';
 import { realTime } from '../../../src/waiting/deadline.ts';
 import { Cluster } from './library.ts';
 

@@ -1,4 +1,4 @@
-/** The handle of a dashboard. src/dashboard serves it. */
+/** The handle of a dashboard. src/additions/pages/dashboard serves it. */
 
 export interface DashboardOptions {
   /** The port on the loopback address. Default, and for 0: any free port. */

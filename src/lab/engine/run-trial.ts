@@ -5,7 +5,7 @@ import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
 import { inNextTurn } from '../../platform/nodejs/scopes/real-work.ts';
 import { followScopes } from '../../platform/nodejs/scopes/uncaught.ts';
 import type { Inspector } from '../../runtime/host/inspector.ts';
-import { controllerSubject } from '../operators/simulated/controller-subject.ts';
+import { controllerSubject } from '../controllers/simulated/controller-subject.ts';
 import { bareVerdict, findingOf } from '../stress/core/verdict.ts';
 import { workloadsSubject } from '../stress/workloads-subject.ts';
 import { TestScope } from '../user-code/test-scope.ts';

@@ -7,12 +7,12 @@
 import { assert, must, unreachable } from '../../base/assert.ts';
 import { lengthOfParts } from '../../base/bytes.ts';
 import type { Random } from '../../base/random.ts';
-import type { Caller } from '../../simulated-pods/os/disk/change.ts';
-import { type FileInode, writeAt } from '../../simulated-pods/os/disk/inode.ts';
-import { drawTornAppends } from '../../simulated-pods/os/disk/torn-append.ts';
-import { Volume } from '../../simulated-pods/os/disk/volume.ts';
 import type { Port } from '../actor/port.ts';
 import type { DiskCommand, DiskEvent } from '../ports/disk-port.ts';
+import type { Caller } from './disk/change.ts';
+import { type FileInode, writeAt } from './disk/inode.ts';
+import { drawTornAppends } from './disk/torn-append.ts';
+import { Volume } from './disk/volume.ts';
 
 export interface DiskFaults {
   readonly latencyMinMs: number;

@@ -12,7 +12,7 @@ import type { RuntimeInput } from '../../../src/node/kubelet/container-runtime.t
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
 import type { RequestOf } from '../../../src/runtime/actor/protocol.ts';
-import { containerConfig } from '../../platform/io/runtimes/runtime-harness.ts';
+import { containerConfig } from '../../additions/containers/port/runtime-harness.ts';
 
 type Asks = RuntimeProtocol['asks'];
 

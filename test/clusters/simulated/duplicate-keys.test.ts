@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { readScenario } from '../../../src/additions/operators/process/scenario.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { checkStages } from '../../../src/cluster/options/stage-options.ts';
 import { Cluster } from '../../../src/index.ts';
-import { readScenario } from '../../../src/lab/operators/process/scenario.ts';
 import { objectsIn } from '../../../src/platform/cluster/own-server.ts';
 
 const options = { masters: 1, nodes: 0, controllers: [], simulated: { seed: 1 } };

@@ -2,7 +2,12 @@
 import { createHash } from 'node:crypto';
 import { request } from 'node:https';
 import { expect, test } from 'vitest';
-import type { BoardChange, MasterView, TimelineRow, WhyView } from '../../../src/dashboard/core/messages.ts';
+import type {
+  BoardChange,
+  MasterView,
+  TimelineRow,
+  WhyView,
+} from '../../../src/additions/pages/dashboard/core/messages.ts';
 import { Cluster } from '../../../src/index.ts';
 import type { Recording } from '../../../src/lab/reports/core/picture/recording.ts';
 

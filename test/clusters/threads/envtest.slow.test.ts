@@ -9,7 +9,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { sendBatch } from '../../../src/cli/envtest/warm-up.ts';
+import { sendBatch } from '../../../src/additions/operators/envtest/warm-up.ts';
 import type { StandbySummary } from '../../../src/cli/standby/core/standby-command.ts';
 import { Cluster } from '../../../src/index.ts';
 import { isProcessRunning } from '../../../src/platform/data-directory/process-identity.ts';

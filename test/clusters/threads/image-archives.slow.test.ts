@@ -6,9 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  listImages,
+  loadImages,
+  type OwnRegistry,
+  saveImage,
+} from '../../../src/additions/containers/image-archives.ts';
 import { registryOwner } from '../../../src/cluster/access.ts';
 import { Cluster } from '../../../src/index.ts';
-import { listImages, loadImages, type OwnRegistry, saveImage } from '../../../src/platform/cluster/image-archives.ts';
 
 let cluster: Cluster;
 let own: OwnRegistry;

@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CoreV1Api, KubeConfig, type KubernetesObject, KubernetesObjectApi } from '@kubernetes/client-node';
 import { afterEach, expect, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import { Cluster, type InstalledWebhooks } from '../../../src/index.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 
 type Tree = ReturnType<typeof JSON.parse>;
 type Handler = (review: Tree, path: string) => object | null | Promise<object | null>;

@@ -1,6 +1,6 @@
 /** Finds out whether a test can start Linux containers without touching a network of the machine. */
 import { networkInterfaces } from 'node:os';
-import { blockerOfContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
+import { blockerOfContainers } from '../../../src/additions/containers/linux/node-namespaces.ts';
 import { findPackaged } from '../../support/installed.ts';
 
 /** Other test files can run in the same network: `tmc` are links of pods, `cni` and `veth` those of CNI plugins. */

@@ -17,12 +17,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { packLayer } from '../../../src/additions/containers/image-store/image-archive.ts';
+import { pushLayers } from '../../../src/additions/containers/image-store/image-push.ts';
+import { configBytes } from '../../../src/additions/containers/images/push-flow.ts';
 import { registryOwner } from '../../../src/cluster/access.ts';
 import { Cluster } from '../../../src/index.ts';
-import { configBytes } from '../../../src/node/images/push-flow.ts';
 import { type ImageReference, parseReference } from '../../../src/node/images/reference.ts';
-import { packLayer } from '../../../src/platform/io/images/image-archive.ts';
-import { pushLayers } from '../../../src/platform/io/images/image-push.ts';
 import { type Binary, kubectlBinaries } from '../kubectl/binaries.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
 import { containerBlocker } from './container-blocker.ts';

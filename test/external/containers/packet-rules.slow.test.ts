@@ -5,9 +5,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
+import { NodeNamespaces } from '../../../src/additions/containers/linux/node-namespaces.ts';
+import { PacketRules } from '../../../src/additions/containers/linux/packet-rules.ts';
 import type { ConnectionRules } from '../../../src/kubernetes/ports/connection-rules.ts';
-import { NodeNamespaces } from '../../../src/platform/io/linux/node-namespaces.ts';
-import { PacketRules } from '../../../src/platform/io/linux/packet-rules.ts';
 import { containerBlocker } from './container-blocker.ts';
 
 const run = promisify(execFile);

@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { blockerOfContainers, NodeNamespaces } from '../../../src/platform/io/linux/node-namespaces.ts';
-import { giveToGroup } from '../../../src/platform/io/linux/volume-group.ts';
-import { bindParts } from '../../../src/platform/io/linux/volume-parts.ts';
+import { blockerOfContainers, NodeNamespaces } from '../../../src/additions/containers/linux/node-namespaces.ts';
+import { giveToGroup } from '../../../src/additions/containers/linux/volume-group.ts';
+import { bindParts } from '../../../src/additions/containers/linux/volume-parts.ts';
 import { ContainerPath } from '../../../src/platform/system/container-path.ts';
 
 /**

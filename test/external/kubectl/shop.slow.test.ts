@@ -5,8 +5,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { blockerOfContainers } from '../../../src/additions/containers/linux/node-namespaces.ts';
 import { Cluster } from '../../../src/index.ts';
-import { blockerOfContainers } from '../../../src/platform/io/linux/node-namespaces.ts';
 import { CommandLine } from '../../support/command.ts';
 import { missingPackages, pushShopImages } from '../containers/debian-images.ts';
 import { type Binary, kubectlBinaries } from './binaries.ts';

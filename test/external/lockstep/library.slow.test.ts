@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { sourcesOf } from '../../../src/simulated-pods/servers/lockstep/build.ts';
-import { LockstepProcess, type Outcome } from '../../../src/simulated-pods/servers/lockstep/lockstep-process.ts';
-import { PodFiles } from '../../../src/simulated-pods/servers/lockstep/pod-files.ts';
-import { PrivateNetwork } from '../../../src/simulated-pods/servers/lockstep/private-network.ts';
+import { sourcesOf } from '../../../src/additions/node-pods/servers/lockstep/build.ts';
+import { LockstepProcess, type Outcome } from '../../../src/additions/node-pods/servers/lockstep/lockstep-process.ts';
+import { PodFiles } from '../../../src/additions/node-pods/servers/lockstep/pod-files.ts';
+import { PrivateNetwork } from '../../../src/additions/node-pods/servers/lockstep/private-network.ts';
 import { findPackaged } from '../../support/installed.ts';
 import { has } from '../../support/needs.ts';
 

@@ -7,8 +7,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import type { Installation } from '../../../src/additions/node-pods/servers/postgres/installation.ts';
 import { Cluster } from '../../../src/index.ts';
-import type { Installation } from '../../../src/simulated-pods/servers/postgres/installation.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { deploy } from './database.mjs';
 

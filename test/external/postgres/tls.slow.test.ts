@@ -1,8 +1,8 @@
 /** A client with `ssl` reaches a server with `ssl=on`, and so does one without. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import { Cluster } from '../../../src/index.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
 import { podLog } from '../../support/pod-log.ts';

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
 import { parseFaultPlan } from '../../../src/cluster/faults/core/parse-plan.ts';
+import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/controllers/core/crash-point.ts';
 import { clusterFaults, type Trial } from '../../../src/lab/engine/core/trial.ts';
 import { ControllerGenerator } from '../../../src/lab/fuzz/core/controller-generator.ts';
 import { clusterLabels, labelsOfCluster } from '../../../src/lab/fuzz/core/draw-cluster.ts';
@@ -11,7 +12,6 @@ import type { Feedback } from '../../../src/lab/fuzz/core/feedback.ts';
 import { Fuzzer } from '../../../src/lab/fuzz/core/fuzzer.ts';
 import { fuzzReport } from '../../../src/lab/fuzz/core/report.ts';
 import { type Setup, sizeLabels, WorkloadGenerator } from '../../../src/lab/fuzz/core/workload-generator.ts';
-import { crashGrammar, crashPoints, type RecordedRequests } from '../../../src/lab/operators/core/crash-point.ts';
 import { bareVerdict, type Finding, unknownFinding } from '../../../src/lab/stress/core/verdict.ts';
 
 const injectionPoints = ['append', 'vote', 'snapshot'].map((kind, index) => ({

@@ -1,8 +1,8 @@
 /** The trace of a failure shows the transactions around the statements that the violation names. */
 import { expect, test } from 'vitest';
+import { nameOfShape } from '../../../src/additions/node-pods/servers/postgres/sql-text.ts';
 import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
 import { traceOf } from '../../../src/lab/replay/core/trace.ts';
-import { nameOfShape } from '../../../src/simulated-pods/servers/postgres/sql-text.ts';
 
 /** Each line is `POD CONNECTION: STATEMENT -> RESULT`, `POD CONNECTION: end` or `POD CONNECTION: wait POD CONNECTION`. */
 function traceText(violation: string, script: string): string {

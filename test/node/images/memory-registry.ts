@@ -1,11 +1,11 @@
 /** The pure registry with a folder in memory. Requests get their responses at once. */
 import { createHash } from 'node:crypto';
+import type { RegistryReply, RegistryRequest } from '../../../src/additions/containers/images/exchange.ts';
+import { Registry } from '../../../src/additions/containers/images/registry.ts';
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
 import { type RegistrySettings } from '../../../src/cluster/actor-args/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../src/kubernetes/ports/blob-server-port.ts';
-import type { RegistryReply, RegistryRequest } from '../../../src/node/images/exchange.ts';
-import { Registry } from '../../../src/node/images/registry.ts';
 
 export interface Answer {
   readonly status: number;

@@ -1,9 +1,9 @@
 /** The images in the status of a Node: the largest ones, in a stable order, and limited in number. */
 import { expect, test } from 'vitest';
+import { ProgramImages } from '../../../src/additions/containers/runtime/program-images.ts';
 import type { RuntimeImage } from '../../../src/kubernetes/protocol/runtime.ts';
 import { SimulatedImages } from '../../../src/node/containers/fake/images.ts';
 import { PortCalls } from '../../../src/node/containers/port-calls.ts';
-import { ProgramImages } from '../../../src/node/containers/real/program-images.ts';
 import { reportedImages } from '../../../src/node/kubelet/node/node-images.ts';
 
 const image = (id: string, sizeBytes: number, names: readonly string[] = [`${id}:latest`]): RuntimeImage => ({

@@ -1,6 +1,6 @@
 /** The options of a cluster's registry. */
 import { expect, test } from 'vitest';
-import { pushTo } from '../../../src/platform/cluster/push-image.ts';
+import { pushTo } from '../../../src/additions/containers/push-image.ts';
 import { checkOptions } from '../../cluster/on-node.ts';
 
 test.each([

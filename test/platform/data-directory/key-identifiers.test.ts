@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509Certificate } from '@peculiar/x509';
 import { extract } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import type { ClusterIdentity } from '../../../src/cluster/topology/identity.ts';
 import { makeClientCertificate, makeMachineRequest } from '../../../src/platform/data-directory/certificates.ts';
 import { loadIdentity, makeIdentity } from '../../../src/platform/data-directory/identity.ts';
 import { issue } from '../../../src/platform/io/crypto/certificate-work.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 
 function keyId(certificate: string): string | undefined {
   return new X509Certificate(certificate).getExtension(SubjectKeyIdentifierExtension)?.keyId;

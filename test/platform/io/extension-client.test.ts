@@ -8,10 +8,10 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import type { ExtensionEvent, ExtensionRequest } from '../../../src/kubernetes/ports/extensions-port.ts';
 import { openExtensionClient } from '../../../src/platform/io/http/extension-client.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 
 const identity = selfSigned({ hostname: 'api.default.svc', address: '127.0.0.1' });

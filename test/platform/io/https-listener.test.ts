@@ -4,10 +4,10 @@ import { connect } from 'node:http2';
 import { Agent, request } from 'node:https';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import type { ListenerEvent } from '../../../src/kubernetes/ports/listener-port.ts';
 import { openHttpsListener } from '../../../src/platform/io/http/https-listener.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import { freePort } from '../../support/free-port.ts';
 
 const host = '127.0.0.1';

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { WorkerConnections } from '../../../src/additions/containers/programs/worker-connections.ts';
 import type { ClusterCertificates } from '../../../src/cluster/topology/identity.ts';
 import type { ForwardEvent } from '../../../src/kubernetes/ports/forward-port.ts';
 import { noPodFaults } from '../../../src/kubernetes/ports/pod-faults.ts';
@@ -16,7 +17,6 @@ import { makeCertificates, makeClientCertificate } from '../../../src/platform/d
 import { DatagramRelay } from '../../../src/platform/io/forwarding/datagram-relay.ts';
 import { openForwarder } from '../../../src/platform/io/forwarding/forwarder.ts';
 import { openTunnel } from '../../../src/platform/io/forwarding/tunnel.ts';
-import { WorkerConnections } from '../../../src/platform/io/programs/worker-connections.ts';
 import { mapPodPorts } from '../../../src/platform/nodejs/sockets/port-mapping.ts';
 import { makePrivate } from '../../../src/platform/nodejs/sockets/private-ports.ts';
 import { PortTable } from '../../../src/platform/system/port-table.ts';

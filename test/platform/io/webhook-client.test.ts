@@ -7,10 +7,10 @@ import { createServer as createHttpServer, type RequestListener, type Server } f
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
+import { selfSigned } from '../../../src/additions/shell/stand-ins/self-signed.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import type { WebhookCommand, WebhookEvent } from '../../../src/kubernetes/ports/webhooks-port.ts';
 import { openWebhookClient } from '../../../src/platform/io/http/webhook-client.ts';
-import { selfSigned } from '../../../src/programs/stand-ins/self-signed.ts';
 import type { Port } from '../../../src/runtime/actor/port.ts';
 
 const identity = selfSigned({ hostname: 'hook.default.svc', address: '127.0.0.1' });

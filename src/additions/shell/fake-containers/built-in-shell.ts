@@ -4,7 +4,7 @@ import type { ExecRequest } from '../../../kubernetes/protocol/runtime.ts';
 import type { FakeNode, FakeShell, NodeShell, ShellContainer } from '../../../node/containers/fake/fake-shell.ts';
 import type { SessionProgram } from '../../../node/containers/fake/session-program.ts';
 import { userOf } from '../../../node/containers/user.ts';
-import type { Files } from '../../../programs/shell/files.ts';
+import type { Files } from '../interpreter/files.ts';
 import { dryRun, isScript } from './command.ts';
 import { type ContainerFiles, containerFiles } from './files.ts';
 import { SimulatedShell } from './shell.ts';

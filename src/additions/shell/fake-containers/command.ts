@@ -8,17 +8,17 @@ import type { WallMs } from '../../../base/brand.ts';
 import { concatBytes, utf8Text } from '../../../base/bytes.ts';
 import type { CommandEnvironment, DryRun, Env } from '../../../node/containers/fake/fake-shell.ts';
 import { dryRunBytesMax, dryRunStepsMax } from '../../../node/kubelet/limits.ts';
-import type { Files, OpenFile } from '../../../programs/shell/files.ts';
-import { Interpreter } from '../../../programs/shell/interpreter.ts';
-import { parseScript } from '../../../programs/shell/parser.ts';
-import { baseName } from '../../../programs/shell/paths.ts';
-import { isBash, shellArguments } from '../../../programs/shell/sh.ts';
-import { ShellState } from '../../../programs/shell/shell-state.ts';
-import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
-import { ShellSyntaxError } from '../../../programs/shell/syntax.ts';
-import { Tasks } from '../../../programs/shell/task-runner.ts';
-import { breath, type Job } from '../../../programs/shell/tasks.ts';
-import { Interrupted, type Machine, rootUser, type Tool } from '../../../programs/shell/tool.ts';
+import type { Files, OpenFile } from '../interpreter/files.ts';
+import { Interpreter } from '../interpreter/interpreter.ts';
+import { parseScript } from '../interpreter/parser.ts';
+import { baseName } from '../interpreter/paths.ts';
+import { isBash, shellArguments } from '../interpreter/sh.ts';
+import { ShellState } from '../interpreter/shell-state.ts';
+import { bytesOf, Source, type Writer } from '../interpreter/streams.ts';
+import { ShellSyntaxError } from '../interpreter/syntax.ts';
+import { Tasks } from '../interpreter/task-runner.ts';
+import { breath, type Job } from '../interpreter/tasks.ts';
+import { Interrupted, type Machine, rootUser, type Tool } from '../interpreter/tool.ts';
 
 const root: CommandEnvironment = { hostname: '', folder: '/', user: rootUser };
 

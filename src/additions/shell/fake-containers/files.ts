@@ -4,16 +4,16 @@ import { utf8 } from '../../../base/bytes.ts';
 import { textWithoutMachine } from '../../../kubernetes/ports/programs-port.ts';
 import type { ContainerConfig, Mount, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
 import { containerFilesOf } from '../../../node/kubelet/pod/pod-files.ts';
-import { attempt } from '../../../programs/shell/files.ts';
-import { MemoryFiles, type MemoryMount } from '../../../programs/shell/memory-files.ts';
+import { attempt } from '../interpreter/files.ts';
+import { MemoryFiles, type MemoryMount } from '../interpreter/memory-files.ts';
 import {
   addFolder,
   type MemoryFolder,
   type MemoryNode,
   MemoryStore,
   memoryFolder,
-} from '../../../programs/shell/memory-tree.ts';
-import { normalPath, partsOf } from '../../../programs/shell/paths.ts';
+} from '../interpreter/memory-tree.ts';
+import { normalPath, partsOf } from '../interpreter/paths.ts';
 import type { VolumeFiles } from './volume-files.ts';
 
 const rootFolders = ['bin', 'dev', 'etc', 'home', 'proc', 'root', 'run', 'tmp', 'usr', 'var'];

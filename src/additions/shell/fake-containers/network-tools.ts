@@ -1,5 +1,5 @@
 /** The network tools of a fake container. It cannot open connections, so they say why and what to do instead. */
-import type { Tool } from '../../../programs/shell/tool.ts';
+import type { Tool } from '../interpreter/tool.ts';
 
 const names: ReadonlySet<string> = new Set([
   'curl',

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of `exec` in a fake container, with the shell and the tools of src/programs/shell and with
+ * Runs the commands of `exec` in a fake container, with the shell and the tools of src/additions/shell/interpreter and with
  * files in memory. Other commands exit with 127, as if the image did not have them.
  */
 
@@ -10,16 +10,16 @@ import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import { sessionChunkBytesMax } from '../../../kubernetes/protocol/session.ts';
 import type { SessionProgram } from '../../../node/containers/fake/session-program.ts';
 import { shellStepsPerTurn } from '../../../node/kubelet/limits.ts';
-import type { Files } from '../../../programs/shell/files.ts';
-import { Interpreter } from '../../../programs/shell/interpreter.ts';
-import { exitCodeOf } from '../../../programs/shell/sh.ts';
-import { ShellState } from '../../../programs/shell/shell-state.ts';
-import { bytesOf, Source, type Writer } from '../../../programs/shell/streams.ts';
-import { Tasks } from '../../../programs/shell/task-runner.ts';
-import { type Job, type Task } from '../../../programs/shell/tasks.ts';
-import { Interrupted, type Machine, type ShellUser } from '../../../programs/shell/tool.ts';
-import { findTool } from '../../../programs/shell/tools/index.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';
+import type { Files } from '../interpreter/files.ts';
+import { Interpreter } from '../interpreter/interpreter.ts';
+import { exitCodeOf } from '../interpreter/sh.ts';
+import { ShellState } from '../interpreter/shell-state.ts';
+import { bytesOf, Source, type Writer } from '../interpreter/streams.ts';
+import { Tasks } from '../interpreter/task-runner.ts';
+import { type Job, type Task } from '../interpreter/tasks.ts';
+import { Interrupted, type Machine, type ShellUser } from '../interpreter/tool.ts';
+import { findTool } from '../interpreter/tools/index.ts';
 import { shellVariables } from './command.ts';
 import { networkTool } from './network-tools.ts';
 

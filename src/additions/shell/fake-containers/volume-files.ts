@@ -4,9 +4,9 @@
  */
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import type { FakeNode } from '../../../node/containers/fake/fake-shell.ts';
-import { nodeMemoryBytesMax } from '../../../programs/shell/limits.ts';
-import { addFolder, type MemoryFolder, MemoryStore, memoryFolder } from '../../../programs/shell/memory-tree.ts';
-import { partsOf } from '../../../programs/shell/paths.ts';
+import { nodeMemoryBytesMax } from '../interpreter/limits.ts';
+import { addFolder, type MemoryFolder, MemoryStore, memoryFolder } from '../interpreter/memory-tree.ts';
+import { partsOf } from '../interpreter/paths.ts';
 
 type Files = Extract<VolumeContent, { type: 'files' }>['files'];
 

@@ -8,14 +8,14 @@
 
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
-import type { Trial } from '../../engine/core/trial.ts';
 import {
   type CrashPoint,
   crashGrammar,
   isCrash,
   pointsAfter,
   type RecordedRequests,
-} from '../../operators/core/crash-point.ts';
+} from '../../controllers/core/crash-point.ts';
+import type { Trial } from '../../engine/core/trial.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
 /** A test that has not ended. */

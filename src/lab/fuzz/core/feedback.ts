@@ -1,9 +1,9 @@
 /** What the generators of `fuzz` learn from a run. */
 
 import { type Mark } from '../../../base/marks.ts';
+import type { RecordedRequests } from '../../controllers/core/crash-point.ts';
 import type { TrialGenerator } from '../../engine/core/generator.ts';
 import type { Trial } from '../../engine/core/trial.ts';
-import type { RecordedRequests } from '../../operators/core/crash-point.ts';
 import type { Coverage } from './coverage.ts';
 import type { RareSituation } from './rare-situations.ts';
 import type { Covered } from './single-faults.ts';

@@ -1,11 +1,11 @@
 /** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
 
 import type { FaultReport } from '../../../cluster/faults/core/report.ts';
+import type { RecordedRequests } from '../../controllers/core/crash-point.ts';
+import type { CrashRun } from '../../controllers/core/crash-report.ts';
 import type { TrialGenerator } from '../../engine/core/generator.ts';
 import { clusterFaults, layersOf, type Trial, withNeededLayers } from '../../engine/core/trial.ts';
 import { undecidedOf } from '../../engine/core/violation.ts';
-import type { RecordedRequests } from '../../operators/core/crash-point.ts';
-import type { CrashRun } from '../../operators/core/crash-report.ts';
 import { evidenceClaims, isGap } from '../../stress/core/evidence/rule.ts';
 import { escapesOf, warningSeparator } from '../../stress/core/leaks.ts';
 import type { Finding, StressVerdict } from '../../stress/core/verdict.ts';

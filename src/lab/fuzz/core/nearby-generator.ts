@@ -4,8 +4,8 @@
  */
 import type { Random } from '../../../base/random.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
+import { type CrashPoint, crashGrammar } from '../../controllers/core/crash-point.ts';
 import { clusterFaults, type Trial } from '../../engine/core/trial.ts';
-import { type CrashPoint, crashGrammar } from '../../operators/core/crash-point.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { msOf } from './timeouts.ts';
 

@@ -1,4 +1,4 @@
-/** What the page of a report shows, as plain data. src/pages/report draws it. */
+/** What the page of a report shows, as plain data. src/additions/pages/browser/report draws it. */
 import type { ConflictRow } from '../../checks/core/linearizability/conflict.ts';
 import type { Table } from './format.ts';
 import type { Recording } from './picture/recording.ts';

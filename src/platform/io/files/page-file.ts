@@ -1,4 +1,4 @@
-/** Makes a page of src/pages into one HTML file that loads nothing else. */
+/** Makes a page of src/additions/pages/browser into one HTML file that loads nothing else. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,9 +1,9 @@
 /** Follows each guide to its end, and checks that what it says has happened. */
 import { expect, onTestFinished, test } from 'vitest';
+import { type Run, runOfScenario } from '../../../../src/additions/pages/playground/core/address.ts';
+import type { PlaygroundState } from '../../../../src/additions/pages/playground/core/remote.ts';
+import { Playground } from '../../../../src/additions/pages/playground/playground.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { type Run, runOfScenario } from '../../../../src/playground/core/address.ts';
-import type { PlaygroundState } from '../../../../src/playground/core/remote.ts';
-import { Playground } from '../../../../src/playground/playground.ts';
 import { realTime } from '../../../../src/waiting/deadline.ts';
 
 async function start(options) {

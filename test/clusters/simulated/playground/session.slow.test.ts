@@ -1,15 +1,15 @@
 /** A run of the playground is the same however its time is divided and whatever is looked at. */
 import { expect, onTestFinished, test } from 'vitest';
+import type { Query } from '../../../../src/additions/pages/dashboard/core/source.ts';
+import { addressOf, parseAddress } from '../../../../src/additions/pages/playground/core/address.ts';
+import type { Call } from '../../../../src/additions/pages/playground/core/calls.ts';
+import { webDeployment } from '../../../../src/additions/pages/playground/core/scenarios.ts';
+import { optionsOf, type Setup, usualSetup } from '../../../../src/additions/pages/playground/core/setup.ts';
+import { exportedTest } from '../../../../src/additions/pages/playground/exported-test.ts';
+import { Session } from '../../../../src/additions/pages/playground/session.ts';
+import { SimulationViews } from '../../../../src/additions/pages/playground/views.ts';
 import { Random } from '../../../../src/base/random.ts';
-import type { Query } from '../../../../src/dashboard/core/source.ts';
 import { Cluster } from '../../../../src/index.ts';
-import { addressOf, parseAddress } from '../../../../src/playground/core/address.ts';
-import type { Call } from '../../../../src/playground/core/calls.ts';
-import { webDeployment } from '../../../../src/playground/core/scenarios.ts';
-import { optionsOf, type Setup, usualSetup } from '../../../../src/playground/core/setup.ts';
-import { exportedTest } from '../../../../src/playground/exported-test.ts';
-import { Session } from '../../../../src/playground/session.ts';
-import { SimulationViews } from '../../../../src/playground/views.ts';
 import { runExported } from './run-exported.ts';
 
 const web = { resource: 'deployments.v1.apps', namespace: 'default', name: 'web' };

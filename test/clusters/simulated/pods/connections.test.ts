@@ -1,4 +1,4 @@
-/** What faults do to the connections of pods in simulation. test/simulated-pods/os/network/transcripts has the rules of TCP alone. */
+/** What faults do to the connections of pods in simulation. test/additions/node-pods/network/transcripts has the rules of TCP alone. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { tcpModel, testTcpModel } from '../../../support/cases/tcp-model.ts';

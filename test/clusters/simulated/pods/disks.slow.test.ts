@@ -1,4 +1,4 @@
-/** The disk model as a program meets it, through `node:fs`. test/simulated-pods/os/disk/transcripts has each outcome of the model itself. */
+/** The disk model as a program meets it, through `node:fs`. test/runtime/sim/disk/transcripts has each outcome of the model itself. */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';

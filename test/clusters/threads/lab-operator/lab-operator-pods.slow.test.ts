@@ -1,6 +1,6 @@
 /** `lab operator` as a kubelet for the operator's pods: probes, and programs for further workloads. */
 import { expect, test, vi } from 'vitest';
-import { sandboxBlocker } from '../../../../src/lab/operators/process/pod/sandbox.ts';
+import { sandboxBlocker } from '../../../../src/additions/operators/process/pod/sandbox.ts';
 import { exploreCrashes } from '../../../../src/lab.ts';
 import { withSecondRuns } from '../../../support/second-runs.ts';
 import { careful, crash, Project } from './small-operator.ts';

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { sandboxBlocker } from '../../../../src/lab/operators/process/pod/sandbox.ts';
+import { sandboxBlocker } from '../../../../src/additions/operators/process/pod/sandbox.ts';
 import { exploreCrashes, type ProgramCrashOptions } from '../../../../src/lab.ts';
 import { nodeSystem } from '../../../../src/platform/cluster/node-system.ts';
 

@@ -1,0 +1,229 @@
+/**
+ * Decides what the commands of a mapped image start. Such an image is a project on an image of Node.js. If it is mapped
+ * to a file, that is its default command.
+ */
+import type { ModuleProgram } from '../../../kubernetes/ports/container-thread.ts';
+import { serverClients } from '../../../kubernetes/ports/server-catalog.ts';
+import { joinPath } from '../../shell/interpreter/paths.ts';
+import { findTool } from '../../shell/interpreter/tools/index.ts';
+import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
+import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
+
+export interface PackageManifest {
+  readonly name?: unknown;
+  readonly version?: unknown;
+  readonly scripts?: Readonly<Record<string, unknown>>;
+}
+
+/** The files of a container. Relative paths begin at the working directory of a process. */
+export interface ProjectView {
+  /** The path of the mapped file. Null if the image is mapped to a folder. */
+  readonly main: string | null;
+  /** The files that the Dockerfile copies, but the project lacks. */
+  readonly unbuilt: readonly string[];
+  /** The programs of the built-in shell that the image is known to lack. */
+  readonly lacks: readonly string[];
+  readonly hasShell: boolean;
+  /** Such as `v24.12.0`. */
+  readonly nodeVersion: string;
+  /** Whether the mapped file can read its command. */
+  readsArguments(): boolean;
+  /** Returns the file that `node PATH` runs in the folder of the project, or null. */
+  moduleInProject(path: string): string | null;
+  /** Returns the file that `node PATH` runs, or null. */
+  moduleAt(path: string): string | null;
+  /** Returns where the container has a file from, or null if it has none at that path. */
+  originOf(path: string): 'project' | 'volume' | null;
+  /** Returns the file of a package's bin, or null. */
+  binNamed(name: string): string | null;
+  firstLineOf(file: string): string;
+  /** Returns the package.json whose scripts npm runs, and its folder. */
+  package(): { readonly folder: string; readonly manifest: PackageManifest } | null;
+}
+
+export type ProjectLaunch =
+  | (ModuleProgram & { readonly args: readonly string[] })
+  /** The shell runs it: a script, a tool, or a launcher such as npm. */
+  | { readonly type: 'command'; readonly argv: readonly string[] };
+
+/** A file of the container that can be run. */
+export type ProjectProgram =
+  | ModuleProgram
+  | { readonly type: 'script'; readonly argv: readonly string[]; readonly isOfVolume: boolean }
+  | Refusal;
+
+type Found = Pick<ModuleProgram, 'path' | 'warning'>;
+
+/** The programs that start others, and that the shell has in place of the real ones. */
+export const launcherNames = [
+  'node',
+  'nodejs',
+  'tsx',
+  'npm',
+  'npx',
+  'yarn',
+  'pnpm',
+  'cross-env',
+  'tini',
+  'tini-static',
+  'dumb-init',
+  'gosu',
+  'su-exec',
+  'docker-entrypoint.sh',
+] as const;
+
+/** The tools for the network that a container has in simulation, too. */
+export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'getent'] as const;
+
+const modulePath = /\.[cm]?[jt]sx?$/;
+const binPath = /(?:^|\/)node_modules\/\.bin\/[^/]+$/;
+const shells = /^(?:ba|a|da)?sh$/;
+/** Other programs that images often have. No module expects these as its first argument. */
+const otherPrograms =
+  /^(?:zsh|pnpx|corepack|bun|bunx|deno|ts-node|nodemon|pm2(?:-runtime)?|python[\d.]*|ruby|perl|php|java|nginx|psql|mysql|redis-cli|curl|wget|busybox)$/;
+/** As an argument, each of these can also be a word for the module. */
+const tools = /^(?:sleep|echo|true|false|cat|tail|ls|cp|mv|rm|mkdir|touch|chmod|chown|nc|git|make|go)$/;
+
+/**
+ * Plans the command of an image that is mapped to a file. `folders` is the value of PATH. A message names at most the
+ * program and its file, because the other words can have the value of a Secret.
+ */
+export function planMappedLaunch(
+  asked: LaunchRequest,
+  main: string,
+  view: ProjectView,
+  folders: string,
+): ProjectLaunch | Refusal {
+  const args = [...asked.command, ...asked.args];
+  const mapped: ProjectLaunch = { type: 'module', path: main, args, execArgv: [] };
+  const [name] = args;
+  if (name === undefined) return mapped;
+  const passed = `so ${baseName(main)} runs with it as an argument`;
+  if (asked.command.length > 0 && isPlainWord(name, view) && view.readsArguments())
+    return { ...mapped, warning: `the command "${name}" is no bin of the project, ${passed}: move it to args` };
+  if (asked.command.length > 0 || isCommandLine(args, view)) return planCommand(args, view, folders);
+  const isProgram = name.endsWith('.sh') || (modulePath.test(name) ? view.moduleAt(name) : binOf(name, view)) !== null;
+  const warning = `"${name}" is in args, ${passed}: to run it instead, move it to command`;
+  return isProgram ? { ...mapped, warning } : mapped;
+}
+
+/** Plans the first process of a container or of an exec. A module that nothing else starts needs no shell. */
+export function planCommand(argv: readonly string[], view: ProjectView, folders: string): ProjectLaunch | Refusal {
+  const [name, ...args] = argv;
+  if (name === undefined) return refused('the image names no program: add a CMD to its Dockerfile, or set command');
+  const found = findProgram(name, view, folders);
+  if (found?.type === 'refused') return found;
+  if (found?.type === 'module') return { ...found, args };
+  if (!view.hasShell && (found !== null || shells.test(baseName(name))))
+    return refused(`"${name}" needs a shell, which the base image lacks: use the exec form, such as ["server.js"]`);
+  if (found !== null) return { type: 'command', argv };
+  if (isNode(name)) return planNode(args, view);
+  if (baseName(name) === 'docker-entrypoint.sh') return planCommand(afterEntryPoint(args, view), view, folders);
+  return isBuiltIn(name) ? { type: 'command', argv } : refused(missingProgram(name, view));
+}
+
+/** The entry point of the official image runs its arguments, after `node` if they begin with an option or a module. */
+export function afterEntryPoint(args: readonly string[], view: ProjectView): readonly string[] {
+  const [first = ''] = args;
+  const isForNode = first.startsWith('-') || (modulePath.test(first) && !binPath.test(first));
+  return isForNode || (first === '.' && view.moduleAt(first) !== null) ? ['node', ...args] : args;
+}
+
+export function planNode(
+  words: readonly string[],
+  view: ProjectView,
+): Exclude<ProjectLaunch, { type: 'command' }> | Refusal {
+  const split = splitNodeArguments(words);
+  if (split.type === 'refused') return split;
+  const found = fileOf(split.path, view);
+  if (found !== null) return { ...split, ...found };
+  return refused(`cannot find module '${split.path}' in the container: ${buildAdvice(view)}`);
+}
+
+/** Finds a file by its path or in `folders`, or the bin of a package. Returns null for a tool or a launcher. */
+export function findProgram(name: string, view: ProjectView, folders: string): ProjectProgram | null {
+  const searched = folders.split(':').map((folder) => joinPath(folder, name));
+  const isPath = name.includes('/') || modulePath.test(name);
+  const own = (isPath ? [name] : searched).find((path) => !binPath.test(path) && view.originOf(path) !== null);
+  if (own === undefined && view.lacks.includes(baseName(name)))
+    return refused(`the base image has no "${baseName(name)}": add it in the Dockerfile, or do without it`);
+  if (own === undefined && isBuiltIn(name)) return null;
+  const found = own !== undefined || isPath ? fileOf(own ?? name, view) : foundAt(binOf(name, view));
+  if (found === null) return null;
+  const line = view.firstLineOf(found.path);
+  if (line.startsWith('#!') ? launchOfScript(line, found.path, [])?.type === 'module' : modulePath.test(found.path))
+    return { type: 'module', execArgv: [], ...found };
+  const interpreter = line.startsWith('#!') ? line.slice(2).trim().split(/\s+/) : line.includes('\0') ? [] : ['sh'];
+  if (!interpreter.some((word) => shells.test(baseName(word))))
+    return refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
+  return {
+    type: 'script',
+    argv: [...interpreter, own ?? found.path],
+    isOfVolume: view.originOf(own ?? '') === 'volume',
+  };
+}
+
+/** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
+export function missingProgram(name: string, view: ProjectView | null): string {
+  if (view === null)
+    return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
+  if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
+  return `"${name}" is no bin of the project, and no tool of the built-in shell: install its package in the project, or set a command that does without it`;
+}
+
+/** Returns whether the shell has a tool of this name in every image. */
+export function isTool(name: string): boolean {
+  const names: readonly string[] = [...networkCommands, ...serverClients];
+  return names.includes(baseName(name)) || findTool({ tool: () => undefined }, name) !== undefined;
+}
+
+function isBuiltIn(name: string): boolean {
+  return isTool(name) || (launcherNames as readonly string[]).includes(baseName(name));
+}
+
+function buildAdvice({ unbuilt, main }: ProjectView): string {
+  const copies = main === null ? ', the COPY steps and .dockerignore' : '';
+  if (unbuilt.length === 0) return `check the path${copies}, or build the project`;
+  return `the project lacks ${unbuilt.join(', ')}, and the RUN steps of its Dockerfile are not executed, so install and build it first`;
+}
+
+function binOf(name: string, view: ProjectView): string | null {
+  return /^\w[\w.-]{0,99}$/.test(name) ? view.binNamed(name) : null;
+}
+
+/** Up to 0.6, the mapped file got every command as its arguments. */
+function isPlainWord(name: string, view: ProjectView): boolean {
+  const isKnown = isNode(name) || name === 'env' || startsPrograms(name) || tools.test(name);
+  return !isKnown && !/\/|\.sh$/.test(name) && !modulePath.test(name) && binOf(name, view) === null;
+}
+
+function startsPrograms(name: string): boolean {
+  return (launcherNames as readonly string[]).includes(name) || shells.test(name) || otherPrograms.test(name);
+}
+
+/** The entry point of the official image runs its arguments. All others belong to the mapped file. */
+function isCommandLine([name = '', ...rest]: readonly string[], view: ProjectView): boolean {
+  const program = name.replace(/^(?:\/usr(?:\/local)?)?\/bin\//, '');
+  if (!isNode(program)) return startsPrograms(program) && rest.length > 0;
+  return rest.some((word) => /^-e$|\//.test(word) || modulePath.test(word) || view.moduleAt(word));
+}
+
+function fileOf(path: string, view: ProjectView): Found | null {
+  // Windows and pnpm have scripts of their own in `.bin`.
+  if (binPath.test(path)) return foundAt(view.binNamed(baseName(path)));
+  return foundAt(view.moduleAt(path)) ?? (view.main === null ? null : substituteFor(path, view.main, view));
+}
+
+function foundAt(path: string | null): Found | null {
+  return path === null ? null : { path };
+}
+
+/** The Dockerfile, which is not read for a mapped file, can have copied the project to any folder, and compiled it. */
+function substituteFor(missing: string, main: string, view: ProjectView): Found | null {
+  const names = missing.startsWith('/') ? missing.split('/').slice(2) : [];
+  const copied = names.map((_, index) => view.moduleInProject(names.slice(index).join('/'))).find(Boolean);
+  const stemOf = (file: string): string => file.replace(/^.*[/\\]/, '').replace(modulePath, '');
+  const path = copied ?? (stemOf(missing) === stemOf(main) ? main : null);
+  const remedy = copied ? 'set workingDir to the WORKDIR of the image' : 'build it, or name that file in command';
+  return path === null ? null : { path, warning: `the container has no ${missing}, so ${path} runs: ${remedy}` };
+}

@@ -1,0 +1,103 @@
+/** The project of an image that is mapped to a folder or a Dockerfile. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { utf8Text } from '../../../base/bytes.ts';
+import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
+import { foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
+import { type DockerfileImage, defaultDockerfile, readDockerfile } from '../../containers/images/dockerfile-image.ts';
+import type { ImageConfig } from '../../containers/images/manifest.ts';
+import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
+import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
+import { imagePath } from '../../containers/programs/environment.ts';
+import { isFreeFor } from './project-place.ts';
+import { readIfFile } from './project-view.ts';
+
+export interface OpenProject {
+  readonly project: ContainerProject;
+  /** Null if the image is mapped to a module. */
+  readonly config: ImageConfig | null;
+}
+
+/** Where the project is shown if it cannot be where the image has it. */
+const spareAliases = ['/app', '/srv/app'];
+const archive = /\.(?:tar|tgz)\b/;
+
+/** Returns whether the value of the option `images` is a folder or a Dockerfile, and not a module. */
+export function isBuildable(path: string): boolean {
+  const isDockerfile =
+    /(?:^|\.)(?:docker|container)file(?:$|[.-])/i.test(basename(path)) && !/\.[cm]?[jt]s$/.test(path);
+  return isDockerfile || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+export function dockerfileIn(folder: string): string | undefined {
+  return ['Dockerfile', 'Containerfile'].map((name) => join(folder, name)).find((path) => existsSync(path));
+}
+
+/** `asked` is the `workingDir` of the container. Throws an error with a message for users. */
+export function openDockerfileProject(mapped: string, asked: string, mounts: readonly string[]): OpenProject {
+  const path = realpathSync(mapped);
+  const isFolder = statSync(path).isDirectory();
+  const file = isFolder ? dockerfileIn(path) : path;
+  const image = readDockerfile(file === undefined ? defaultDockerfile : utf8Text(readFileSync(file)), imagePath);
+  if (image.type === 'invalid') throw new Error(`${file}, ${image.message}`);
+  const own = isFolder ? path : dirname(path);
+  const folder = outerContextOf(image, own) ?? (isFolder ? own : (packageFolderOf(own) ?? own));
+  const isFree = isFreeFor(folder, mounts);
+  const aliasFor = (wanted: string): string | null =>
+    mounts.some((mount) => isWithin(resolve(wanted), resolve(mount)))
+      ? null
+      : ([wanted, ...spareAliases].find((each) => isFree(resolve(each))) ?? null);
+  const { config, dialect, lacks } = image;
+  const layout = layoutOf(image, contextIn(folder), asked || config.workingDirectory || '/', aliasFor);
+  const copies = layout.copies
+    .map((copy) => ({ path: resolve(copy.path), source: resolve(folder, `.${copy.source}`) }))
+    .filter((copy) => isFree(copy.path))
+    .toReversed();
+  const alias = layout.alias === null ? null : resolve(layout.alias);
+  const omitted = file === undefined ? {} : { omissions: omissionsOf(image, file, folder, layout) };
+  const workingDirectory = resolve(layout.workingDirectory);
+  const place = { folder, alias, copies, workingDirectory, ...omitted };
+  const unbuilt = layout.unbuilt.map((source) => source.slice(1));
+  return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
+}
+
+/** As in Docker, rules beside the Dockerfile take precedence. */
+function omissionsOf(image: DockerfileImage, file: string, folder: string, layout: ProjectLayout): Omissions {
+  const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
+  const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
+  const unpacks = (steps: DockerfileImage['steps']): boolean =>
+    steps.some((step) => step.type === 'copy' && step.unpacks && step.sources.some((each) => archive.test(each)));
+  return {
+    dockerignore: readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '',
+    copied: layout.copied,
+    named: namesIn(runs),
+    lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || unpacks(image.steps),
+    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => !stage || unpacks(stage.steps)),
+  };
+}
+
+/** In a monorepo, the Dockerfile of a service names its own folder, by its path from the build context. */
+function outerContextOf({ stages, config }: DockerfileImage, own: string): string | undefined {
+  const steps = stages.flatMap((stage) => stage?.steps ?? []);
+  const sources = steps.flatMap((step) => (step.type === 'copy' && step.from === null ? step.sources : []));
+  const others = [config.workingDirectory, ...config.command, ...config.entrypoint];
+  return foldersAround(own)
+    .slice(1, -1)
+    .find((outer) => {
+      const way = relative(outer, own).replaceAll(sep, '/');
+      const isCopied = sources.some((source) => `${source.replace(/^\.?\//, '')}/`.startsWith(`${way}/`));
+      const isNamed = way.includes('/') && others.some((word) => `${word}/`.includes(`${way}/`));
+      return (isCopied || (isNamed && existsSync(join(outer, 'package.json')))) && !existsSync(join(own, way));
+    });
+}
+
+function contextIn(folder: string): BuildContext {
+  const typeOf: BuildContext['typeOf'] = (source) => {
+    const path = join(folder, source);
+    return !existsSync(path) ? null : statSync(path).isDirectory() ? 'folder' : 'file';
+  };
+  return {
+    typeOf,
+    namesIn: (source) => (typeOf(source) === 'folder' ? readdirSync(join(folder, source)).toSorted() : []),
+  };
+}

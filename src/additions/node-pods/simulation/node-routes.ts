@@ -1,0 +1,38 @@
+/** Where the connections of a simulated node's pods lead, by the routes and NetworkPolicies from its proxy. */
+import type { Random } from '../../../base/random.ts';
+import { defaultServiceNetwork } from '../../../base/service-network.ts';
+import { isPermitted, unlimited } from '../../../kubernetes/ports/connection-rules.ts';
+import { type ConnectionLimits, type RouteChanges, routeKey } from '../../../kubernetes/ports/routes.ts';
+import { RouteTable } from '../../../node/network/route-table.ts';
+import type { Router } from '../network/socket-stack.ts';
+
+export class NodeRoutes {
+  readonly #table: RouteTable;
+  readonly #nowMs: () => number;
+  #limits: ConnectionLimits = null;
+  /** The connections that wait for the first routes. */
+  #waiting: (() => void)[] | null = [];
+
+  constructor(random: Random, nowMs: () => number) {
+    this.#table = new RouteTable(random);
+    this.#nowMs = nowMs;
+  }
+
+  apply(changes: RouteChanges): void {
+    const waiting = this.#waiting ?? [];
+    this.#table.apply(changes);
+    if (changes.limits !== undefined) this.#limits = changes.limits;
+    if (!changes.isWhole) return;
+    this.#waiting = null;
+    for (const retry of waiting) retry();
+  }
+
+  route(client: string, ...[protocol, to, found]: Parameters<Router>): void {
+    if (this.#waiting !== null) return void this.#waiting.push(() => this.route(client, protocol, to, found));
+    const direct = to.host.startsWith(`${defaultServiceNetwork}.`) ? [] : [to];
+    const endpoints = this.#table.choose(routeKey({ protocol, ...to }), client, this.#nowMs()) ?? direct;
+    const rules = this.#limits?.[client] ?? unlimited;
+    const permitted = endpoints.filter(({ host, port }) => isPermitted(rules, protocol.toUpperCase(), host, port));
+    found(permitted.length === 0 && endpoints.length > 0 ? null : permitted);
+  }
+}

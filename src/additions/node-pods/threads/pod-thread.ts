@@ -1,0 +1,106 @@
+/** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
+import os from 'node:os';
+import { Readable } from 'node:stream';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { MessagePort } from 'node:worker_threads';
+import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
+import { routeKey } from '../../../kubernetes/ports/routes.ts';
+import { publishPatches, redefine, replace } from '../../../platform/nodejs/patch.ts';
+import { allowPrivilegedPorts, mapPodPorts } from '../../../platform/nodejs/sockets/port-mapping.ts';
+import { PortTable } from '../../../platform/system/port-table.ts';
+import type { Container } from '../container/container.ts';
+import type { ContainerFaults } from '../container/container-faults.ts';
+import { ServiceRoutes } from '../container/service-routes.ts';
+import { keepOwnTimeZone } from '../nodejs/time-zone.ts';
+import { enforceKeepAlive } from './keep-alive.ts';
+import { becomeProcess } from './own-process.ts';
+import { type IsOfCluster, PodAddresses } from './pod-addresses.ts';
+import { confineFiles } from './pod-files.ts';
+import { loadFromVolumes } from './pod-loader.ts';
+import { confineToPod } from './pod-network.ts';
+import { PodPaths } from './pod-paths.ts';
+import { resolveAsPod } from './pod-resolver.ts';
+import { confineUnixSockets } from './pod-sockets.ts';
+import { leadToServices } from './service-connections.ts';
+import { enterWorkingDirectory } from './working-directory.ts';
+
+export function becomePod(
+  startup: ContainerStartup,
+  container: Container,
+  port: MessagePort,
+  faults: ContainerFaults,
+): void {
+  captureOutput(container);
+  // This comes first, so that all other redirections see the addresses of pods.
+  const ports = new PortTable(startup.podPorts.memory);
+  mapPodPorts(ports, startup.podPorts.nodeThread);
+  allowPrivilegedPorts(startup.address);
+  const routes = new ServiceRoutes(startup, port);
+  leadToServices(routes, faults);
+  // This comes last, so that it sees the addresses that the program has asked for, and not the endpoints of Services.
+  confineToPod(new PodAddresses(startup, ports, servedByCluster(startup, routes, faults)));
+  resolveAsPod(startup, faults);
+  if (startup.start.type === 'module') showPod(startup, startup.start.url, port);
+  if (startup.node?.isChild) passInput(container);
+  replace(globalThis as { container?: Container }, 'container', container);
+}
+
+/** The API, etcd and the name server are at 127.0.0.1 of the machine, and the cluster tells pods these addresses. */
+function servedByCluster(
+  { nameServer }: ContainerStartup,
+  routes: ServiceRoutes,
+  faults: ContainerFaults,
+): IsOfCluster {
+  return (protocol, to) =>
+    routes.get(routeKey({ protocol, ...to })) !== undefined ||
+    (to.host === nameServer?.address && to.port === nameServer.port) ||
+    (protocol === 'tcp' && (routes.isApi(to) || faults.links.isEtcd(to)));
+}
+
+/** Gives a module and its packages the process, the files and the host name of the pod. */
+function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort): void {
+  const paths = new PodPaths(startup, moduleUrl);
+  becomeProcess(startup, port);
+  enterWorkingDirectory(paths);
+  enforceKeepAlive(startup.networkChannel);
+  confineFiles(paths);
+  confineUnixSockets(paths, startup.address);
+  loadFromVolumes(paths);
+  keepOwnTimeZone();
+  if (startup.node?.flags.includes('--expose-gc')) exposeGc();
+  replace(os, 'hostname', () => startup.hostname);
+  replace(os, 'homedir', () => process.env['HOME'] ?? '/root');
+  replace(os, 'tmpdir', () => process.env['TMPDIR']?.replace(/(?<=.)\/$/, '') || '/tmp');
+  publishPatches();
+}
+
+/** `--expose-gc` applies to the whole process, so another thread can clear it too early. */
+function exposeGc(): void {
+  while (globalThis.gc === undefined) {
+    setFlagsFromString('--expose-gc');
+    replace(globalThis as { gc?: unknown }, 'gc', runInNewContext('globalThis.gc'));
+    setFlagsFromString('--no-expose-gc');
+  }
+}
+
+/** Redirects `console` and `process.stdout` to the container's streams, with back-pressure. */
+function captureOutput({ stdout, stderr }: Container): void {
+  for (const [stream, output] of [
+    [process.stdout, stdout],
+    [process.stderr, stderr],
+  ] as const) {
+    replace(stream, 'write', ((chunk: string | Uint8Array, ...rest: unknown[]) => {
+      output.write(chunk);
+      const callback = rest.at(-1);
+      if (typeof callback === 'function') process.nextTick(callback as () => void);
+      return true;
+    }) as typeof stream.write);
+  }
+}
+
+/** The input of a child can be a pipe of its shell. */
+function passInput({ stdin }: Container): void {
+  const value = Object.assign(Readable.from(stdin, { objectMode: false }), { fd: 0 });
+  redefine(process, 'stdin', { value });
+}

@@ -1,0 +1,99 @@
+/** Runs an operator in new clusters, several at a time. */
+
+import { availableParallelism } from 'node:os';
+import { runWork } from '../../../lab/engine/run-trial.ts';
+import type { OperatorFault } from '../core/operator-fault.ts';
+import { combined, type OperatorResult } from '../core/operator-report.ts';
+import { OperatorRun, type RunResult } from '../process/operator-run.ts';
+import type { OperatorSetup } from '../process/run-context.ts';
+
+type Faults = readonly OperatorFault[];
+
+/** A failure counts if it happens twice in this number of runs. */
+const runsForFailure = 3;
+
+export class Runner {
+  /**
+   * A run needs most of its CPU time until the operator has started. Only one run for each CPU is in this phase, so
+   * fewer runs overlap on a busy machine.
+   */
+  readonly #starts: Promise<void>[] = Array.from({ length: availableParallelism() }, () => Promise.resolve());
+  readonly #running = new Set<Promise<unknown>>();
+
+  /**
+   * Makes a run without faults. `beside` is called when the operator has started, which stays up until its end. Rejects
+   * as soon as the signal is aborted.
+   */
+  once(setup: OperatorSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
+    return this.#run(setup, [], beside);
+  }
+
+  /**
+   * Replays a run that has failed, or whose faults have not happened, because processes never run twice in the same
+   * way. The signal, or a run that cannot be made, leaves the runs so far. Resolves with null if they say nothing.
+   */
+  async repeatedly(
+    setup: OperatorSetup,
+    faults: Faults,
+    isReplay: boolean,
+    onError: (error: unknown) => void,
+  ): Promise<OperatorResult | null> {
+    const runs: OperatorResult[] = [];
+    const isDecided = (result: OperatorResult | null): boolean =>
+      result !== null && (result.failed > 1 || (result.failed === 0 && !isReplay && (result.isHit || result.runs > 1)));
+    while (runs.length < runsForFailure && !isDecided(combined(runs))) {
+      const made = await this.#run(setup, faults).catch(onError);
+      if (made === undefined) return runs.some(({ isHit, failed }) => isHit || failed > 0) ? combined(runs) : null;
+      runs.push(made.result);
+    }
+    return combined(runs);
+  }
+
+  /** Resolves when all runs have ended, also those that the signal has abandoned. */
+  async drained(): Promise<void> {
+    await Promise.allSettled(this.#running);
+  }
+
+  /** The result of a run that was under way at the signal says nothing: the signal can have hit its processes, too. */
+  #run(setup: OperatorSetup, faults: Faults, beside?: () => unknown): Promise<RunResult> {
+    const { signal } = setup;
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      const abandon = (): void => reject(signal?.reason);
+      signal?.addEventListener('abort', abandon);
+      const running = this.#turn()
+        .then((started) => run(setup, faults, started, beside).finally(started))
+        .then(resolve, reject)
+        .finally(() => {
+          signal?.removeEventListener('abort', abandon);
+          this.#running.delete(running);
+        });
+      this.#running.add(running);
+    });
+  }
+
+  /** Resolves when a run may start, with the function that ends its start. */
+  async #turn(): Promise<() => void> {
+    let started = (): void => {};
+    const start = new Promise<void>((resolve) => {
+      started = resolve;
+    });
+    this.#starts.push(start);
+    await this.#starts.shift();
+    return started;
+  }
+}
+
+async function run(
+  setup: OperatorSetup,
+  faults: Faults,
+  started: () => void,
+  beside?: () => unknown,
+): Promise<RunResult> {
+  setup.signal?.throwIfAborted();
+  const onStarted = (): unknown => {
+    started();
+    return beside?.();
+  };
+  return runWork(setup.cluster, (cluster) => new OperatorRun(setup, cluster, faults).run(onStarted));
+}

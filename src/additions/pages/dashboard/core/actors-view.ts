@@ -1,0 +1,27 @@
+/** Reduces the tree of actors to what a dashboard can show. */
+import { groupBy } from '../../../../base/group-by.ts';
+import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';
+import { memberOf } from '../../../../runtime/actor/address.ts';
+import { actorRowsMax } from './limits.ts';
+import type { ActorsView } from './messages.ts';
+
+/** Returns the first actors whose path contains `find`, with their ancestors. */
+export function actorsView(roots: readonly ActorInfo[], find: string): ActorsView {
+  const matching = (actors: readonly ActorInfo[]): readonly ActorInfo[] =>
+    actors
+      .map((actor) => ({ ...actor, children: matching(actor.children) }))
+      .filter(({ path, children }) => children.length > 0 || path.includes(find));
+  let count = 0;
+  const first = (actors: readonly ActorInfo[]): readonly ActorInfo[] =>
+    actors.flatMap((actor) => {
+      count += 1;
+      const fits = count <= actorRowsMax;
+      const children = first(actor.children);
+      return fits ? [{ ...actor, children }] : [];
+    });
+  const members = groupBy(first(matching(roots)), ({ path }) => memberOf(path));
+  return {
+    members: Array.from(members, ([name, actors]) => ({ name, actors })),
+    omitted: Math.max(0, count - actorRowsMax),
+  };
+}

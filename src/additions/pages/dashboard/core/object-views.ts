@@ -1,0 +1,54 @@
+/** Turns kinds, tables, objects and causes into what a dashboard shows of them. */
+import { spentText } from '../../../../control-plane/why/spent-time.ts';
+import type { Why } from '../../../../control-plane/why/why.ts';
+import { textOfProgram } from '../../../../kubernetes/api/json/json-for-programs.ts';
+import { readJson } from '../../../../kubernetes/api/json/json-text.ts';
+import { redactSecret } from '../../../../kubernetes/api/redaction.ts';
+import type { Table } from '../../../../kubernetes/api/table.ts';
+import { writeYaml } from '../../../../kubernetes/api/yaml/write-yaml.ts';
+import type { KindRegistry } from '../../../../kubernetes/kinds/registry.ts';
+import { tableRowsMax } from './limits.ts';
+import type { KindView, TableView, WhyView } from './messages.ts';
+
+/** Returns the kinds that can be listed, each in its preferred version. */
+export function kindViews(registry: KindRegistry): readonly KindView[] {
+  return registry.resources
+    .filter((info) => info.verbs.includes('list') && registry.preferredResource(info) === info)
+    .map(({ resource, version, group, kind, isNamespaced }) => {
+      return { resource: `${resource}.${version}.${group}`, kind, group, isNamespaced };
+    });
+}
+
+/** Returns the columns that `kubectl get` shows without `-o wide`. */
+export function tableView({ columnDefinitions, rows, metadata }: Table): TableView {
+  const shown = columnDefinitions.flatMap(({ priority }, index) => (priority === 0 ? [index] : []));
+  return {
+    columns: shown.map((index) => columnDefinitions[index]?.name ?? ''),
+    rows: rows.slice(0, tableRowsMax).map(({ cells, object }) => ({
+      name: object?.metadata.name ?? '',
+      namespace: object?.metadata.namespace ?? '',
+      cells: shown.map((index) => String(cells[index] ?? '')),
+    })),
+    isCut: rows.length > tableRowsMax || (metadata.continue ?? '') !== '',
+  };
+}
+
+/** Returns an object as YAML, without `managedFields`, and without the values of a Secret. */
+export function yamlView(object: { readonly metadata: object }): string {
+  const metadata = Object.entries(object.metadata).filter(([field]) => field !== 'managedFields');
+  return writeYaml(readJson(textOfProgram(redactSecret({ ...object, metadata: Object.fromEntries(metadata) }))));
+}
+
+export function whyView({ text, steps, spent }: Why): WhyView {
+  return {
+    headline: text.split('\n')[0] ?? '',
+    steps: steps.map(({ afterMs, who, what, revision, because }) => ({
+      after: `${(afterMs / 1_000).toFixed(3)} s`,
+      who: who ?? 'unknown',
+      what,
+      revision: String(revision ?? ''),
+      because: because.join(', '),
+    })),
+    spent: spent === null ? '' : spentText(spent),
+  };
+}

@@ -1,0 +1,107 @@
+/** A run of the playground, and its form after the `#` of an address. */
+import {
+  argumentProblem,
+  exactFields,
+  listBetween,
+  object,
+  oneOf,
+  text,
+  wholeNumber,
+} from '../../../../base/argument-checks.ts';
+import { type Action, callProblem } from './calls.ts';
+import { playgroundActionsMax, playgroundAddressMax, playgroundRunMsMax } from './limits.ts';
+import { type ScenarioName, scenarios } from './scenarios.ts';
+import { type Setup, setupCheck, usualSetup } from './setup.ts';
+
+/** All that is needed to repeat a run. */
+export interface Run {
+  readonly setup: Setup;
+  /** In the order of their times, which all differ. */
+  readonly actions: readonly Action[];
+  /** The guide, and the number of its steps that are done. */
+  readonly guide?: { readonly scenario: ScenarioName; readonly step: number };
+  /** The moment at which a link was made, and the trace hash at that moment. */
+  readonly end?: { readonly atMs: number; readonly hash: string };
+}
+
+export type ParsedAddress =
+  | { readonly type: 'run'; readonly run: Run }
+  | { readonly type: 'malformed'; readonly message: string };
+
+/** The other fields are JSON. */
+const textFields: ReadonlySet<string> = new Set([
+  'layout',
+  'profile',
+  'readMode',
+  'emulatedVersion',
+  'scenario',
+  'hash',
+]);
+/** A link is made at a free moment, which can be a little after time has stopped. */
+const moment = wholeNumber(1, 2 * playgroundRunMsMax);
+
+export function runOfScenario(scenario: ScenarioName): Run {
+  return { setup: { ...usualSetup, ...scenarios[scenario].setup }, actions: [], guide: { scenario, step: 0 } };
+}
+
+/** Returns a text such as `seed=1&masters=5&actions=…`. Besides the seed, it leaves out what is usual. */
+export function addressOf({ setup, actions, guide, end }: Run): string {
+  const usual = guide === undefined ? usualSetup : runOfScenario(guide.scenario).setup;
+  const chosen = Object.entries(setup).filter(([name, value]) => value !== usual[name as keyof Setup]);
+  const all = { seed: setup.seed, ...Object.fromEntries(chosen), ...guide, ...end };
+  return Object.entries(actions.length === 0 ? all : { ...all, actions })
+    .map(
+      ([name, value]) => `${name}=${encodeURIComponent(textFields.has(name) ? String(value) : JSON.stringify(value))}`,
+    )
+    .join('&');
+}
+
+/** The empty address stands for the first scenario, and `scenario=NAME` alone for the beginning of that one. */
+export function parseAddress(address: string): ParsedAddress {
+  if (address === '') return { type: 'run', run: runOfScenario('failover') };
+  if (address.length > playgroundAddressMax) return malformed(`it has more than ${playgroundAddressMax} characters`);
+  const fields = new Map<string, unknown>();
+  for (const part of address.split('&')) {
+    const [name = '', encoded = ''] = part.split('=');
+    try {
+      const value = decodeURIComponent(encoded);
+      fields.set(name, textFields.has(name) ? value : JSON.parse(value));
+    } catch {
+      return malformed(`the value of ${name} is incomplete. Copy the whole link`);
+    }
+  }
+  return runOf(Object.fromEntries(fields));
+}
+
+function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<string, unknown>): ParsedAddress {
+  const guide = scenario === undefined ? undefined : { scenario, step: step ?? 0 };
+  const end = atMs === undefined && hash === undefined ? undefined : { atMs, hash };
+  const guideCheck = exactFields({ scenario: oneOf(...Object.keys(scenarios)), step: wholeNumber(0, 100) });
+  const guideProblem = guide && argumentProblem('', guideCheck, guide);
+  if (guideProblem) return malformed(guideProblem);
+  const setup = { ...(guide ? runOfScenario(scenario as ScenarioName).setup : usualSetup), ...chosen };
+  const problem =
+    argumentProblem('', setupCheck, setup) ??
+    (end && argumentProblem('', exactFields({ atMs: moment, hash: text() }), end)) ??
+    actionsProblem(actions, end?.atMs as number | undefined);
+  if (problem) return malformed(problem);
+  return { type: 'run', run: { setup, actions, ...(guide && { guide }), ...(end && { end }) } as Run };
+}
+
+function actionsProblem(actions: unknown, endMs = playgroundRunMsMax): string | null {
+  const expected = `a list of at most ${playgroundActionsMax} actions`;
+  const notListed = argumentProblem('actions', listBetween(0, playgroundActionsMax, object(), expected), actions);
+  if (notListed !== null) return notListed;
+  let formerMs = 0;
+  for (const [index, { atMs, ...call }] of (actions as readonly Action[]).entries()) {
+    const name = `actions[${index}]`;
+    const problem = argumentProblem(`${name}.atMs`, wholeNumber(formerMs + 1, endMs), atMs) ?? callProblem(name, call);
+    if (problem !== null) return problem;
+    formerMs = atMs;
+  }
+  return null;
+}
+
+function malformed(problem: string): ParsedAddress {
+  return { type: 'malformed', message: `This link cannot be opened: ${problem}.` };
+}

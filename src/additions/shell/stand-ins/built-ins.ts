@@ -1,0 +1,60 @@
+/** The programs of the built-in images, by the second part of the image name. */
+import { must } from '../../../base/assert.ts';
+import { petImages, singleCommands } from '../../../kubernetes/ports/built-in-images.ts';
+import { entryPointOf } from '../../../kubernetes/ports/server-catalog.ts';
+import type { Container, ContainerMain } from '../../node-pods/container/container.ts';
+import { echoServer } from './echo.ts';
+import { keyValueStore } from './kv.ts';
+import { load } from './load.ts';
+import { ownServer } from './own-server.ts';
+import { runTool } from './run-tool.ts';
+import { tutorials } from './tutorials.ts';
+import { web } from './web.ts';
+
+/** Returns an image that always starts the same program. `usual` contains the arguments if the pod has none. */
+function always(program: string, ...usual: readonly string[]): ContainerMain {
+  return (container) => runTool(container, [program, ...(container.args.length === 0 ? usual : container.args)]);
+}
+
+/**
+ * Returns an image that starts its program unless the arguments name another one. If the first argument is an option,
+ * it belongs to the image's program.
+ */
+function usually(program: string, ...usual: readonly string[]): ContainerMain {
+  return (container) => {
+    const [first] = container.args;
+    if (first === undefined) return runTool(container, [program, ...usual]);
+    return runTool(container, first.startsWith('-') ? [program, ...container.args] : container.args);
+  };
+}
+
+const nginx = usually('nginx', '-g', 'daemon off;');
+
+/**
+ * Starts nginx. The image `nginx` was a simpler web server before, with options for its port and folder. If these are
+ * used, that server is started.
+ */
+function nginxOrWeb(container: Container): ReturnType<ContainerMain> {
+  const { args, env, fs } = container;
+  const isForWeb = args.some((arg) => /^--(port|root)\b/.test(arg));
+  const hasPort = args.length === 0 && env['PORT'] !== undefined && !fs.exists('/etc/nginx/templates');
+  return isForWeb || hasPort ? web(container) : nginx(container);
+}
+
+export const builtIns: Readonly<Record<string, ContainerMain>> = {
+  web,
+  echo: echoServer,
+  shell: (container) => runTool(container),
+  load,
+  kv: keyValueStore,
+  agnhost: always('/agnhost', 'pause'),
+  nginx: nginxOrWeb,
+  httpd: usually('httpd-foreground'),
+  redis: usually('redis-server'),
+  server: (container) =>
+    runTool(container, entryPointOf(must(ownServer(), 'the image has a server'), container.args, container.env)),
+  pause: always('/pause'),
+  ...tutorials,
+  ...Object.fromEntries(singleCommands.map((name) => [name, always(`/${name}`)])),
+  ...Object.fromEntries(petImages.map((name) => [name, always('/test-webserver')])),
+};

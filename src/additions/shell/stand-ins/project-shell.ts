@@ -1,0 +1,81 @@
+/** The shell of a mapped image on a thread. The node starts a further thread for each of its children. */
+import { resolve } from 'node:path';
+import type { MessagePort } from 'node:worker_threads';
+import type {
+  ChildEvents,
+  ContainerStartup,
+  FromContainer,
+  ProcessMessage,
+  ShellStartup,
+  ToContainer,
+} from '../../../kubernetes/ports/container-thread.ts';
+import { asShellPath, isWithin } from '../../../platform/nodejs/project-paths.ts';
+import type { Container, ContainerMain } from '../../node-pods/container/container.ts';
+import { ContainerPaths, type Overlay } from '../../node-pods/container/container-paths.ts';
+import { ShellFiles } from '../../node-pods/container/shell-files.ts';
+import { machinePathsOf, projectPathOf, readIfFile, viewOf } from '../../node-pods/projects/project-view.ts';
+import { ProjectLayer } from '../../node-pods/threads/project-layer.ts';
+import { ContainerShell } from './container-shell.ts';
+import { tools } from './tools.ts';
+
+export function projectShell(startup: ContainerStartup, own: ShellStartup, port: MessagePort): ContainerMain {
+  return (container: Container) => {
+    const { project, stopSignal } = own;
+    const children = new Map<number, ChildEvents>();
+    const tell = (message: ProcessMessage): void =>
+      port.postMessage({ type: 'process', message } satisfies FromContainer);
+    const onMachine = machinePathsOf(project.place, startup.mounts);
+    const paths = new ContainerPaths(startup, projectOverlay(startup, own));
+    const shell = new ContainerShell({
+      ...own,
+      container,
+      tools,
+      files: new ShellFiles(paths, asShellPath(project.place.workingDirectory)),
+      dialect: project.dialect,
+      init: undefined,
+      viewAt: (folder) => viewOf(project, folder, (path) => readIfFile(onMachine(path))),
+      serverCommands: [],
+      // The log has the message.
+      unsupported() {},
+      start(request, events) {
+        const { pid } = request;
+        children.set(pid, events);
+        tell({ type: 'startChild', request });
+        return {
+          input: (bytes) => tell({ type: 'childInput', pid, bytes }),
+          signal(signal) {
+            tell({ type: 'signalChild', pid, signal });
+            return 'handled';
+          },
+        };
+      },
+    });
+    port.on('message', (message: ToContainer) => passToChild(message, children));
+    process.on(stopSignal, () => {
+      shell.signal(stopSignal);
+      shell.bell.ring();
+    });
+    return shell.run();
+  };
+}
+
+function passToChild(message: ToContainer, children: Map<number, ChildEvents>): void {
+  if (message.type === 'childOutput') children.get(message.pid)?.output(message.stream, message.bytes);
+  if (message.type === 'childWantsInput') children.get(message.pid)?.wantsInput();
+  if (message.type !== 'childExited') return;
+  children.get(message.pid)?.exited(message.exitCode);
+  children.delete(message.pid);
+}
+
+/** The shell changes the project only in the layer of its container. */
+function projectOverlay({ root, mounts }: ContainerStartup, { project: { place } }: ShellStartup): Overlay {
+  const layer = new ProjectLayer(place, root);
+  const volumes = mounts
+    .map(({ containerPath }) => projectPathOf(place, '/', resolve(containerPath)))
+    .filter((path) => isWithin(path, place.folder));
+  return (given, access) => {
+    const path = projectPathOf(place, '/', given.text);
+    const isOfProject = isWithin(path, place.folder) && !volumes.some((volume) => isWithin(path, volume));
+    return isOfProject ? layer.locate(path, access) : null;
+  };
+}
