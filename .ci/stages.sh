@@ -199,7 +199,7 @@ stage_versions() {
   use_node 24
   tests "${beside_sources[@]}" '(' -name '*.integration.*' -o -name '*.slow.test.ts' ')'
   use_node 26
-  tests test/{platform,simulated-pods}/nodejs '(' -path '*/probes/*' -o -name 'internals.*' ')'
+  tests test/{platform/nodejs,additions/node-pods/simulated-nodejs} '(' -path '*/probes/*' -o -name 'internals.*' ')'
 }
 
 stage_variants() {
@@ -211,7 +211,7 @@ stage_variants() {
   TEST_ETCD=yes tests test/external/kubectl test/clusters/threads \
     '(' -name 'workloads.*' -o -name 'client-node.*' -o -name 'services.*' ')'
   # With these, glibc overwrites all freed memory, so that its use crashes the process.
-  MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 tests test/clusters/simulated test/{platform,simulated-pods}/nodejs \
+  MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 tests test/clusters/simulated test/{platform/nodejs,additions/node-pods/simulated-nodejs} \
     '(' -path '*/pods/*' -o -path '*/probes/*' -o -name 'own-service.*' ')'
 }
 

@@ -45,7 +45,7 @@ const pages: readonly Page[] = [
     name: 'containers',
     title: 'Containers and images',
     entry: 'threemaster',
-    files: /src\/(programs|node\/images)\/|programs-port/,
+    files: /src\/(additions\/(shell|node-pods)|node\/images)\/|programs-port/,
     first: ['ContainerMain', 'Container'],
   },
   { name: 'vitest', title: 'Vitest integration', entry: 'threemaster/vitest' },

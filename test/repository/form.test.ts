@@ -159,7 +159,7 @@ fileRule('code that runs beside the fake timers of a test takes its timers from 
 
 fileRule('waits and retries use src/waiting and src/base/backoff.ts', {
   // Stand-ins imitate the retries of other programs.
-  files: /^(src|actors)\/(?!waiting\/|programs\/|base\/backoff).*\.ts$/,
+  files: /^(src|actors)\/(?!waiting\/|additions\/(shell|node-pods\/container)\/|base\/backoff).*\.ts$/,
   problems: ({ text }) =>
     matches(
       code(text),

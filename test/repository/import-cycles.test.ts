@@ -5,23 +5,7 @@ import { importsOf, readFiles, rule, type TextFile } from './rule.ts';
 type Graph = ReadonlyMap<string, ReadonlySet<string>>;
 
 const sources = /^(src|actors)\/.*(?<!\.d)\.tsx?$/;
-const entryPoints = /^src\/([^/]+|lab\/(index|vitest)\.ts|cli\/command\.ts)$/;
-const additions = [
-  'src/programs/',
-  'src/simulated-pods/',
-  'src/additions/pages/dashboard/',
-  'src/additions/pages/playground/',
-  'src/additions/pages/browser/',
-  'src/node/images/',
-  'src/additions/containers/oci/',
-  'src/additions/containers/runtime/',
-  'src/additions/containers/programs/',
-  'src/additions/containers/image-store/',
-  'src/additions/containers/image-builds/',
-  'src/additions/containers/linux/',
-  'src/additions/containers/port/',
-  'src/additions/node-pods/threads/',
-];
+const entryPoints = /^src\/[^/]+$/;
 
 /** Returns the imports between the groups that `groupOf` puts the files in. Files without a group are left out. */
 function graphOf(files: readonly TextFile[], groupOf: (path: string) => string | null): Graph {
@@ -51,7 +35,7 @@ function cyclesOf(graph: Graph): string[] {
 }
 
 function topFolderOf(path: string): string | null {
-  if (entryPoints.test(path) || additions.some((folder) => path.startsWith(folder))) return null;
+  if (entryPoints.test(path)) return null;
   return path.startsWith('actors/') ? 'actors' : path.split('/', 2).join('/');
 }
 
@@ -73,7 +57,7 @@ rule<readonly TextFile[]>('no files import each other in a cycle', {
   ],
 });
 
-rule<readonly TextFile[]>('no top folders of the core import each other in a cycle', {
+rule<readonly TextFile[]>('no top folders import each other in a cycle', {
   inputs: () => [readFiles(sources)],
   problems: (files) => cyclesOf(graphOf(files, topFolderOf)),
   bad: [

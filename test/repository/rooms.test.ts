@@ -14,10 +14,10 @@ interface Room {
   /** A pure room has no clock, randomness, Promise or global variable, and compiles without the types of Node.js. */
   readonly pure?: boolean;
   /**
-   * Folders and files of the room, from the lowest one up. A file is on the floor with the longest matching path, and
-   * a file on no floor is above all of them.
+   * The parts of the room, which are folders and files, from the lowest floor up. Parts of one floor do not import each
+   * other. A file belongs to the part with the longest matching path, and a file in no part is above all of them.
    */
-  readonly floors?: readonly string[];
+  readonly floors?: readonly (readonly string[])[];
 }
 
 const rooms = JSON.parse(readFileSync('rooms.json', 'utf8')) as Record<string, Room>;
@@ -55,7 +55,7 @@ function judgeImport(file: string, room: string, specifier: string): string | un
   if (targetRoom === room) return undefined;
   if (!rules.may.includes(targetRoom)) return `${room} may not import ${targetRoom}`;
   const gate = Object.entries(rules.onlyIn ?? {}).find(([, targets]) => targets.includes(targetRoom));
-  if (gate !== undefined && file !== `${room}/${gate[0]}`) return `${targetRoom} may be imported in ${gate[0]} only`;
+  if (gate !== undefined && posix.basename(file) !== gate[0]) return `${targetRoom} may be imported in ${gate[0]} only`;
   return undefined;
 }
 
@@ -66,11 +66,12 @@ function judgeFloors(file: string, specifier: string): string | undefined {
   const { floors } = rooms[room] ?? {};
   const target = posix.join(posix.dirname(file), specifier);
   if (floors === undefined || !specifier.startsWith('.') || outerRoomOf(target) !== room) return undefined;
-  const floorOf = (path: string): string | undefined =>
-    longest(floors.filter((floor) => isWithin(path, `${baseOf(room)}/${floor}`)));
-  const [own, other] = [floorOf(file), floorOf(target)];
-  const isDown = own === undefined || (other !== undefined && floors.indexOf(other) <= floors.indexOf(own));
-  return isDown ? undefined : `${own} is below ${other ?? target}`;
+  const partOf = (path: string): string | undefined =>
+    longest(floors.flat().filter((part) => isWithin(path, `${baseOf(room)}/${part}`)));
+  const floorOf = (part: string): number => floors.findIndex((parts) => parts.includes(part));
+  const [own, other] = [partOf(file), partOf(target)];
+  const isDown = own === undefined || own === other || (other !== undefined && floorOf(other) < floorOf(own));
+  return isDown ? undefined : `${own} is not above ${other ?? target}`;
 }
 
 rule('every arrow of rooms.json points to a lower layer', {
@@ -86,10 +87,10 @@ rule('every arrow of rooms.json points to a lower layer', {
 rule('the rooms and floors of rooms.json are there', {
   inputs: () => Object.entries(rooms),
   problems: ([room, { floors = [] }]) =>
-    ['', ...floors].map((floor) => posix.join(baseOf(room), floor)).filter((path) => !existsSync(path)),
+    ['', ...floors.flat()].map((floor) => posix.join(baseOf(room), floor)).filter((path) => !existsSync(path)),
   bad: [
     ['src/none', { layer: 1, may: [] }],
-    ['src/base', { layer: 1, may: [], floors: ['none.ts'] }],
+    ['src/base', { layer: 1, may: [], floors: [['none.ts']] }],
   ],
 });
 
@@ -106,7 +107,7 @@ rule('src/tsconfig.json compiles the pure rooms and no others, and these import 
   bad: [
     ['src/new', { layer: 1, pure: true, may: [] }],
     ['src/store/new', { layer: 1, may: [] }],
-    ['src/store/new', { layer: 99, pure: true, may: ['src/platform/io'] }],
+    ['src/store/new', { layer: 99, pure: true, may: ['src/platform'] }],
   ],
 });
 
@@ -140,7 +141,18 @@ fileRule('src/ never imports actors/', {
 fileRule('imports inside of a room lead down its floors', {
   files: sources,
   problems: ({ path, text }) => importsOf(text).flatMap((specifier) => judgeFloors(path, specifier) ?? []),
-  bad: ['src/platform/io/http/new.ts', "import { a } from '../linux/new.ts';"],
+  bad: [
+    'src/control-plane/scheduler/new.ts',
+    "import { a } from '../controllers/new.ts';",
+    "import { a } from '../apiserver/requests/new.ts';",
+  ],
+});
+
+fileRule('only the entry points import the additions', {
+  files: /^(?!src\/[^/]+$|src\/additions\/|actors\/entries\/)(src|actors)\/.*\.ts$/,
+  problems: ({ path, text }) =>
+    importsOf(text).filter((name) => posix.join(posix.dirname(path), name).startsWith('src/additions/')),
+  bad: ['src/cluster/new.ts', "import type { A } from '../additions/node.ts';", "await import('../additions/lab.ts');"],
 });
 
 interface Ban {

@@ -3,10 +3,10 @@ import { code, fileRule, matches } from './rule.ts';
 
 /** The stand-in `threemaster/redis` is a program of our own, and the demo is a manifest like that of a user. */
 const standIn =
-  /^src\/(?:programs\/stand-ins\/(?:redis\/|tools|built-ins)|kubernetes\/ports\/built-in-images|platform\/io\/programs\/images|cli\/core\/demo-command|node\/images\/project-launch)/;
+  /^src\/(?:additions\/shell\/stand-ins\/(?:redis\/|tools|built-ins)|kubernetes\/ports\/built-in-images|additions\/containers\/programs\/images|cli\/core\/demo-command|additions\/containers\/images\/project-launch)/;
 
 fileRule('no code outside of the folder servers names a database', {
-  files: /^(?!src\/simulated-pods\/servers\/)(?:src|actors)\/.*\.tsx?$/,
+  files: /^(?!src\/(?:additions\/node-pods\/servers\/|kubernetes\/ports\/server-catalog))(?:src|actors)\/.*\.tsx?$/,
   problems: ({ path, text }) =>
     matches(
       code(text),

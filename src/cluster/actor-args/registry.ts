@@ -1,17 +1,7 @@
 /** The arguments of the registry. */
 
 import type { BlobServerArgs } from '../../kubernetes/ports/blob-server-port.ts';
-import type { Credential } from '../../node/images/content.ts';
-
-export interface RegistrySettings {
-  /** Passwords by user name. If there are any, every request must be authenticated. */
-  readonly users: Readonly<Record<string, string>>;
-  /**
-   * The user name and password of the owner. If there are no users, everyone can read, and only the owner can write.
-   * Without an owner, everyone can write, too.
-   */
-  readonly owner?: Credential;
-}
+import type { RegistrySettings } from '../../node/images/registry-settings.ts';
 
 export interface RegistryArgs extends RegistrySettings, BlobServerArgs {
   readonly host: string;

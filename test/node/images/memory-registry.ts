@@ -4,8 +4,8 @@ import type { RegistryReply, RegistryRequest } from '../../../src/additions/cont
 import { Registry } from '../../../src/additions/containers/images/registry.ts';
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import { type RegistrySettings } from '../../../src/cluster/actor-args/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../src/kubernetes/ports/blob-server-port.ts';
+import { type RegistrySettings } from '../../../src/node/images/registry-settings.ts';
 
 export interface Answer {
   readonly status: number;

@@ -6,10 +6,10 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import type { RegistrySettings } from '../../../cluster/actor-args/registry.ts';
 import type { BlobRequest, BlobServerCommand, BlobServerEvent } from '../../../kubernetes/ports/blob-server-port.ts';
 import { hexOf, isDigest } from '../../../node/images/digest.ts';
 import { isRepository } from '../../../node/images/reference.ts';
+import type { RegistrySettings } from '../../../node/images/registry-settings.ts';
 import { acceptManifest } from './accept-manifest.ts';
 import { basicHeader } from './challenge.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of `exec` in a fake container, with the shell and the tools of src/additions/shell/interpreter and with
- * files in memory. Other commands exit with 127, as if the image did not have them.
+ * Runs the commands of `exec` in a fake container, with the built-in shell and its tools, and with files in memory.
+ * Other commands exit with 127, as if the image did not have them.
  */
 
 import type { WallMs } from '../../../base/brand.ts';

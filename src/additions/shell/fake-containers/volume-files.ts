@@ -1,6 +1,6 @@
 /**
- * The files in the volumes of fake pods. They are in memory, and are created when a session first needs them. Persistent
- * volumes and paths of the node remain after the pod is deleted, until the runtime restarts.
+ * The files in the volumes of fake pods. They are in memory, and are created when a session first needs them.
+ * Persistent volumes and paths of the node remain after the pod is deleted, until the runtime restarts.
  */
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import type { FakeNode } from '../../../node/containers/fake/fake-shell.ts';

@@ -1,6 +1,6 @@
 /**
  * The additional tools of built-in containers: tools that use the network or the machine, and servers. The tools of
- * src/additions/shell/interpreter are always available. Servers are loaded when they are called, so that a thread for a small tool
+ * the interpreter are always available. Servers are loaded when they are called, so that a thread for a small tool
  * such as `true` starts quickly.
  */
 
