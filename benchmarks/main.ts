@@ -9,6 +9,7 @@ import { benchEtcd } from './etcd.ts';
 import { benchFailover } from './failover.ts';
 import { benchFuzzRate } from './fuzz-rate.ts';
 import { benchIdle } from './idle.ts';
+import { benchLoads } from './loads.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchDemoMemory, benchMemory, benchMemoryPlateau } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
@@ -49,6 +50,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 
 /** These take long or need other programs, so they run only if they are named. */
 const onRequest: typeof benchmarks = {
+  loads: benchLoads,
   scale: benchScale,
   'memory-plateau': benchMemoryPlateau,
   'simulated-pods-memory': benchSimulatedPodsMemory,

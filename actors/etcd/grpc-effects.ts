@@ -7,6 +7,11 @@ export function grpc(command: GrpcCommand): Effect {
   return { type: 'io', port: 'grpcServer', command };
 }
 
+/** Lets the port deliver one more message of a stream. */
+export function receive(call: number): Effect {
+  return grpc({ type: 'receive', call });
+}
+
 /** Ends a call with its reply or with an error. */
 export function finish(call: number, reply: Uint8Array | EtcdFailure): Effect {
   if (reply instanceof Uint8Array) return grpc({ type: 'end', call, bytes: reply });

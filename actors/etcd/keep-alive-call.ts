@@ -4,7 +4,7 @@ import { tryDecode } from '../../src/store/etcd/codec.ts';
 import { failures } from '../../src/store/etcd/failure.ts';
 import { keepAliveCall } from '../../src/store/etcd/lease-calls.ts';
 import { leaseRequest } from '../../src/store/etcd/lease-messages.ts';
-import { finish, grpc } from './grpc-effects.ts';
+import { finish, grpc, receive } from './grpc-effects.ts';
 import type { StoreView } from './store-view.ts';
 import type { StreamCall } from './stream-call.ts';
 
@@ -36,7 +36,7 @@ export class KeepAliveCall implements StreamCall {
   }
 
   written(): readonly Effect[] {
-    return [];
+    return [receive(this.#call)];
   }
 
   closed(): readonly Effect[] {

@@ -39,16 +39,19 @@ export class ObserveCall implements StreamCall {
   #follow(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
     const options = { range: query.query.range, startRevision: 0 as Revision };
     // The queue is read once at a time. If it changes in the meantime, it is read again.
-    const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, (id) => ({
-      item: () => this.#look(query, id),
+    const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, () => ({
+      item: () => this.#look(query),
       ended: () => [finish(this.#call, failures.stopped)],
     }));
     this.#subscription = subscribe.id;
     return [subscribe];
   }
 
+  /** Follows the election again, after the client has taken the last leader or if there was nothing to send. */
   written(): readonly Effect[] {
-    return [];
+    if (this.#subscription === null) return [];
+    this.#store.budget.progressed(this.#call);
+    return [{ type: 'credit', id: this.#subscription, messages: 1 }, ...this.#store.budget.releaseAll(this.#call)];
   }
 
   /** The client sends one request and then only reads. */
@@ -60,16 +63,18 @@ export class ObserveCall implements StreamCall {
     return this.#store.unwatch(this.#subscription);
   }
 
-  #look(query: ReturnType<typeof contendersQuery>, subscription: number): readonly Effect[] {
-    return this.#store.ask(query, (reply) => {
+  #look(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
+    return this.#store.askInTurn(query, (reply) => {
       if (reply.type !== 'range') return [finish(this.#call, reply.type === 'failure' ? reply : failures.stopped)];
       const leader = oldestOf(reply.keyValues);
-      const more: Effect = { type: 'credit', id: subscription, messages: 1 };
-      if (leader === undefined || leader.modRevision === this.#reportedRevision) return [more];
+      if (leader === undefined || leader.modRevision === this.#reportedRevision) return this.written();
       this.#reportedRevision = leader.modRevision;
       const header = this.#store.header(reply.revision);
       const bytes = leaderResponse.encode({ header, keyValue: leader });
-      return [more, grpc({ type: 'write', call: this.#call, bytes })];
+      return [
+        ...this.#store.budget.sending(this.#call, bytes.length),
+        grpc({ type: 'write', call: this.#call, bytes }),
+      ];
     });
   }
 }

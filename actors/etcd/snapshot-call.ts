@@ -42,12 +42,16 @@ export class SnapshotCall implements StreamCall {
     if (!isMessage(bytes)) return [finish(this.#call, failures.malformed)];
     return this.#check(needsOfMethod(snapshotMethod), (refusal) => {
       if (refusal !== null) return [finish(this.#call, refusal)];
-      const steps = readBackup(this.#store.leader === null);
-      return this.#read(steps, steps.next());
+      // The call holds a copy of the whole state until its end.
+      return this.#store.budget.reserve(this.#call, Number.POSITIVE_INFINITY, () => {
+        const steps = readBackup(this.#store.leader === null);
+        return this.#read(steps, steps.next());
+      });
     });
   }
 
   written(): readonly Effect[] {
+    this.#store.budget.progressed(this.#call);
     const next = this.#blobs?.next();
     if (next === undefined || next.done === true) return [grpc({ type: 'end', call: this.#call })];
     this.#leftBytes -= next.value.length;
@@ -79,7 +83,7 @@ export class SnapshotCall implements StreamCall {
     const pages = snapshotFile({ ...backup, clusterId: this.#store.cluster });
     this.#leftBytes = pages.reduce((bytes, page) => bytes + page.length, 0);
     this.#blobs = this.#blobsOf(pages);
-    return this.written();
+    return [...this.#store.budget.sending(this.#call, this.#leftBytes), ...this.written()];
   }
 
   *#blobsOf(pages: readonly Uint8Array[]): Generator<Uint8Array> {

@@ -13,11 +13,12 @@ import type { GatewayAddress, ListenFailure } from '../../src/kubernetes/protoco
 import type { StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
-import type { GrpcCredentials, GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
+import { budgetTimer } from '../../src/runtime/actor/reply-budget.ts';
+import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import { type Need, needsOf, needsOfMethod, reads } from '../../src/store/etcd/auth/permission.ts';
 import { callMethods, isForLearners, readCall } from '../../src/store/etcd/calls.ts';
 import { isMessage } from '../../src/store/etcd/codec.ts';
-import { type Contest, isConcurrency, relayed } from '../../src/store/etcd/concurrency.ts';
+import { type Contest, contests, isConcurrency, relayed } from '../../src/store/etcd/concurrency.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
 import { memberChangeMethods } from '../../src/store/etcd/member-changes.ts';
 import { type PageStep, readPage } from '../../src/store/etcd/pages.ts';
@@ -137,6 +138,7 @@ function step(state: EtcdState, input: EtcdInput): readonly Effect[] {
 /** Handles a timer. */
 function wake(state: EtcdState, key: string): readonly Effect[] {
   if (key === leaderlessTimer) return state.streams.leaderless();
+  if (key === budgetTimer) return state.store.budget.check();
   if (key === bookTimer) return [state.access.book.follow()];
   return key === transferTimer ? state.moves.timedOut() : [follow(state)];
 }
@@ -164,6 +166,7 @@ function listen({ port, args: { host, certificate, key, authority } }: EtcdState
     messageBytesMax: requestBytesMax + overheadBytes,
     calls: [...callMethods, ...authMethods, ...ownMethods],
     streams: streamMethods,
+    waits: Object.keys(contests),
   });
 }
 
@@ -176,29 +179,42 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
     case 'failed':
       return listenElsewhere(state, event.message);
     case 'called':
-      return called(state, event, visitorOf(state, event.credentials, atMs));
+      state.store.budget.opened(event.call, event.connection);
+      return called(state, event, visitorOf(state, event, atMs));
     case 'opened':
+      state.store.budget.opened(event.call, event.connection);
       if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
-      return state.streams.opened(event, visitorOf(state, event.credentials, atMs));
+      return state.streams.opened(event, visitorOf(state, event, atMs));
     case 'requested':
       return servePage(state.store, event.request, readPage(event.method, event.target, state.store.isLearner));
     case 'received':
       return state.streams.get(event.call)?.received(event.bytes) ?? [];
     case 'written':
       return state.streams.get(event.call)?.written() ?? [];
+    case 'progressed':
+      state.store.budget.progressed(event.call);
+      return [];
     case 'finished':
       return state.streams.get(event.call)?.finished() ?? [];
     case 'closed':
       state.checked.delete(event.call);
       state.members.closed(event.call);
-      return [...state.streams.closed(event.call), ...state.contenders.closed(event.call)];
+      return [
+        ...state.store.budget.closed(event.call),
+        ...state.streams.closed(event.call),
+        ...state.contenders.closed(event.call),
+      ];
     case 'drained':
       return [{ type: 'stop' }];
   }
 }
 
-function visitorOf({ store }: EtcdState, credentials: GrpcCredentials, atMs: WallMs): Visitor {
-  return { atMs, view: new StoreView(store, credentials), ...credentials };
+function visitorOf(
+  { store }: EtcdState,
+  { call, credentials }: Pick<CalledEvent, 'call' | 'credentials'>,
+  atMs: WallMs,
+): Visitor {
+  return { atMs, view: new StoreView(store, call, credentials), ...credentials };
 }
 
 function servePage(store: StoreAccess, request: number, page: PageStep): readonly Effect[] {
@@ -228,6 +244,7 @@ function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonl
   if (authMethods.includes(method)) return state.access.called(event, visitor);
   const read = ownMethods.includes(method) ? null : readCall(method, bytes);
   const end = (response: Uint8Array | EtcdFailure): readonly Effect[] => [
+    ...(response instanceof Uint8Array ? state.store.budget.sending(call, response.length) : []),
     finish(call, isConcurrency(method) ? relayed(response) : response),
   ];
   if (read !== null && 'code' in read) return end(read);

@@ -9,12 +9,14 @@ import { Exchanges, type StreamReader, type SubscribeEffect } from '../../src/ru
 import type { SendFailureCode } from '../../src/runtime/actor/failure.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 import type { ItemOf, RequestOf } from '../../src/runtime/actor/protocol.ts';
+import { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import { type EtcdFailure, failureOf, failures } from '../../src/store/etcd/failure.ts';
 import type { Identity } from '../../src/store/etcd/header.ts';
 import { firstRevision, type Revision } from '../../src/store/mvcc/key-value.ts';
 import type { StoreLeadership, StoreProtocol, StoreRef } from '../../src/store/protocol/store.ts';
 import { noReplica } from '../../src/store/raft/message.ts';
 import type { StoreReply, StoreRequest } from '../../src/store/replica/store-request.ts';
+import { grpc } from './grpc-effects.ts';
 
 /** The timeout of etcd: five seconds and two elections. */
 const requestTimeoutMs = 7_000;
@@ -28,6 +30,7 @@ type Streams = StoreProtocol['streams'];
 
 export class StoreAccess {
   readonly exchanges = new Exchanges();
+  readonly budget = new ReplyBudget((call) => grpc({ type: 'abort', call }));
   /** The id of the cluster as its data directory has it. */
   readonly cluster: string;
   readonly #store: StoreRef;
@@ -116,7 +119,8 @@ export class StoreAccess {
       if (reply.type !== 'failed') return onReply(reply);
       const isLost = reply.error.code === 'proposalDropped' && reply.error.definite;
       if (isLost && repeatsLeft > 0) return [this.ask(request, onReply, repeatsLeft - 1)];
-      return onReply(failureOf(reply.error.code));
+      const { code, replyBytes } = reply.error;
+      return onReply(replyBytes === undefined ? failureOf(code) : { replyBytes, ...failureOf(code) });
     });
   }
 }

@@ -1,6 +1,8 @@
-/** The store as one client of the API sees it. All requests for a pod pass the rules of pod-view.ts here. */
+/** The store as one call of the API sees it. All requests for a pod pass the rules of pod-view.ts here. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamReader, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
+import { smallReplyBytes } from '../../src/runtime/actor/limits.ts';
+import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import type { GrpcCredentials } from '../../src/runtime/ports/grpc-port.ts';
 import type { EtcdFailure } from '../../src/store/etcd/failure.ts';
 import { headerOf } from '../../src/store/etcd/header.ts';
@@ -14,13 +16,21 @@ import type { StoreAccess } from './store-access.ts';
 
 type OnReply = (reply: StoreReply | EtcdFailure) => readonly Effect[];
 
+const replyMargin = 1.25;
+
 export class StoreView {
   readonly #store: StoreAccess;
+  readonly #call: number;
   readonly #isPod: boolean;
 
-  constructor(store: StoreAccess, { groups }: GrpcCredentials) {
+  constructor(store: StoreAccess, call: number, { groups }: GrpcCredentials) {
+    this.#call = call;
     this.#store = store;
     this.#isPod = isPod(groups);
+  }
+
+  get budget(): ReplyBudget {
+    return this.#store.budget;
   }
 
   /** Returns why the client cannot call this method, or null. */
@@ -39,9 +49,26 @@ export class StoreView {
     return this.#isPod ? this.#follow(podRequest(request), onReply) : [this.#store.ask(request, onReply)];
   }
 
+  /**
+   * Like `ask`, for a request whose reply goes to the client. The store refuses it without effect if the reply is
+   * large, and it is sent again when the budget has room. The caller releases that room.
+   */
+  askInTurn(request: StoreRequest, onReply: OnReply, replyBytesMax = smallReplyBytes): readonly Effect[] {
+    if (request.type !== 'range' && request.type !== 'transaction') return this.ask(request, onReply);
+    return this.ask({ replyBytesMax, ...request }, (reply) => {
+      if (reply.type !== 'failure' || reply.replyBytes === undefined) return onReply(reply);
+      // The margin is for keys that are added in the meantime.
+      const bytes = Math.ceil(Math.max(reply.replyBytes, replyBytesMax) * replyMargin);
+      return [
+        ...this.budget.releaseAll(this.#call),
+        ...this.budget.reserve(this.#call, bytes, () => this.askInTurn(request, onReply, bytes)),
+      ];
+    });
+  }
+
   /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
   carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): readonly Effect[] {
-    return this.ask(call.request, (reply) => {
+    return this.askInTurn(call.request, (reply) => {
       if (reply.type === 'failure') return onReply(call.rescue?.(reply, this.header()) ?? reply);
       const response = call.toResponse(reply, this.#store.identity);
       return 'request' in response ? this.carryOut(response, onReply) : onReply(response);
@@ -49,12 +76,12 @@ export class StoreView {
   }
 
   watch(
-    { options, progressMs }: WatchRequest,
+    { options, ...request }: WatchRequest,
     credit: number,
     readerOf: (id: number) => StreamReader<WatchItem>,
   ): SubscribeEffect {
     const range = this.#isPod ? podRange(options.range) : options.range;
-    return this.#store.subscribe('watch', { options: { ...options, range }, progressMs }, credit, readerOf);
+    return this.#store.subscribe('watch', { options: { ...options, range }, ...request }, credit, readerOf);
   }
 
   /** Ends a watch. Does nothing if there is none, or if it has ended. */

@@ -1,10 +1,11 @@
 /**
  * A stream with any number of watches. Each is a subscription at the replica of the store, and gets further items only
- * as fast as the client reads.
+ * as fast as the client reads. Another request is read when the client has taken the reply to an earlier one.
  */
 
 import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
+import { StreamCredit } from '../../src/runtime/actor/stream-credit.ts';
 import { reads } from '../../src/store/etcd/auth/permission.ts';
 import { type Draft, type MessageOf, tryDecode } from '../../src/store/etcd/codec.ts';
 import { failures, failureText } from '../../src/store/etcd/failure.ts';
@@ -18,19 +19,28 @@ import {
 import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import type { WatchOptions } from '../../src/store/mvcc/watcher.ts';
 import type { WatchItem } from '../../src/store/protocol/store.ts';
-import { finish, grpc } from './grpc-effects.ts';
+import { finish, grpc, receive } from './grpc-effects.ts';
 import type { StoreView } from './store-view.ts';
 import type { StreamCall, StreamCheck } from './stream-call.ts';
 
 interface Watch {
   readonly subscription: number;
-  /** The number of items that the store may send without further credit. */
-  credit: number;
+  readonly credit: StreamCredit;
   isCreated: boolean;
 }
 
-/** Items of one watch that the client has not taken yet. */
-const itemsMax = 16;
+/** A message that the client has not taken yet. */
+interface Unwritten {
+  /** The watch that gets credit for it. */
+  readonly watch: Watch | null;
+  /** Whether it is the reply to a request. */
+  readonly isReply: boolean;
+}
+
+/** Items of one watch that the client has not taken yet, and the size of those that need no room in the budget. */
+const itemsMax = 4;
+const itemBytesMax = 16 * 1024;
+const reply: Unwritten = { watch: null, isReply: true };
 /** The interval of progress notifications, as in etcd. */
 const progressMs = 10 * 60 * 1_000;
 
@@ -39,8 +49,7 @@ export class WatchCall implements StreamCall {
   readonly #store: StoreView;
   readonly #check: StreamCheck;
   readonly #watches = new Map<number, Watch>();
-  /** For each message that the client has not taken yet, the watch that gets credit for it. */
-  readonly #unwritten: (Watch | null)[] = [];
+  readonly #unwritten: Unwritten[] = [];
   readonly #requests: MessageOf<typeof watchRequest>[] = [];
   #isCreating = false;
   #isProceeding = false;
@@ -69,25 +78,25 @@ export class WatchCall implements StreamCall {
       const { create, cancel, progress } = must(this.#requests.shift(), 'a request waits');
       if (create !== null) effects.push(...this.#create(create));
       else if (cancel !== null) effects.push(...this.#cancel(cancel.watchId));
-      else if (progress !== null) effects.push(...this.#askProgress());
+      else if (progress !== null) effects.push(...this.#askProgress(true));
+      else effects.push(receive(this.#call));
     }
     this.#isProceeding = false;
     return effects;
   }
 
-  #created(reply: Effect): readonly Effect[] {
+  #created(response: Effect): readonly Effect[] {
     this.#isCreating = false;
-    return [reply, ...this.#proceed()];
+    return [response, ...this.#proceed()];
   }
 
   written(): readonly Effect[] {
-    const watch = this.#unwritten.shift() ?? null;
-    if (watch === null) return [];
-    watch.credit += 1;
-    const more: Effect = { type: 'credit', id: watch.subscription, messages: 1 };
-    if (!this.#isProgressDue || this.#isBehind()) return [more];
+    const { watch, isReply } = must(this.#unwritten.shift(), 'a message was written');
+    this.#store.budget.progressed(this.#call);
+    const more = [...(watch?.credit.written() ?? []), ...(isReply ? [receive(this.#call)] : [])];
+    if (!this.#isProgressDue || this.#isBehind()) return more;
     this.#isProgressDue = false;
-    return [more, ...this.#askProgress()];
+    return [...more, ...this.#askProgress(false)];
   }
 
   /** Does nothing: a client that has no more requests still gets the events of its watches. */
@@ -114,18 +123,19 @@ export class WatchCall implements StreamCall {
     const isTaken = request.watchId !== 0 && this.#watches.has(request.watchId);
     if (isTaken) return this.#refuse('mvcc: duplicate watch ID provided on the WatchStream');
     const watchId = request.watchId === 0 ? this.#chooseId() : request.watchId;
-    const watch = { options, progressMs: request.progressNotify ? progressMs : 0 };
+    const watch = { options, itemBytesMax, progressMs: request.progressNotify ? progressMs : 0 };
     const subscribe = this.#store.watch(watch, itemsMax, () => ({
       item: (item) => this.#item(watchId, item),
       // The replica has ended. The client continues at another master.
       ended: () => (this.#watches.delete(watchId) ? [finish(this.#call, failures.stopped)] : []),
     }));
-    this.#watches.set(watchId, { subscription: subscribe.id, credit: itemsMax, isCreated: false });
+    const credit = new StreamCredit(this.#store.budget, this.#call, subscribe.id);
+    this.#watches.set(watchId, { subscription: subscribe.id, credit, isCreated: false });
     return [subscribe];
   }
 
   #refuse(cancelReason: string): readonly Effect[] {
-    return this.#created(this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }));
+    return this.#created(this.#write({ watchId: noWatch, created: true, canceled: true, cancelReason }, reply));
   }
 
   #chooseId(): number {
@@ -136,31 +146,33 @@ export class WatchCall implements StreamCall {
 
   #cancel(watchId: number): readonly Effect[] {
     const watch = this.#watches.get(watchId);
-    if (watch === undefined) return [];
+    if (watch === undefined) return [receive(this.#call)];
     this.#watches.delete(watchId);
-    return [...this.#store.unwatch(watch.subscription), this.#write({ watchId, canceled: true })];
+    const response = this.#write({ watchId, canceled: true }, reply);
+    return [...this.#store.unwatch(watch.subscription), ...watch.credit.cancel(), response];
   }
 
   #item(watchId: number, item: WatchItem): readonly Effect[] {
     const watch = this.#watches.get(watchId);
     if (watch === undefined) return [];
-    watch.credit -= 1;
+    const pushed = { watch, isReply: false };
     switch (item.type) {
       case 'watching':
         watch.isCreated = true;
-        return this.#created(this.#write({ watchId, created: true }, item.revision, watch));
+        return this.#created(this.#write({ watchId, created: true }, { watch, isReply: true }, item.revision));
       case 'events': {
         const { events, fragment, throughRevision } = item;
         // A fragment may end inside a revision, which is then not complete.
         const revision = Math.max(throughRevision, events.at(-1)?.keyValue.modRevision ?? 0) as Revision;
-        return [this.#write({ watchId, fragment, events: eventsReply(events) }, revision, watch)];
+        return [this.#write({ watchId, fragment, events: eventsReply(events) }, pushed, revision)];
       }
       case 'progress':
-        return [this.#write({ watchId }, item.revision, watch)];
+        if (item.nextBytes !== undefined) return watch.credit.announced(item.nextBytes);
+        return [this.#write({ watchId }, pushed, item.revision)];
       case 'compacted': {
         this.#watches.delete(watchId);
         const { compactRevision } = item;
-        return [this.#write({ watchId, canceled: true, compactRevision })];
+        return [this.#write({ watchId, canceled: true, compactRevision }, { watch: null, isReply: false })];
       }
     }
   }
@@ -168,20 +180,29 @@ export class WatchCall implements StreamCall {
   /**
    * Asks the replica for its revision. The reply comes behind all events up to it, but for those that wait for credit.
    */
-  #askProgress(): readonly Effect[] {
-    return this.#store.ask({ type: 'status' }, (reply) => {
-      if (reply.type !== 'status') return [];
+  #askProgress(isReply: boolean): readonly Effect[] {
+    const unanswered = isReply ? [receive(this.#call)] : [];
+    const takenBefore = new Map([...this.#watches.values()].map((watch) => [watch, watch.credit.taken]));
+    return this.#store.ask({ type: 'status' }, (outcome) => {
+      if (outcome.type !== 'status') return unanswered;
       this.#isProgressDue = this.#isBehind();
-      return this.#isProgressDue ? [] : [this.#write({ watchId: noWatch }, reply.status.revision)];
+      if (this.#isProgressDue) return unanswered;
+      // Credit that was returned after the request has not reached the replica in time.
+      if (this.#isBehind(takenBefore)) return this.#askProgress(isReply);
+      return [this.#write({ watchId: noWatch }, { watch: null, isReply }, outcome.status.revision)];
     });
   }
 
-  #isBehind(): boolean {
-    return [...this.#watches.values()].some(({ credit, isCreated }) => credit === 0 || !isCreated);
+  #isBehind(taken?: ReadonlyMap<Watch, number>): boolean {
+    return [...this.#watches.values()].some((watch) => {
+      const { credit, isCreated } = watch;
+      return !isCreated || credit.isAwaited || credit.arrived - (taken?.get(watch) ?? credit.taken) >= itemsMax;
+    });
   }
 
-  #write(response: Draft<WatchResponse>, revision?: Revision, watch: Watch | null = null): Effect {
-    this.#unwritten.push(watch);
+  #write(response: Draft<WatchResponse>, message: Unwritten, revision?: Revision): Effect {
+    this.#unwritten.push(message);
+    message.watch?.credit.sent();
     const header = this.#store.header(revision);
     return grpc({ type: 'write', call: this.#call, bytes: watchResponse.encode({ header, ...response }) });
   }

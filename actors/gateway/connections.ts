@@ -26,6 +26,7 @@ import { sessionChunkBytesMax, sessionInputTimeoutMs } from '../../src/kubernete
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { askRequest, subscription, tell } from '../../src/runtime/actor/messages.ts';
+import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import { end, http, respond } from './listener-effects.ts';
 import { PassedUpgrades } from './passed-upgrades.ts';
 import { StreamSockets } from './stream-sockets.ts';
@@ -80,12 +81,12 @@ export class Connections {
   readonly #streams: StreamSockets;
   #sessionCount = 0;
 
-  constructor(apiServer: ApiServerRef, prefix: string, exchanges: Exchanges) {
+  constructor(apiServer: ApiServerRef, prefix: string, exchanges: Exchanges, budget: ReplyBudget) {
     this.#apiServer = apiServer;
     this.#prefix = prefix;
     this.#exchanges = exchanges;
     this.#passed = new PassedUpgrades(apiServer, exchanges);
-    this.#streams = new StreamSockets(apiServer, exchanges);
+    this.#streams = new StreamSockets(apiServer, exchanges, budget);
   }
 
   has(exchange: number): boolean {

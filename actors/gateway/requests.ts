@@ -22,22 +22,29 @@ import {
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { AskOutcome } from '../../src/runtime/actor/flow.ts';
+import { smallReplyBytes } from '../../src/runtime/actor/limits.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
+import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
+import { StreamCredit } from '../../src/runtime/actor/stream-credit.ts';
 import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
-const streamCredit = 16;
+export const streamCredit = 4;
+/** The room of a deferred read has a margin for objects that are added in the meantime. */
+const replyMargin = 1.25;
 /** The time in which the API server can still respond that a request has reached its time limit. */
 const responseGraceMs = 1_000;
 
 export class Requests {
   readonly #apiServer: ApiServerRef;
   readonly #exchanges: Exchanges;
+  readonly #budget: ReplyBudget;
   /** The ids of open asks and streams, by the number of their HTTP exchange. */
   readonly #asks = new Map<number, number>();
-  readonly #streams = new Map<number, number>();
+  readonly #streams = new Map<number, { readonly id: number; readonly credit: StreamCredit }>();
 
-  constructor(apiServer: ApiServerRef, exchanges: Exchanges) {
+  constructor(apiServer: ApiServerRef, exchanges: Exchanges, budget: ReplyBudget) {
+    this.#budget = budget;
     this.#apiServer = apiServer;
     this.#exchanges = exchanges;
   }
@@ -48,22 +55,25 @@ export class Requests {
       case 'refuse':
         return [respond(exchange, translation.response)];
       case 'call':
-        return this.#ask(exchange, translation.request, translation.isYaml);
+        return this.#ask(
+          exchange,
+          isDeferrable(translation.request) ? paced(translation.request) : translation.request,
+          translation.isYaml,
+        );
       case 'open':
-        return this.#subscribe(exchange, translation.request);
+        return this.#subscribe(exchange, paced(translation.request));
     }
   }
 
   /** Records that a chunk has been written to the client. */
   written(exchange: number): readonly Effect[] {
-    const id = this.#streams.get(exchange);
-    return id === undefined ? [] : [{ type: 'credit', id, messages: 1 }];
+    return this.#streams.get(exchange)?.credit.written() ?? [];
   }
 
   /** Cancels the request of a client that has disconnected. */
   closed(exchange: number): readonly Effect[] {
     const asked = this.#asks.get(exchange);
-    const subscribed = this.#streams.get(exchange);
+    const subscribed = this.#streams.get(exchange)?.id;
     this.#asks.delete(exchange);
     this.#streams.delete(exchange);
     if (asked !== undefined && this.#exchanges.close(asked)) return [{ type: 'cancelAsk', id: asked }];
@@ -73,7 +83,7 @@ export class Requests {
 
   /** Ends all watches and logs. */
   endStreams(): readonly Effect[] {
-    return [...this.#streams.values()].flatMap((id) => [
+    return [...this.#streams.values()].flatMap(({ id }) => [
       { type: 'unsubscribe', id },
       ...this.#exchanges.take({ type: 'ended', id, reason: 'peerFailed' }),
     ]);
@@ -85,10 +95,28 @@ export class Requests {
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(exchange);
       const response = responseOf(outcome, isRead(request));
-      return [respond(exchange, isYaml && outcome.type === 'reply' ? asYaml(response) : response)];
+      if (response.deferredBytes !== undefined) return this.#defer(exchange, request, isYaml, response);
+      const shown = isYaml && outcome.type === 'reply' ? asYaml(response) : response;
+      return [...this.#budget.sending(exchange, shown.bytes.length), respond(exchange, shown)];
     });
     this.#asks.set(exchange, asking.id);
     return [asking];
+  }
+
+  /** Repeats a read when there is room for its response. */
+  #defer(
+    exchange: number,
+    request: ApiRequest,
+    isYaml: boolean,
+    { deferredBytes = 0, headers }: ApiResponse,
+  ): readonly Effect[] {
+    const replyBytesMax = Math.ceil(deferredBytes * replyMargin);
+    const auditId = headers['Audit-Id'];
+    const again = { ...request, replyBytesMax, ...(auditId === undefined ? {} : { auditId }) };
+    return [
+      ...this.#budget.releaseAll(exchange),
+      ...this.#budget.reserve(exchange, replyBytesMax, () => this.#ask(exchange, again, isYaml)),
+    ];
   }
 
   #subscribe(exchange: number, request: ResourceRequest): readonly Effect[] {
@@ -96,7 +124,11 @@ export class Requests {
     const opened = subscription(this.#apiServer, 'open', request, streamCredit);
     const subscribing: SubscribeEffect = this.#exchanges.subscribe(opened, {
       item: (item) => {
-        if (item.type === 'chunk') return [http({ type: 'write', exchange, bytes: item.bytes })];
+        if (item.type === 'chunk') {
+          if (item.nextBytes !== undefined) return credit.announced(item.nextBytes);
+          credit.sent();
+          return [http({ type: 'write', exchange, bytes: item.bytes })];
+        }
         hasBegun = true;
         return [
           http({ type: 'begin', exchange, status: item.status, headers: responseHeaders(item) }),
@@ -105,12 +137,27 @@ export class Requests {
       },
       ended: (reason) => {
         this.#streams.delete(exchange);
-        return [hasBegun ? end(exchange, breakOf(request, reason)) : respond(exchange, unanswered(true))];
+        return [
+          ...credit.cancel(),
+          hasBegun ? end(exchange, breakOf(request, reason)) : respond(exchange, unanswered(true)),
+        ];
       },
     });
-    this.#streams.set(exchange, subscribing.id);
+    const credit = new StreamCredit(this.#budget, exchange, subscribing.id);
+    this.#streams.set(exchange, { id: subscribing.id, credit });
     return [subscribing];
   }
+}
+
+/** Returns a request whose large response or chunks the API server keeps back until there is room for them. */
+export function paced<Request extends ApiRequest>(request: Request): Request {
+  return { replyBytesMax: smallReplyBytes, ...request };
+}
+
+/** A subresource may lead to another program, which would see the request twice. */
+function isDeferrable(request: ApiRequest): boolean {
+  if (request.type === 'nonResource') return request.verb === 'get';
+  return isRead(request) && (request.subresource === '' || request.subresource === 'status');
 }
 
 /**

@@ -15,6 +15,7 @@ import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
+import { budgetTimer, ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import { BorrowedPort } from './borrowed-port.ts';
 import { Connections } from './connections.ts';
 import { http, respond } from './listener-effects.ts';
@@ -29,6 +30,7 @@ interface GatewayState {
   /** Requests for the gateway's address that arrived before the address was known. */
   readonly waiting: number[];
   readonly exchanges: Exchanges;
+  readonly budget: ReplyBudget;
   readonly requests: Requests;
   readonly connections: Connections;
   readonly borrowed: BorrowedPort;
@@ -47,6 +49,7 @@ export const gatewayMachine: StepMachine<GatewayArgs, GatewayState, GatewayProto
 
 function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
   const exchanges = new Exchanges();
+  const budget = new ReplyBudget((exchange) => http({ type: 'abort', exchange }));
   return {
     args,
     random,
@@ -55,8 +58,9 @@ function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
     isServerDown: false,
     waiting: [],
     exchanges,
-    requests: new Requests(args.apiServer, exchanges),
-    connections: new Connections(args.apiServer, `${self.path}/${self.incarnation}/`, exchanges),
+    budget,
+    requests: new Requests(args.apiServer, exchanges, budget),
+    connections: new Connections(args.apiServer, `${self.path}/${self.incarnation}/`, exchanges, budget),
     borrowed: new BorrowedPort([self.path, args.apiServer]),
   };
 }
@@ -71,7 +75,7 @@ function step(state: GatewayState, input: GatewayInput): readonly Effect[] {
       if (input.status !== 'unresponsive') state.isServerDown = input.status === 'terminated';
       return followServer(state);
     case 'timer':
-      return followServer(state);
+      return input.key === budgetTimer ? state.budget.check() : followServer(state);
     case 'io':
       return onListener(state, input.event);
     case 'ask':
@@ -134,7 +138,7 @@ function mayGoAway({ args: { goawayChance = 0 }, random }: GatewayState, exchang
 }
 
 function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[] {
-  const { requests, connections } = state;
+  const { budget, requests, connections } = state;
   switch (event.type) {
     case 'listening':
       if (state.listener === 'opening') state.listener = 'open';
@@ -149,8 +153,10 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
     case 'givenBack':
       return state.borrowed.givenBack();
     case 'request':
+      budget.opened(event.exchange, event.connection);
       return [...mayGoAway(state, event.exchange), ...requests.open(event.exchange, event.request)];
     case 'upgrade':
+      budget.opened(event.exchange, event.connection);
       return connections.open(event.exchange, event.request);
     case 'forward':
       return connections.forward(event.exchange, event.request);
@@ -162,10 +168,17 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
       return [respond(event.exchange, errorResponse(requestEntityTooLarge(`limit is ${bodyBytesMax}`)))];
     case 'written':
       return [...connections.written(event.exchange), ...requests.written(event.exchange)];
+    case 'progressed':
+      budget.progressed(event.exchange);
+      return [];
     case 'drained':
       return [{ type: 'stop' }];
     case 'closed':
-      return [...connections.closed(event.exchange), ...requests.closed(event.exchange)];
+      return [
+        ...budget.closed(event.exchange),
+        ...connections.closed(event.exchange),
+        ...requests.closed(event.exchange),
+      ];
   }
 }
 

@@ -9,14 +9,15 @@ import type { ApiServerRef, ApiStreamItem, ResourceRequest } from '../../src/kub
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import { subscription } from '../../src/runtime/actor/messages.ts';
+import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
+import { StreamCredit } from '../../src/runtime/actor/stream-credit.ts';
 import { end, http, respond } from './listener-effects.ts';
-
-/** The number of chunks that may be sent to a client before it has read the first one. */
-const streamCredit = 16;
+import { paced, streamCredit } from './requests.ts';
 
 interface Stream {
   /** The id of the subscription. */
   readonly id: number;
+  readonly credit: StreamCredit;
   /** For each item that is being written, the number of its messages that have not been sent yet. */
   readonly unsent: number[];
 }
@@ -24,17 +25,19 @@ interface Stream {
 export class StreamSockets {
   readonly #apiServer: ApiServerRef;
   readonly #exchanges: Exchanges;
+  readonly #budget: ReplyBudget;
   /** The open streams, by the number of their HTTP exchange. */
   readonly #streams = new Map<number, Stream>();
 
-  constructor(apiServer: ApiServerRef, exchanges: Exchanges) {
+  constructor(apiServer: ApiServerRef, exchanges: Exchanges, budget: ReplyBudget) {
+    this.#budget = budget;
     this.#apiServer = apiServer;
     this.#exchanges = exchanges;
   }
 
   open(exchange: number, request: ResourceRequest, upgrade: StreamUpgrade): readonly Effect[] {
     let head: Extract<ApiStreamItem, { readonly type: 'head' }> | null = null;
-    const opened = subscription(this.#apiServer, 'open', request, streamCredit);
+    const opened = subscription(this.#apiServer, 'open', paced(request), streamCredit);
     const subscribing: SubscribeEffect = this.#exchanges.subscribe(opened, {
       item: (item) => {
         if (item.type === 'head') {
@@ -43,6 +46,7 @@ export class StreamSockets {
           const switching = http({ type: 'switch', exchange, ...upgrade.handshake });
           return [switching, ...this.received(exchange), ...send(exchange, stream, upgrade.greeting)];
         }
+        if (item.nextBytes !== undefined) return stream.credit.announced(item.nextBytes);
         if (head?.status === 200) return send(exchange, stream, upgrade.messages(item.bytes));
         this.#streams.delete(exchange);
         const { status = 500, contentType = '', headers = {} } = head ?? {};
@@ -50,11 +54,15 @@ export class StreamSockets {
       },
       ended: (reason) => {
         if (!this.#streams.delete(exchange)) return [];
-        if (head?.status === 200) return [end(exchange, breakOf(request, reason))];
+        if (head?.status === 200) return [...stream.credit.cancel(), end(exchange, breakOf(request, reason))];
         return [respond(exchange, errorResponse(serviceUnavailable('the API server is not running', 1)))];
       },
     });
-    const stream: Stream = { id: subscribing.id, unsent: [] };
+    const stream: Stream = {
+      id: subscribing.id,
+      credit: new StreamCredit(this.#budget, exchange, subscribing.id),
+      unsent: [],
+    };
     this.#streams.set(exchange, stream);
     return [subscribing];
   }
@@ -69,7 +77,7 @@ export class StreamSockets {
     const stream = this.#streams.get(exchange);
     const count = stream?.unsent.shift();
     if (stream === undefined || count === undefined) return [];
-    if (count === 1) return [{ type: 'credit', id: stream.id, messages: 1 }];
+    if (count === 1) return stream.credit.written();
     stream.unsent.unshift(count - 1);
     return [];
   }
@@ -89,8 +97,9 @@ export class StreamSockets {
   }
 }
 
-function send(exchange: number, { id, unsent }: Stream, messages: readonly Uint8Array[]): readonly Effect[] {
+function send(exchange: number, { id, credit, unsent }: Stream, messages: readonly Uint8Array[]): readonly Effect[] {
   if (messages.length === 0) return [{ type: 'credit', id, messages: 1 }];
+  credit.sent();
   unsent.push(messages.length);
   return messages.map((bytes) => http({ type: 'write', exchange, bytes }));
 }

@@ -6,6 +6,8 @@
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamId } from '../../src/runtime/actor/input.ts';
+import type { Revision } from '../../src/store/mvcc/key-value.ts';
+import { returnedBytes } from '../../src/store/mvcc/reply-size.ts';
 import type { WatcherId } from '../../src/store/mvcc/watcher.ts';
 import type { WatchItem, WatchRequest } from '../../src/store/protocol/store.ts';
 import type { Replica } from '../../src/store/replica/replica.ts';
@@ -16,6 +18,11 @@ interface Stream {
   readonly watcher: WatcherId;
   readonly progressMs: number;
   readonly requiresLeader: boolean;
+  /** The first credit. */
+  readonly window: number;
+  readonly itemBytesMax: number | undefined;
+  /** The item that was announced. */
+  held: WatchItem | null;
   credit: number;
   isReady: boolean;
   /** The time of the last item for this subscriber. */
@@ -49,11 +56,22 @@ export class WatchStreams {
   }
 
   open(id: StreamId, credit: number, request: WatchRequest, nowMs: MonotonicMs): Effect[] {
-    const { options, progressMs, requiresLeader = false } = request;
+    const { options, progressMs, requiresLeader = false, itemBytesMax } = request;
     const isRefused = (requiresLeader && this.#isLeaderless) || watchProblem(options) !== null;
     if (isRefused) return [{ type: 'end', stream: id, reason: 'rejected' }];
     const watcher = this.#replica.watch(options);
-    const stream: Stream = { id, watcher, progressMs, requiresLeader, credit, isReady: false, reportedAtMs: nowMs };
+    const stream: Stream = {
+      id,
+      watcher,
+      progressMs,
+      requiresLeader,
+      window: credit,
+      itemBytesMax,
+      held: null,
+      credit,
+      isReady: false,
+      reportedAtMs: nowMs,
+    };
     this.#streams.set(id, stream);
     this.#byWatcher.set(watcher, stream);
     if (progressMs > 0) this.#progressAtMs = Math.min(this.#progressAtMs, nowMs + progressMs);
@@ -106,7 +124,7 @@ export class WatchStreams {
     this.#progressAtMs = Number.POSITIVE_INFINITY;
     for (const stream of this.#streams.values()) {
       if (stream.progressMs === 0) continue;
-      const isDue = stream.credit > 0 && nowMs - stream.reportedAtMs >= stream.progressMs;
+      const isDue = stream.credit > 0 && stream.held === null && nowMs - stream.reportedAtMs >= stream.progressMs;
       const revision = isDue ? this.#replica.watchProgress(stream.watcher) : null;
       if (revision !== null) effects.push(this.#item(stream, { type: 'progress', revision }, nowMs));
       this.#progressAtMs = Math.min(this.#progressAtMs, stream.reportedAtMs + stream.progressMs);
@@ -116,8 +134,12 @@ export class WatchStreams {
 
   #pull(stream: Stream, nowMs: MonotonicMs): Effect[] {
     const effects: Effect[] = [];
-    while (stream.isReady && stream.credit > 0) {
-      const pulled = this.#replica.pullWatch(stream.watcher, eventsPerItem, bytesPerItem);
+    if (stream.held !== null && stream.credit === stream.window) {
+      effects.push(this.#item(stream, stream.held, nowMs));
+      stream.held = null;
+    }
+    while (stream.isReady && stream.credit > 0 && stream.held === null) {
+      const pulled = this.#replica.pullWatch(stream.watcher, eventsPerItem, stream.itemBytesMax ?? bytesPerItem);
       if (pulled === null) break;
       if (pulled.type === 'cancelled') {
         effects.push(this.#item(stream, { type: 'compacted', compactRevision: pulled.compactRevision }, nowMs));
@@ -128,7 +150,9 @@ export class WatchStreams {
       stream.isReady = pulled.more;
       const { events, throughRevision, fragment } = pulled;
       if (events.length > 0)
-        effects.push(this.#item(stream, { type: 'events', events, throughRevision, fragment }, nowMs));
+        effects.push(
+          this.#item(stream, sentOrAnnounced(stream, { type: 'events', events, throughRevision, fragment }), nowMs),
+        );
     }
     return effects;
   }
@@ -138,4 +162,17 @@ export class WatchStreams {
     stream.reportedAtMs = nowMs;
     return { type: 'emit', stream: stream.id, body };
   }
+}
+
+/** Returns the item itself, or its announcement if it is too large for the subscriber. The stream then holds it. */
+function sentOrAnnounced(stream: Stream, item: WatchItem & { readonly type: 'events' }): WatchItem {
+  if (stream.itemBytesMax === undefined) return item;
+  let nextBytes = 0;
+  for (const { keyValue, previous } of item.events) {
+    nextBytes += returnedBytes(keyValue.key, keyValue.value.length);
+    if (previous !== null) nextBytes += returnedBytes(previous.key, previous.value.length);
+  }
+  if (nextBytes <= stream.itemBytesMax) return item;
+  stream.held = item;
+  return { type: 'progress', revision: ((item.events[0]?.keyValue.modRevision ?? 1) - 1) as Revision, nextBytes };
 }

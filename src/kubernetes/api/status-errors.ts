@@ -66,8 +66,10 @@ export function invalidObject(kind: GroupKind, name: string, errors: readonly Fi
 }
 
 /** For a valid patch that cannot be applied to the object. */
-export function unprocessablePatch(cause: string): StatusError {
-  const message = 'the server rejected our request due to an error in our request';
+export function unprocessablePatch(
+  cause: string,
+  message = 'the server rejected our request due to an error in our request',
+): StatusError {
   return new StatusError(422, 'Invalid', message, { causes: [{ reason: 'UnexpectedServerResponse', message: cause }] });
 }
 

@@ -87,6 +87,8 @@ export type ListenerCommand =
   | { readonly type: 'write'; readonly exchange: number; readonly bytes: Uint8Array }
   /** With a `failure`, the connection is broken off, so that the client does not regard the reply as complete. */
   | { readonly type: 'end'; readonly exchange: number; readonly failure?: string }
+  /** Ends an exchange at once, and drops what its client has not read. */
+  | { readonly type: 'abort'; readonly exchange: number }
   /** Asks the client of an exchange to use a new connection for further requests. Has no effect with HTTP/1.1. */
   | { readonly type: 'goaway'; readonly exchange: number }
   /**
@@ -120,9 +122,10 @@ export type ListenerEvent =
   | { readonly type: 'failed'; readonly message: string }
   | { readonly type: 'borrowed'; readonly isListening: boolean }
   | { readonly type: 'givenBack' }
-  | { readonly type: 'request'; readonly exchange: number; readonly request: HttpRequest }
+  /** `connection` is the same for all requests of a connection. */
+  | { readonly type: 'request'; readonly exchange: number; readonly connection: number; readonly request: HttpRequest }
   /** A request for an upgrade. Its body is empty. */
-  | { readonly type: 'upgrade'; readonly exchange: number; readonly request: HttpRequest }
+  | { readonly type: 'upgrade'; readonly exchange: number; readonly connection: number; readonly request: HttpRequest }
   /** A request for the port of a pod. `body` is empty even if the client sends one. */
   | { readonly type: 'forward'; readonly exchange: number; readonly request: HttpRequest }
   /**
@@ -134,6 +137,8 @@ export type ListenerEvent =
   /** The body exceeded the limit. The exchange waits for its reply. */
   | { readonly type: 'tooLarge'; readonly exchange: number }
   | { readonly type: 'written'; readonly exchange: number }
+  /** The client has taken a part of a large reply. */
+  | { readonly type: 'progressed'; readonly exchange: number }
   | { readonly type: 'drained' }
   /** The exchange has ended: the reply is complete, or the client has disconnected. */
   | { readonly type: 'closed'; readonly exchange: number };

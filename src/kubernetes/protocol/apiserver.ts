@@ -111,8 +111,19 @@ export interface RecallRequest {
   readonly objects: readonly string[];
 }
 
+/** How a gateway keeps large responses back until it has room for them. */
+interface Pacing {
+  /**
+   * A read with a larger response gets only `deferredBytes`, and a watch announces larger chunks with `nextBytes`.
+   * @internal
+   */
+  readonly replyBytesMax?: number;
+  /** The ID of the audit events of a read that was deferred. @internal */
+  readonly auditId?: string;
+}
+
 /** A request for a resource. The API server validates its parameters. */
-export interface ResourceRequest extends ResourceRequestInfo, Query {
+export interface ResourceRequest extends ResourceRequestInfo, Query, Pacing {
   /**
    * How long the sender waits in all, if that is longer than the timeout of its ask. It then accepts interim responses.
    * @internal
@@ -149,7 +160,7 @@ export interface RequestBody {
   readonly bytes: Uint8Array;
 }
 
-export interface NonResourceRequest extends NonResourceRequestInfo, Query {
+export interface NonResourceRequest extends NonResourceRequestInfo, Query, Pacing {
   readonly accept: string;
   /** The ETag of the client's version. If it is still current, the response has status 304. */
   readonly ifNoneMatch?: string;
@@ -178,6 +189,8 @@ export interface ApiResponse {
   readonly isForwarded?: boolean;
   /** Marks an interim response: the server still works on the request. `collect` takes the ticket. @internal */
   readonly ticket?: string;
+  /** The size of the response that was kept back, because it exceeds `replyBytesMax`. @internal */
+  readonly deferredBytes?: number;
 }
 
 /**
@@ -192,7 +205,12 @@ export type ApiStreamItem =
       readonly headers: Readonly<Record<string, string>>;
       readonly warnings?: readonly string[];
     }
-  | { readonly type: 'chunk'; readonly bytes: Uint8Array };
+  | {
+      readonly type: 'chunk';
+      readonly bytes: Uint8Array;
+      /** In an empty chunk, the size of the next one; see src/runtime/actor/stream-credit.ts. @internal */
+      readonly nextBytes?: number;
+    };
 
 /** Opens a session for exec, attach or a connection to a port, as `request` specifies. */
 export interface ApiSessionRequest {

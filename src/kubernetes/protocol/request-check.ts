@@ -40,6 +40,8 @@ const query = {
     fields({ user: text(), uid: text(), groups: listOf(text()), extra: recordOf(listOf(text())) }),
   ),
   auditHeaders: optional(fields({ id: text(), forwardedFor: text(), realIp: text() })),
+  replyBytesMax: optional(number),
+  auditId: optional(text()),
   sent: optional(fields({ method: text(), target: text(), headers: object() })),
 };
 const body = fields({

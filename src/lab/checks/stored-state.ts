@@ -9,13 +9,25 @@ import { prefixOf, type Selection, StoredObjects, viewOf } from './core/view.ts'
 
 const keysPerPage = 500;
 
-export async function readAt({ store }: Cluster, range: KeyRange, revision: number): Promise<readonly KeyValue[]> {
+export async function readAt(cluster: Cluster, range: KeyRange, revision: number): Promise<readonly KeyValue[]> {
+  return (await readPages(cluster, range, revision, keysPerPage)).keyValues;
+}
+
+/** Reads a range of any size at one revision, which is the current one for 0. With a `limit` of 0, pages are full. */
+export async function readPages(
+  { store }: Cluster,
+  range: KeyRange,
+  at: number,
+  limit: number,
+): Promise<{ readonly keyValues: readonly KeyValue[]; readonly revision: Revision }> {
   const keyValues: KeyValue[] = [];
+  let revision = at as Revision;
   for (let { start } = range; ; start = `${keyValues.at(-1)?.key}\0`) {
-    const query = rangeQuery({ ...range, start }, { revision: revision as Revision, limit: keysPerPage });
-    const page = await store.request({ type: 'range', query, serializable: false }, 'range');
-    keyValues.push(...page.keyValues);
-    if (!page.more) return keyValues;
+    const query = rangeQuery({ ...range, start }, { revision, limit });
+    const page = await store.request({ type: 'range', query, serializable: false, isPage: true }, 'range');
+    if (revision === 0) revision = page.revision;
+    for (const keyValue of page.keyValues) keyValues.push(keyValue);
+    if (!page.more) return { keyValues, revision };
   }
 }
 

@@ -49,3 +49,19 @@ export const livenessTimeoutMs = 2_000;
 
 /** How long an actor may take to end after it was asked to stop. Then it is ended by force. */
 export const stopGraceMs = 2_000;
+
+/** A server sends a reply of up to this size at once. A larger one is made only when its `ReplyBudget` has room. */
+export const smallReplyBytes = 64 * 1024;
+
+/** Replies up to this size, such as single objects, have a budget of their own, so that they never wait for lists. */
+export const mediumReplyBytes = 2 * 1024 * 1024;
+
+/** The unread replies in each of these two budgets at which further ones wait: of a server, and of one connection. */
+export const unreadBytesMax = 64 * 1024 * 1024;
+export const unreadBytesPerConnectionMax = 16 * 1024 * 1024;
+
+/** A reply of which the client reads nothing for this time is aborted if other connections wait for its room. */
+export const stalledReplyMs = 3_000;
+
+/** The same if only the client's own connection waits. */
+export const abandonedReplyMs = 30_000;

@@ -1,5 +1,5 @@
 /** What `cluster.spawn` and the `spawn` of an actor have in common. */
-import { type Check, exactFields, numberFrom, numberWithin, oneOf } from '../../base/argument-checks.ts';
+import { type Check, exactFields, numberFrom, numberWithin, oneOf, shown } from '../../base/argument-checks.ts';
 import { restartByDefault, type Supervision } from '../actor/supervision.ts';
 
 export interface ChildOptions<Args = unknown> {
@@ -52,7 +52,8 @@ export const supervisionCheck: Check = (value) => (typeof value === 'object' ? r
 /** Returns why `name` cannot be the name of an actor or a thread, or null. */
 export function nameProblem(what: 'an actor' | 'a thread', name: string): string | null {
   if (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name)) return null;
-  return `the name of ${what} must consist of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`;
+  const tooLong = name.length > 63 ? `, and can have at most 63 characters, not ${name.length}` : '';
+  return `the name of ${what} must consist of lower-case letters, digits and hyphens, not ${shown(name)}${tooLong}`;
 }
 
 export function policyOf(supervision: ChildOptions['supervision'] = 'restart'): Supervision {

@@ -1,7 +1,10 @@
 /** The Listener port of a simulated master: `node:http` on the simulated network, without TLS and upgrades. */
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import type { ListenerCommand, ListenerEvent } from '../../kubernetes/ports/listener-port.ts';
+import { ConnectionGates } from '../../platform/io/http/connection-gates.ts';
 import { collectBody, headersOf } from '../../platform/io/http/incoming-request.ts';
+import { writerOf } from '../../platform/io/http/response-writer.ts';
+import { smallReplyBytes } from '../../runtime/actor/limits.ts';
 import { EventLoop, type LoopOptions } from '../nodejs/event-loop.ts';
 
 export const gatewayPort = 6_443;
@@ -12,6 +15,7 @@ export class GatewayListener {
   readonly #options: LoopOptions;
   readonly #emit: (event: ListenerEvent) => void;
   readonly #responses = new Map<number, ServerResponse>();
+  readonly #gates = new ConnectionGates();
   #loop: EventLoop | undefined;
   #lastExchange = 0;
   #drain = (): void => {};
@@ -38,7 +42,9 @@ export class GatewayListener {
   #listen(bodyBytesMax: number): void {
     this.#loop = new EventLoop(this.#options);
     this.#loop.post(() => {
-      const server = createServer({ keepAliveTimeout }, (...exchange) => this.#serve(...exchange, bodyBytesMax));
+      const server = createServer({ keepAliveTimeout }, (incoming, response) =>
+        this.#gates.enter(incoming, response, bodyBytesMax, () => this.#serve(incoming, response, bodyBytesMax)),
+      );
       this.#drain = (): void => {
         for (const response of this.#responses.values()) response.once('finish', () => server.closeIdleConnections());
         server.close(() => this.#emit({ type: 'drained' }));
@@ -51,6 +57,7 @@ export class GatewayListener {
   #serve(incoming: IncomingMessage, response: ServerResponse, bodyBytesMax: number): void {
     this.#lastExchange += 1;
     const exchange = this.#lastExchange;
+    const connection = this.#gates.idOf(incoming);
     const head = {
       method: incoming.method ?? '',
       target: incoming.url ?? '',
@@ -62,24 +69,31 @@ export class GatewayListener {
     collectBody(
       incoming,
       bodyBytesMax,
-      (body) => this.#emit({ type: 'request', exchange, request: { body: new Uint8Array(body), ...head } }),
+      (body) => this.#emit({ type: 'request', exchange, connection, request: { body: new Uint8Array(body), ...head } }),
       () => this.#emit({ type: 'tooLarge', exchange }),
     );
   }
 
   #perform(command: ListenerCommand): unknown {
-    const response = 'exchange' in command ? this.#responses.get(command.exchange) : undefined;
+    if (command.type === 'drain') return this.#drain();
+    if (!('exchange' in command)) return undefined;
+    const response = this.#responses.get(command.exchange);
+    if (response === undefined) return undefined;
+    const writer = writerOf(response, command.exchange, this.#emit);
     switch (command.type) {
       case 'respond':
-        return response?.writeHead(command.status, command.headers as OutgoingHttpHeaders).end(command.body);
+        response.writeHead(command.status, command.headers as OutgoingHttpHeaders);
+        if (command.body.length <= smallReplyBytes) return response.end(command.body);
+        writer.write(command.body);
+        return writer.end();
       case 'begin':
-        return response?.writeHead(command.status, command.headers as OutgoingHttpHeaders).flushHeaders();
+        return response.writeHead(command.status, command.headers as OutgoingHttpHeaders).flushHeaders();
       case 'write':
-        return response?.write(command.bytes, () => this.#emit({ type: 'written', exchange: command.exchange }));
+        return writer.write(command.bytes, () => this.#emit({ type: 'written', exchange: command.exchange }));
       case 'end':
-        return command.failure === undefined ? response?.end() : response?.destroy();
-      case 'drain':
-        return this.#drain();
+        return command.failure === undefined ? writer.end() : response.destroy();
+      case 'abort':
+        return response.destroy();
       default:
         // The other commands concern upgrades, HTTP/2 and the balancer's port.
         return undefined;

@@ -97,7 +97,8 @@ export class StoreClient {
   }
 
   /**
-   * Reads all keys of a range in ascending order, at one revision. The read is linearizable.
+   * Reads all keys of a range in ascending order, at one revision. The read is linearizable. It rejects with the code
+   * `replyTooLarge` if the keys and values have more than 64 MiB.
    * @example await cluster.store.range({ start: 'seat/', end: 'seat0' });
    */
   range(range: KeyRange, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
@@ -361,7 +362,9 @@ function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreR
 
 /** Returns whether another replica may do better after this failure. */
 function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
-  return code !== 'cancelled' && code !== 'compacted' && (isTransient(code) || !definite || isRead(request));
+  return (
+    !['cancelled', 'compacted', 'replyTooLarge'].includes(code) && (isTransient(code) || !definite || isRead(request))
+  );
 }
 
 /** Completes "waiting for". */

@@ -2,7 +2,7 @@
  * The errors of etcd. Clients compare their messages word for word. Models etcd
  * api/v3rpc/rpctypes/error.go.
  */
-import type { StoreErrorCode } from '../replica/store-error.ts';
+import { replyTooLargeText, type StoreErrorCode } from '../replica/store-error.ts';
 
 /** The status codes of gRPC that the server uses. */
 export const grpcCodes = {
@@ -24,6 +24,8 @@ export interface EtcdFailure {
   readonly type: 'failure';
   readonly code: number;
   readonly message: string;
+  /** The size of a reply that exceeded only the lower limit of its request. */
+  readonly replyBytes?: number;
 }
 
 export function failure(code: keyof typeof grpcCodes, message: string): EtcdFailure {
@@ -96,6 +98,7 @@ const byStoreCode: Readonly<Record<StoreErrorCode, EtcdFailure>> = {
   keyNotFound: failures.keyNotFound,
   duplicateKey: failures.duplicateKey,
   noSpace: failures.noSpace,
+  replyTooLarge: failure('resourceExhausted', `threemaster: ${replyTooLargeText}`),
   noLeader: failures.noLeader,
   proposalDropped: failures.leaderChanged,
   outcomeUnknown: timedOut,

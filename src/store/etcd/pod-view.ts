@@ -86,7 +86,7 @@ export function podRequest(request: StoreRequest): RequestStep {
     case 'transaction':
       return (
         transactionRefusal(request.transaction) ??
-        send({ type: 'transaction', transaction: podTransaction(request.transaction) })
+        send({ ...request, transaction: podTransaction(request.transaction) })
       );
     case 'leaseGrant':
       return leaseRefusal('grant', request.id) ?? send(request);

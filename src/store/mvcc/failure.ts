@@ -11,4 +11,6 @@ export type MvccFailure =
   | { readonly type: 'leaseExists'; readonly lease: LeaseId }
   | { readonly type: 'keyNotFound'; readonly key: string }
   | { readonly type: 'duplicateKey'; readonly key: string }
+  /** `bytes` is the size of the reply, or any number above `replyBytesMax` if the reply is larger than that. */
+  | { readonly type: 'replyTooLarge'; readonly bytes: number }
   | { readonly type: 'noSpace'; readonly bytes: number; readonly quotaBytes: number };

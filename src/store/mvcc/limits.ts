@@ -3,6 +3,12 @@
 /** Bytes of keys, values and their overhead, including the history. The same as etcd's default quota. */
 export const quotaBytesDefault = 2 * 1024 * 1024 * 1024;
 
+/** The size of the keys and values in one reply; see reply-size.ts. Entries of the log rely on this number. */
+export const replyBytesMax = 64 * 1024 * 1024;
+
+/** The size at which a page ends, for readers that continue after its last key. */
+export const pageBytes = 8 * 1024 * 1024;
+
 /** The largest chunk of a snapshot. A heartbeat has to wait for at most one chunk. */
 export const snapshotChunkBytesMax = 64 * 1024;
 

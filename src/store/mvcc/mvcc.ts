@@ -13,6 +13,8 @@ import { everyKey, isSingleKey } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
+import { pageBytes, replyBytesMax } from './limits.ts';
+import { ReplySize, returnedBytes } from './reply-size.ts';
 import { keyValueOf, type StoredVersion } from './stored-version.ts';
 import type {
   Operation,
@@ -32,6 +34,10 @@ import {
   type TransactionPlan,
 } from './transaction-plan.ts';
 import { WatchHub } from './watch-hub.ts';
+
+function checkReply({ bytes }: ReplySize, bytesMax: number): MvccFailure | null {
+  return bytes > Math.min(bytesMax, replyBytesMax) ? { type: 'replyTooLarge', bytes } : null;
+}
 
 export class Mvcc implements PlanContext {
   readonly leases = new LeaseTable();
@@ -56,11 +62,18 @@ export class Mvcc implements PlanContext {
 
   /**
    * Reads a range. Fails with `compacted` below the compaction revision, and with `futureRevision` above the current
-   * one.
+   * one. Fails with `replyTooLarge` if the result has more than `bytesMax`.
    */
-  range(query: RangeQuery): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
-    const failure = checkRevision(this.#keyspace, query.revision);
+  range(query: RangeQuery, bytesMax: number = replyBytesMax): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
+    const failure =
+      checkRevision(this.#keyspace, query.revision) ??
+      checkReply(new ReplySize(this.#keyspace, replyBytesMax).addRange(query), bytesMax);
     return failure ?? { type: 'range', ...this.#read(query) };
+  }
+
+  /** Like `range`, but the result ends with the key that makes it larger than `pageBytes`. */
+  page(query: RangeQuery): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
+    return checkRevision(this.#keyspace, query.revision) ?? { type: 'range', ...this.#read(query, pageBytes) };
   }
 
   /** Returns the two keys of a range that were created last, up to `revision`, the newest first. */
@@ -85,14 +98,23 @@ export class Mvcc implements PlanContext {
 
   /**
    * Executes a transaction at one revision. If it fails, nothing changes. Without writes, the revision does not change.
-   * Fails with `noSpace` if its puts would take the keyspace beyond `quotaBytes`.
+   * Fails with `noSpace` if its puts would take the keyspace beyond `quotaBytes`, and with `replyTooLarge` if its
+   * results have more than `resultBytesMax`.
    */
-  transact(transaction: Transaction, quotaBytes: number = Number.POSITIVE_INFINITY): TransactionResult | MvccFailure {
+  transact(
+    transaction: Transaction,
+    quotaBytes: number = Number.POSITIVE_INFINITY,
+    resultBytesMax?: number,
+  ): TransactionResult | MvccFailure {
     const duplicate = findDuplicateKey(transaction);
     if (duplicate !== null) return { type: 'duplicateKey', key: duplicate };
     const plan = planTransaction(this, transaction);
     const failure = checkPlan(this, plan) ?? this.#checkSpace(plan, quotaBytes);
     if (failure !== null) return failure;
+    if (resultBytesMax !== undefined) {
+      const excess = checkReply(new ReplySize(this.#keyspace, replyBytesMax).addPlan(plan), resultBytesMax);
+      if (excess !== null) return excess;
+    }
     const results = this.#execute(plan);
     this.#commit();
     return { type: 'transaction', succeeded: plan.succeeded, results };
@@ -146,12 +168,14 @@ export class Mvcc implements PlanContext {
     this.watches.replaceKeyspace(keyspace);
   }
 
-  #read(query: RangeQuery): RangeResult {
+  #read(query: RangeQuery, bytesMax = Number.POSITIVE_INFINITY): RangeResult {
     const keyValues: KeyValue[] = [];
+    let bytes = 0;
     let count = 0;
     this.#keyspace.scanStored(query.range, query.revision === 0 ? null : query.revision, (stored) => {
       count += 1;
-      if (!query.countOnly && (query.limit === 0 || count <= query.limit)) {
+      if (!query.countOnly && (query.limit === 0 || count <= query.limit) && bytes <= bytesMax) {
+        bytes += returnedBytes(stored.key, query.keysOnly ? 0 : stored.value.length);
         keyValues.push(query.keysOnly ? keyValueOf(stored, emptyBytes) : keyValueOf(stored));
       }
       return true;

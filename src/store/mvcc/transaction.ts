@@ -118,6 +118,16 @@ export function isReadOnly(transaction: Transaction): boolean {
   return transaction.success.every(isReadOnlyOperation) && transaction.failure.every(isReadOnlyOperation);
 }
 
+/** Returns whether the results of a branch can contain keys. */
+export function returnsKeys({ success, failure }: Transaction): boolean {
+  return success.some(returnsKeysOf) || failure.some(returnsKeysOf);
+}
+
+function returnsKeysOf(operation: Operation): boolean {
+  if (operation.type === 'transaction') return returnsKeys(operation.transaction);
+  return operation.type === 'range' || operation.previous;
+}
+
 function isReadOnlyOperation(operation: Operation): boolean {
   if (operation.type === 'transaction') return isReadOnly(operation.transaction);
   return operation.type === 'range';

@@ -23,6 +23,8 @@ export interface WatchRequest {
    * replica may be cut off, and its subscriber should continue at another one. An external etcd decides this itself.
    */
   readonly requiresLeader?: boolean;
+  /** Keeps items below this size. A revision that is larger is announced first; see stream-credit.ts. @internal */
+  readonly itemBytesMax?: number;
 }
 
 /** The items of a watch. After an interruption, start a new watch at `throughRevision` + 1, on any replica. */
@@ -37,7 +39,12 @@ export type WatchItem =
       readonly fragment: boolean;
     }
   /** There are no further matching events up to this revision. */
-  | { readonly type: 'progress'; readonly revision: Revision }
+  | {
+      readonly type: 'progress';
+      readonly revision: Revision;
+      /** Announces an item of this size. @internal */
+      readonly nextBytes?: number;
+    }
   /**
    * The history up to this revision is gone, so the client must read the current state. This is the last item. The
    * stream then ends with `completed`.

@@ -35,7 +35,7 @@ function* readKeys(
   const keyValues: KeyValue[] = [];
   for (let start = ''; ; ) {
     const query = rangeQuery({ start, end: null }, { revision, limit: keysPerRead });
-    const page = yield { type: 'range', query, serializable };
+    const page = yield { type: 'range', query, serializable, isPage: true };
     assert(page.type === 'range', 'the reply to a range', { type: page.type });
     keyValues.push(...page.keyValues);
     const last = page.keyValues.at(-1);

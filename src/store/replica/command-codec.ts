@@ -20,11 +20,16 @@ const commandTypes: readonly Command['type'][] = [
   'leaseCheckpoint',
   'compact',
 ];
+/** Takes the place of the type for a transaction that is preceded by the limit of its reply. */
+const limitedTransaction = 0x80;
 
 /** Encodes one command. Batches are joined from encoded commands, so their size is known while they grow. */
 export function encodeCommand(command: Command): Uint8Array {
   const writer = new ByteWriter(commandCapacity(command), transientBytes);
-  writer.byte(commandTypes.indexOf(command.type));
+  if (command.type === 'transaction' && command.replyBytesMax !== undefined) {
+    writer.byte(limitedTransaction);
+    writer.varint(command.replyBytesMax);
+  } else writer.byte(commandTypes.indexOf(command.type));
   switch (command.type) {
     case 'transaction':
       writeTransaction(writer, command.transaction);
@@ -82,7 +87,10 @@ export function decodeBatch(bytes: Uint8Array): CommandBatch | null {
 }
 
 function readCommand(reader: ByteReader): Command {
-  const type = commandTypes[reader.byte()];
+  const code = reader.byte();
+  if (code === limitedTransaction)
+    return { type: 'transaction', replyBytesMax: reader.varint(), transaction: readTransaction(reader) };
+  const type = commandTypes[code];
   switch (type) {
     case 'transaction':
       return { type, transaction: readTransaction(reader) };

@@ -9,7 +9,8 @@
  */
 import type { Brand } from '../../base/brand.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
-import type { Transaction } from '../mvcc/transaction.ts';
+import { replyBytesMax } from '../mvcc/limits.ts';
+import { returnsKeys, type Transaction } from '../mvcc/transaction.ts';
 import type { ReplicaId } from '../raft/message.ts';
 
 /** Identifies a start of a replica. Every start has a higher session. */
@@ -24,7 +25,11 @@ export interface LeaseCheckpoint {
 }
 
 export type Command =
-  | { readonly type: 'transaction'; readonly transaction: Transaction }
+  /**
+   * Every replica refuses the transaction if its results exceed `replyBytesMax`. The limit is absent if they cannot
+   * contain keys, and in entries of versions up to 0.8.0, which had none.
+   */
+  | { readonly type: 'transaction'; readonly transaction: Transaction; readonly replyBytesMax?: number }
   | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
   | { readonly type: 'leaseCheckpoint'; readonly checkpoints: readonly LeaseCheckpoint[] }
@@ -48,6 +53,13 @@ export interface CommandBatch {
    */
   readonly quotaBytes: number | null;
   readonly commands: readonly Command[];
+}
+
+/** Returns the command for the request of a transaction that writes. */
+export function commandOf(request: Command & { readonly type: 'transaction' }): Command {
+  const { type, transaction } = request;
+  if (!returnsKeys(transaction)) return { type, transaction };
+  return { type, transaction, replyBytesMax: request.replyBytesMax ?? replyBytesMax };
 }
 
 /** Returns the highest number of the batch. */

@@ -3,7 +3,10 @@
 /** Bytes of keys and values in one request. The same as etcd's default. */
 export const requestBytesMax = 1536 * 1024;
 
-/** Operations in one branch of a transaction, and compares of a transaction. The same as etcd's default. */
+/**
+ * Operations in one branch of a transaction, and compares of a transaction. A nested transaction shares the number with
+ * those around it. The same as etcd's default.
+ */
 export const operationsPerTransactionMax = 128;
 
 /** Levels of nested transactions. */

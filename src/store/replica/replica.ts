@@ -23,7 +23,7 @@ import type { PullResult, WatcherId, WatchOptions } from '../mvcc/watcher.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import { noReplica } from '../raft/message.ts';
 import type { RaftInspection } from '../raft/status.ts';
-import type { Origin, Session } from './command.ts';
+import { commandOf, type Origin, type Session } from './command.ts';
 import type { DiskWrite } from './disk-plan.ts';
 import { EffectQueue } from './effect-queue.ts';
 import { Lessor } from './lessor.ts';
@@ -360,7 +360,7 @@ export class Replica {
         return;
       case 'transaction':
         if (isReadOnly(request.transaction)) this.#reads.read(handle, request, deadlineMs);
-        else this.#proposer.propose(request, handle, deadlineMs);
+        else this.#proposer.propose(commandOf(request), handle, deadlineMs);
         return;
       case 'leaseGrant': {
         const id = request.id === 0 ? this.#chooseLeaseId(request.isReserved) : request.id;

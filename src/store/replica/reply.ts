@@ -2,6 +2,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
+import { replyBytesMax } from '../mvcc/limits.ts';
 import type { Mvcc } from '../mvcc/mvcc.ts';
 import type { LeaseClock } from './lease-clock.ts';
 import type { CommandOutcome } from './state-machine.ts';
@@ -44,12 +45,13 @@ export function readReply(mvcc: Mvcc, request: ReadRequest, isLeader: boolean): 
   const { revision } = mvcc;
   switch (request.type) {
     case 'range': {
-      const { query, queuedAt } = request;
-      const result = queuedAt === undefined ? mvcc.range(query) : mvcc.lastCreated(query, queuedAt);
+      const { query, queuedAt, isPage } = request;
+      if (queuedAt !== undefined) return { ...mvcc.lastCreated(query, queuedAt), revision };
+      const result = isPage === true ? mvcc.page(query) : mvcc.range(query, request.replyBytesMax);
       return result.type === 'range' ? { ...result, revision } : failed(errorOf(result));
     }
     case 'transaction': {
-      const result = mvcc.transact(request.transaction);
+      const result = mvcc.transact(request.transaction, undefined, request.replyBytesMax ?? replyBytesMax);
       assert(mvcc.revision === revision, 'a read changes nothing', { revision, after: mvcc.revision });
       return outcomeReply({ revision, result });
     }

@@ -7,7 +7,6 @@ import {
   leaseTtlSecondsMin,
   operationsPerTransactionMax,
   requestBytesMax,
-  transactionDepthMax,
   vitalValueBytesMax,
 } from './limits.ts';
 import { requestProblem } from './request-shape.ts';
@@ -58,7 +57,7 @@ function checkLeaseGrant(id: number, ttlSeconds: number): StoreError | null {
 
 function checkTransaction(transaction: Transaction): StoreError | null {
   const tally = { bytes: 0 };
-  const error = checkBranches(transaction, 0, tally);
+  const error = checkBranches(transaction, operationsPerTransactionMax, tally);
   if (error !== null) return error;
   if (tally.bytes > requestBytesMax)
     return definiteError('requestTooLarge', `the write has ${tally.bytes} bytes, and the limit is ${requestBytesMax}`);
@@ -66,27 +65,29 @@ function checkTransaction(transaction: Transaction): StoreError | null {
   return duplicate === null ? null : errorOf({ type: 'duplicateKey', key: duplicate });
 }
 
-function checkBranches(transaction: Transaction, depth: number, tally: { bytes: number }): StoreError | null {
-  if (depth > transactionDepthMax) return definiteError('tooManyOperations', 'transactions are nested too deep');
-  for (const list of [transaction.compares, transaction.success, transaction.failure]) {
-    if (list.length > operationsPerTransactionMax) {
-      return definiteError('tooManyOperations', `${list.length} operations are too many for a transaction`);
-    }
+/** As in etcd, a nested transaction can have the operations that the transactions around it have left. */
+function checkBranches(transaction: Transaction, operationsMax: number, tally: { bytes: number }): StoreError | null {
+  const count = Math.max(transaction.compares.length, transaction.success.length, transaction.failure.length);
+  if (count > operationsMax) {
+    const total = operationsPerTransactionMax - operationsMax + count;
+    const which = total === count ? 'a transaction has' : 'a nested transaction and those around it have';
+    const message = `${which} ${total} operations, and the limit is ${operationsPerTransactionMax}; split it into several transactions`;
+    return definiteError('tooManyOperations', message);
   }
   for (const compare of transaction.compares) {
     tally.bytes += compare.range.start.length + (compare.type === 'value' ? compare.operand.length : 8);
   }
   for (const branch of [transaction.success, transaction.failure]) {
     for (const operation of branch) {
-      const error = checkOperation(operation, depth, tally);
+      const error = checkOperation(operation, operationsMax - count, tally);
       if (error !== null) return error;
     }
   }
   return null;
 }
 
-function checkOperation(operation: Operation, depth: number, tally: { bytes: number }): StoreError | null {
-  if (operation.type === 'transaction') return checkBranches(operation.transaction, depth + 1, tally);
+function checkOperation(operation: Operation, operationsMax: number, tally: { bytes: number }): StoreError | null {
+  if (operation.type === 'transaction') return checkBranches(operation.transaction, operationsMax, tally);
   if (operation.type !== 'put') return null;
   if (operation.key === '') return definiteError('emptyKey', 'a key must not be empty');
   tally.bytes += operation.key.length + operation.value.length;

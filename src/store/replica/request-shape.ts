@@ -22,9 +22,13 @@ export function requestProblem(request: StoreRequest): Problem {
   if (!isObject(request)) return expected('a request', 'an object with a type', request);
   switch (request.type) {
     case 'range':
-      return queryProblem(request.query) ?? numberProblem('a revision', request.queuedAt ?? 0);
+      return (
+        queryProblem(request.query) ??
+        numberProblem('a revision', request.queuedAt ?? 0) ??
+        numberProblem('a limit', request.replyBytesMax ?? 0)
+      );
     case 'transaction':
-      return transactionProblem(request.transaction);
+      return transactionProblem(request.transaction) ?? numberProblem('a limit', request.replyBytesMax ?? 0);
     case 'leaseGrant':
     case 'leaseRevoke':
     case 'leaseKeepAlive':
@@ -57,8 +61,8 @@ export function watchProblem({ range, startRevision, valuesOf }: WatchOptions): 
 
 function transactionProblem(transaction: Transaction, depth = 0): Problem {
   if (!isObject(transaction)) return expected('a transaction', 'an object', transaction);
-  // Deeper transactions are refused for their depth.
-  if (depth > transactionDepthMax) return null;
+  if (depth > transactionDepthMax)
+    return `transactions can be nested at most ${transactionDepthMax} levels deep, and this one is deeper; move its operations to an outer transaction`;
   const { compares, success, failure } = transaction;
   return (
     eachProblem('the compares of a transaction', compares, compareProblem) ??

@@ -101,7 +101,7 @@ export class StateMachine {
   #applyCommand(command: Command, quotaBytes: number): CommandResult {
     switch (command.type) {
       case 'transaction':
-        return this.mvcc.transact(command.transaction, quotaBytes);
+        return this.mvcc.transact(command.transaction, quotaBytes, command.replyBytesMax);
       case 'leaseGrant': {
         const result = this.mvcc.leaseGrant(command.id, command.ttlSeconds);
         return result.type === 'leaseGranted' ? { ...result, id: command.id, ttlSeconds: command.ttlSeconds } : result;

@@ -4,6 +4,7 @@
  */
 import type { MvccFailure } from '../mvcc/failure.ts';
 import type { Revision } from '../mvcc/key-value.ts';
+import { replyBytesMax } from '../mvcc/limits.ts';
 
 export type StoreErrorCode =
   | MvccFailure['type']
@@ -35,7 +36,11 @@ export interface StoreError {
   readonly message: string;
   /** The compaction revision for `compacted`, the current revision for `futureRevision`, otherwise null. */
   readonly revision: Revision | null;
+  /** For `replyTooLarge`, the size of the reply if a request without a lower limit can get it. @internal */
+  readonly replyBytes?: number;
 }
+
+export const replyTooLargeText = `the reply would be larger than the limit of ${replyBytesMax / 2 ** 20} MiB, so the request had no effect; read fewer keys at a time, with a limit or a narrower range`;
 
 /** Returns the error for a refusal by the keyspace, which is always definite. */
 export function errorOf(failure: MvccFailure): StoreError {
@@ -58,6 +63,9 @@ export function errorOf(failure: MvccFailure): StoreError {
       return error('a key that must keep its value or lease does not exist');
     case 'duplicateKey':
       return error('a transaction can change a key only once');
+    case 'replyTooLarge':
+      if (failure.bytes > replyBytesMax) return error(replyTooLargeText);
+      return { ...error(`the reply would have ${failure.bytes} bytes`), replyBytes: failure.bytes };
     case 'noSpace':
       return error(`the store is full: it has ${failure.bytes} of ${failure.quotaBytes} bytes`);
   }

@@ -35,12 +35,22 @@ export type StoreRequest =
        * @internal
        */
       readonly queuedAt?: Revision;
+      /** The reply may end before the limit of the query, and is never refused for its size. @internal */
+      readonly isPage?: boolean;
+      /** Lowers the limit of the reply. @internal */
+      readonly replyBytesMax?: number;
     }
   /**
    * A read-only transaction is not written to the log. A vital one is executed even if the store is almost out of
    * space, because the cluster needs it to continue or to free space.
    */
-  | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
+  | {
+      readonly type: 'transaction';
+      readonly transaction: Transaction;
+      readonly isVital?: boolean;
+      /** Lowers the limit of the reply. @internal */
+      readonly replyBytesMax?: number;
+    }
   /** With id 0, the store chooses the id. */
   | {
       readonly type: 'leaseGrant';

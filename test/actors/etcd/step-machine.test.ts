@@ -111,7 +111,10 @@ test('a watch is answered when the store has begun it, and gets credit as the cl
   talk.item(id, watching);
   expect(talk.answers).toMatchObject([{ watchId: 0, created: true, header: { revision: 5, raftTerm: 1 } }]);
   talk.happen({ type: 'written', call: 1 });
-  expect(talk.effects).toEqual([{ type: 'credit', id, messages: 1 }]);
+  expect(talk.effects).toEqual([
+    { type: 'credit', id, messages: 1 },
+    { type: 'io', port: 'grpcServer', command: { type: 'receive', call: 1 } },
+  ]);
 });
 
 test('progress is reported only when no watch lags', () => {
@@ -119,11 +122,26 @@ test('progress is reported only when no watch lags', () => {
   const id = talk.watch();
   talk.item(id, watching);
   // These use up the credit of the watch.
-  for (let count = 1; count < 16; count += 1) talk.item(id, { type: 'progress', revision: 6 as Revision });
+  for (let count = 1; count < 4; count += 1) talk.item(id, { type: 'progress', revision: 6 as Revision });
   talk.ask({ progress: {} });
   talk.tellRevision(7);
-  expect(talk.answers).toHaveLength(16);
+  expect(talk.answers).toHaveLength(4);
   talk.happen({ type: 'written', call: 1 });
+  talk.tellRevision(8);
+  expect(talk.answers.at(-1)).toMatchObject({ watchId: -1, header: { revision: 8 } });
+});
+
+test('progress is not reported if the credit of a lagging watch has returned only after the request', () => {
+  const talk = new Conversation();
+  const id = talk.watch();
+  talk.item(id, watching);
+  for (let count = 1; count < 4; count += 1) talk.item(id, { type: 'progress', revision: 6 as Revision });
+  talk.ask({ progress: {} });
+  const asked = talk.effects;
+  talk.happen({ type: 'written', call: 1 });
+  talk.effects = asked;
+  talk.tellRevision(7);
+  expect(talk.answers).toHaveLength(4);
   talk.tellRevision(8);
   expect(talk.answers.at(-1)).toMatchObject({ watchId: -1, header: { revision: 8 } });
 });

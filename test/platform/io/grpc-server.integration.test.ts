@@ -17,10 +17,11 @@ const server = openGrpcServer((event) => {
   if (method === '/t/Echo') server.handle({ type: 'end', call, bytes });
   if (method === '/t/Fail') server.handle({ type: 'fail', call, code: 9, message: '100 % größer\n' });
   if (type === 'received') server.handle({ type: 'write', call, bytes });
+  if (type === 'written') server.handle({ type: 'receive', call });
   if (type === 'finished') server.handle({ type: 'end', call });
 });
 const { server: certificate, serverKey: key, authority } = certificates;
-const methods = { calls: ['/t/Echo', '/t/Fail', '/t/Wait'], streams: ['/t/Stream'] };
+const methods = { calls: ['/t/Echo', '/t/Fail', '/t/Wait'], streams: ['/t/Stream'], waits: [] };
 const place = { host: '127.0.0.1', port: 0, certificate, key, authority };
 server.handle({ type: 'listen', groups: ['admins'], messageBytesMax, ...place, ...methods });
 await vi.waitUntil(() => events.length > 0, 20_000);

@@ -26,6 +26,7 @@ import type { RequestId, StreamId } from '../../../runtime/actor/input.ts';
 import { authorizePath, isOpenPath } from '../access/authorization.ts';
 import { identify } from '../access/impersonation.ts';
 import { isInternal, isSystemComponent } from '../access/internal.ts';
+import { deferral } from '../objects/calls/deferred-read.ts';
 import {
   errorResponse,
   failureOf,
@@ -222,8 +223,11 @@ export class Requests {
 
   #replied(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#calls.delete(request);
-    const response = responseOf(this.#environment, api, end);
-    this.#environment.requestMetrics.ended(api, sinceMs, response?.status ?? null);
+    const made = responseOf(this.#environment, api, end);
+    // Another server has seen a forwarded request, so it is not repeated.
+    const response = made === null || made.isForwarded === true ? made : (deferral(api, made.bytes.length) ?? made);
+    const code = response === null || response.deferredBytes !== undefined ? null : response.status;
+    this.#environment.requestMetrics.ended(api, sinceMs, code);
     if (response === null) return [];
     const reply = this.#slowCalls.respond(
       request,

@@ -62,6 +62,8 @@ type Found = { readonly value: Json | undefined } | { readonly problem: string }
 const missing = 'missing value';
 /** The end of the message for a failed `test` operation. */
 export const testFailed = 'test failed';
+/** The start of the message for `copy` operations that exceed their limit. */
+export const copiedTooMuch = 'Unable to complete the copy';
 
 function applyOperation(document: Document, operation: JsonObject): string | undefined {
   const op = textOf(operation, 'op') ?? 'unknown';
@@ -108,7 +110,7 @@ function transfer(document: Document, op: string, from: string | undefined, path
   document.copiedLength += jsonText(found.value ?? null).length;
   if (document.copiedLength > copiedLengthMax) {
     const increase = `the accumulated size increase of copy is ${document.copiedLength}`;
-    return `Unable to complete the copy, ${increase}, exceeding the limit ${copiedLengthMax}`;
+    return `${copiedTooMuch}, ${increase}, exceeding the limit ${copiedLengthMax}`;
   }
   return within(op, path, add(target, cloneJson(found.value ?? null)));
 }

@@ -59,7 +59,9 @@ export class ApiModel {
   /** Returns what is wrong with a response, or null. `known` was committed when the request was sent. */
   replyProblem(request: ResourceRequest, response: ApiResponse, known: number): string | null {
     const { verb, subresource, output, parameters } = request;
-    const { status } = response;
+    const { status, deferredBytes } = response;
+    // The gateway repeats such a read.
+    if (deferredBytes !== undefined) return null;
     const isPlain = output !== 'table' && response.contentType === 'application/json' && response.isForwarded !== true;
     if (!isPlain && subresource === '') this.#skip('the reply is a table, is not JSON, or is from an extension server');
     if (!isPlain || known < this.#log.base || 'dryRun' in parameters || !['', 'status'].includes(subresource))

@@ -18,6 +18,7 @@ import { Deadline } from '../../../waiting/deadline.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import { checkArguments, runningCluster } from '../../common/argument-checks.ts';
 import { clockOf } from '../../common/attempt.ts';
+import { readPages } from '../stored-state.ts';
 import { schedulerOf } from './clock.ts';
 
 /** A change to a key, or a key that existed at the time of subscription. */
@@ -73,7 +74,7 @@ class Feed {
   }
 
   existing(): Observable<Event> {
-    return defer(() => this.#cluster.store.range(this.#range)).pipe(
+    return defer(() => readPages(this.#cluster, this.#range, 0, 0)).pipe(
       retry({ delay: (error) => (error instanceof StoreRequestError ? this.#soon() : throwError(() => error)) }),
       mergeMap(({ keyValues, revision }) => {
         this.through = revision;

@@ -2,7 +2,11 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { unzipSync } from 'node:zlib';
 import { timerMsMax } from '../../../base/timer-limit.ts';
-import { framed, MessageReader } from './grpc-frames.ts';
+import { smallReplyBytes } from '../../../runtime/actor/limits.ts';
+import { receiveWindow } from '../../../runtime/ports/grpc-port.ts';
+import { PieceWriter } from '../sockets/piece-writer.ts';
+import type { RequestGate } from '../sockets/request-gate.ts';
+import { announcedLength, framed, MessageReader } from './grpc-frames.ts';
 
 export const statusCodes = {
   deadlineExceeded: 4,
@@ -23,44 +27,94 @@ const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 
 /** The timers of the machine, or those of a simulated process. */
 export type Timers = Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>;
 
+interface CallEvents {
+  /** Is called once: when the call has its status and its large messages are sent, or the client has cancelled it. */
+  readonly ended: () => void;
+  /** Is called when the client has taken a part of a large message. */
+  readonly progressed: () => void;
+}
+
 export class GrpcCall {
   readonly #stream: ServerHttp2Stream;
   readonly #encoding: unknown;
-  readonly #onEnd: () => void;
+  readonly #events: CallEvents;
   readonly #timers: Timers;
   readonly #deadline: ReturnType<typeof setTimeout> | undefined;
   #status: OutgoingHttpHeaders = success;
   #isOver = false;
+  #hasEnded = false;
+  #writer: PieceWriter | undefined;
+  /** The large messages that the client has not taken yet. */
+  #largeWrites = 0;
+  /** The number of messages that may be passed on. */
+  #credit = receiveWindow;
+  /** True while the call waits for its turn. */
+  #isHeld = false;
+  #deliver = (): void => {};
 
-  /** `onEnd` is called once, when the call has its status or the client has cancelled it. */
-  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, timers: Timers, onEnd: () => void) {
+  constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, timers: Timers, events: CallEvents) {
     this.#stream = stream;
     this.#encoding = headers['grpc-encoding'] ?? 'identity';
-    this.#onEnd = onEnd;
+    this.#events = events;
     this.#timers = timers;
-    stream.on('close', () => this.#finish());
+    stream.on('close', () => {
+      this.#writer?.discard();
+      this.#largeWrites = 0;
+      this.#finish();
+    });
     const timeoutMs = timeoutMsOf(headers['grpc-timeout']);
     if (timeoutMs <= timerMsMax)
       this.#deadline = timers.setTimeout(() => this.fail(statusCodes.deadlineExceeded, 'Deadline exceeded'), timeoutMs);
   }
 
-  /** Passes on the messages of the client. `onFinished` is called after the last one. */
+  /**
+   * Passes on the messages of the client, `receiveWindow` at first and then as `allow` permits. While messages wait,
+   * the stream is not read. `onFinished` is called after the last one.
+   */
   read(bytesMax: number, onMessage: (bytes: Uint8Array) => void, onFinished: () => void): void {
-    const reader = new MessageReader(bytesMax, (isCompressed, bytes) => {
-      const message = isCompressed && !this.#isOver ? this.#decompress(bytes, bytesMax) : bytes;
-      if (message !== null && !this.#isOver) onMessage(message);
-    });
-    this.#stream.on('data', (chunk: Buffer) => {
+    const stream = this.#stream;
+    const waiting: (() => void)[] = [];
+    const pass = (isCompressed: boolean, bytes: Buffer) => (): void => {
+      const message = isCompressed ? this.#decompress(bytes, bytesMax) : bytes;
+      this.#credit -= 1;
+      if (message !== null) onMessage(message);
+    };
+    const reader = new MessageReader(bytesMax, (isCompressed, bytes) => waiting.push(pass(isCompressed, bytes)));
+    let isFinished = false;
+    this.#deliver = (): void => {
+      while (this.#credit > 0 && waiting.length > 0 && !this.#isHeld && !this.#isOver) waiting.shift()?.();
+      if (this.#isOver) return;
+      if (waiting.length > 0 || this.#isHeld) stream.pause();
+      else if (isFinished) {
+        isFinished = false;
+        onFinished();
+      } else stream.resume();
+    };
+    stream.on('data', (chunk: Buffer) => {
       const length = this.#isOver ? null : reader.take(chunk);
+      this.#deliver();
       if (length !== null)
         this.fail(statusCodes.resourceExhausted, `grpc: received message larger than max (${length} vs. ${bytesMax})`);
     });
-    // A stream that the client has reset also ends.
-    this.#stream.on('end', () => this.#isOver || this.#stream.closed || onFinished());
+    stream.on('end', () => {
+      // A stream that the client has reset also ends.
+      isFinished = !stream.closed;
+      this.#deliver();
+    });
   }
 
-  /** Passes on the only message of the client, when it is certain that no other one follows. */
-  readOne(bytesMax: number, onMessage: (bytes: Uint8Array) => void): void {
+  /** Allows one more message of the client. */
+  allow(): void {
+    this.#credit += 1;
+    this.#deliver();
+  }
+
+  /**
+   * Passes on the only message of the client, when it is certain that no other one follows. With a `gate`, no more than
+   * its first chunk is read until the call has its turn.
+   */
+  readOne(bytesMax: number, gate: RequestGate | null, onMessage: (bytes: Uint8Array) => void): void {
+    const stream = this.#stream;
     let only: Uint8Array | null = null;
     const refuse = (actual: string): void =>
       this.fail(statusCodes.unimplemented, `The method takes one request message, but received ${actual}`);
@@ -68,18 +122,45 @@ export class GrpcCall {
       if (only === null) only = bytes;
       else refuse('several');
     };
+    if (gate !== null) {
+      stream.once('data', (chunk: Buffer) => {
+        this.#isHeld = true;
+        // A compressed message can have any size.
+        const bytes = chunk[0] === 0 ? Math.min(announcedLength(chunk), bytesMax) : bytesMax;
+        const leave = gate.enter(bytes, () => {
+          this.#isHeld = false;
+          this.#deliver();
+        });
+        stream.on('close', leave);
+      });
+    }
     this.read(bytesMax, take, () => (only === null ? refuse('none') : onMessage(only)));
   }
 
   /** Sends a message. `onWritten` is called when the client can take another one. */
-  write(bytes: Uint8Array, onWritten: () => void): void {
-    if (this.#respond()) this.#stream.write(framed(bytes), (error) => error || onWritten());
+  write(bytes: Uint8Array, onWritten?: () => void): void {
+    if (!this.#respond()) return;
+    const isLarge = bytes.length > smallReplyBytes;
+    if (isLarge) this.#largeWrites += 1;
+    this.#writer ??= new PieceWriter(this.#stream, this.#events.progressed);
+    this.#writer.write(framed(bytes), () => {
+      if (isLarge) this.#largeWrites -= 1;
+      onWritten?.();
+      if (this.#isOver) this.#finish();
+    });
   }
 
   /** Ends the call, after a last message if there is one. */
   succeed(bytes: Uint8Array | undefined): void {
-    if (this.#respond()) this.#stream.end(bytes === undefined ? undefined : framed(bytes));
+    if (bytes !== undefined && bytes.length > smallReplyBytes) this.write(bytes);
+    else if (bytes !== undefined && this.#respond()) this.#stream.end(framed(bytes));
+    if (this.#respond()) this.#end();
     this.#finish();
+  }
+
+  /** Resets the stream. A status would have to wait behind the data that the client does not read. */
+  abort(): void {
+    this.#stream.destroy(new Error('the client does not read its reply'));
   }
 
   fail(code: number, message: string): void {
@@ -87,11 +168,12 @@ export class GrpcCall {
     const stream = this.#stream;
     const status = { 'grpc-status': String(code), 'grpc-message': encodeURI(message.toWellFormed()) };
     this.#status = status;
-    if (stream.headersSent) stream.end();
+    if (stream.headersSent) this.#end();
     else if (!stream.closed && !stream.destroyed) {
       stream.respond({ 'grpc-accept-encoding': encodings.join(), ...responseHeaders, ...status }, trailersOnly);
-      stream.resume();
     }
+    // The rest of the request is dropped.
+    stream.resume();
     this.#finish();
   }
 
@@ -105,11 +187,17 @@ export class GrpcCall {
     return true;
   }
 
+  #end(): void {
+    if (this.#writer !== undefined) this.#writer.end();
+    else if (!this.#stream.writableEnded) this.#stream.end();
+  }
+
   #finish(): void {
-    if (this.#isOver) return;
     this.#isOver = true;
     this.#timers.clearTimeout(this.#deadline);
-    this.#onEnd();
+    if (this.#hasEnded || this.#largeWrites > 0) return;
+    this.#hasEnded = true;
+    this.#events.ended();
   }
 
   /** Fails the call and returns null if that is not possible. */

@@ -10,6 +10,12 @@ export function framed(message: Uint8Array): Buffer {
   return frame;
 }
 
+/** Returns the length of the message that begins with this chunk; Infinity if the chunk is too short to tell. */
+export function announcedLength(chunk: Buffer): number {
+  if (chunk.length < prefixBytes) return Number.POSITIVE_INFINITY;
+  return chunk.readUInt32BE(1);
+}
+
 /** Cuts the data of a stream into messages. */
 export class MessageReader {
   readonly #bytesMax: number;

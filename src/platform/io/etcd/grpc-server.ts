@@ -9,6 +9,7 @@ import type { Server, Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';
 import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
 import { OpenSockets } from '../sockets/listening.ts';
+import { RequestGate } from '../sockets/request-gate.ts';
 import { GrpcCall, statusCodes, type Timers } from './grpc-call.ts';
 import { createSessionServer } from './session-server.ts';
 
@@ -31,6 +32,12 @@ export interface GrpcTransport {
   listen(command: ListenCommand, handlers: ConnectionHandlers): Server;
 }
 
+interface Connection {
+  readonly id: number;
+  readonly peer: Peer;
+  readonly gate: RequestGate;
+}
+
 export class GrpcServer {
   readonly #transport: GrpcTransport;
   readonly #emit: (event: GrpcEvent) => void;
@@ -40,6 +47,7 @@ export class GrpcServer {
   #sockets: OpenSockets | undefined;
   readonly #responses = new Map<number, ServerResponse>();
   #lastCall = 0;
+  #lastConnection = 0;
   #isClosed = false;
 
   constructor(transport: GrpcTransport, emit: (event: GrpcEvent) => void) {
@@ -55,6 +63,10 @@ export class GrpcServer {
         return this.#calls
           .get(command.call)
           ?.write(command.bytes, () => this.#tell({ type: 'written', call: command.call }));
+      case 'receive':
+        return this.#calls.get(command.call)?.allow();
+      case 'abort':
+        return this.#calls.get(command.call)?.abort();
       case 'end':
         return this.#calls.get(command.call)?.succeed(command.bytes);
       case 'fail':
@@ -112,16 +124,23 @@ export class GrpcServer {
   }
 
   #connected(socket: Socket, peer: Peer, command: ListenCommand): void {
+    this.#lastConnection += 1;
+    const connection = { id: this.#lastConnection, peer, gate: new RequestGate() };
     const server = createSessionServer(this.#transport.timers).on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));
-      session.on('stream', (stream, headers) => this.#serve(stream, headers, peer, command));
+      session.on('stream', (stream, headers) => this.#serve(stream, headers, connection, command));
       if (this.#listener?.listening !== true) session.close();
     });
     server.emit('connection', socket);
   }
 
-  #serve(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, peer: Peer, command: ListenCommand): void {
+  #serve(
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    { id: connection, peer, gate }: Connection,
+    command: ListenCommand,
+  ): void {
     // The event `close` follows.
     stream.on('error', () => {});
     if (headers['content-type']?.startsWith('application/grpc') !== true) {
@@ -131,7 +150,10 @@ export class GrpcServer {
     const method = headers[':path'] ?? '';
     this.#lastCall += 1;
     const call = this.#lastCall;
-    const open = new GrpcCall(stream, headers, this.#transport.timers, () => this.#close(call));
+    const open = new GrpcCall(stream, headers, this.#transport.timers, {
+      ended: () => this.#close(call),
+      progressed: () => this.#tell({ type: 'progressed', call }),
+    });
     const isUnary = command.calls.includes(method);
     if (!isUnary && !command.streams.includes(method))
       return open.fail(
@@ -144,13 +166,13 @@ export class GrpcServer {
     const credentials = { token: token === undefined ? null : String(token), ...peer };
     const requiresLeader = headers['hasleader'] === 'true';
     if (isUnary) {
-      return open.readOne(command.messageBytesMax, (bytes) => {
+      return open.readOne(command.messageBytesMax, command.waits.includes(method) ? null : gate, (bytes) => {
         this.#calls.set(call, open);
-        this.#tell({ type: 'called', call, method, credentials, requiresLeader, bytes });
+        this.#tell({ type: 'called', call, connection, method, credentials, requiresLeader, bytes });
       });
     }
     this.#calls.set(call, open);
-    this.#tell({ type: 'opened', call, method, credentials, requiresLeader });
+    this.#tell({ type: 'opened', call, connection, method, credentials, requiresLeader });
     open.read(
       command.messageBytesMax,
       (bytes) => this.#tell({ type: 'received', call, bytes }),

@@ -4,11 +4,13 @@
  */
 import { constants, createServer, type Http2Server, type Http2Stream } from 'node:http2';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
+import { streamsPerConnectionMax } from '../sockets/limits.ts';
 import type { Timers } from './grpc-call.ts';
 
 const options = {
-  // The memory of a session includes the replies that wait to be sent, and a range can have any size.
+  // Above this limit, Node.js would refuse new calls. The server lets them wait instead, and bounds the memory itself.
   maxSessionMemory: Number.MAX_SAFE_INTEGER,
+  settings: { maxConcurrentStreams: streamsPerConnectionMax },
   streamResetBurst: 2 ** 31 - 1,
   streamResetRate: 2 ** 31 - 1,
 };

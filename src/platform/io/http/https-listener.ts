@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import type { Duplex, Writable } from 'node:stream';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { must, unreachable } from '../../../base/assert.ts';
 import { emptyBytes } from '../../../base/bytes.ts';
@@ -18,13 +18,17 @@ import type {
   ListenerCommand,
   ListenerEvent,
 } from '../../../kubernetes/ports/listener-port.ts';
+import { smallReplyBytes } from '../../../runtime/actor/limits.ts';
 import type { Port, PortFaults } from '../../../runtime/actor/port.ts';
 import { organizationsOf } from '../crypto/organizations.ts';
 import { listenAt } from '../sockets/listening.ts';
+import type { PieceWriter } from '../sockets/piece-writer.ts';
+import { ConnectionGates, connectionOf } from './connection-gates.ts';
 import { ForwardedExchange } from './forwarded-exchange.ts';
 import { ForwardedUpgrade } from './forwarded-upgrade.ts';
 import { HttpsServer } from './https-server.ts';
 import { collectBody, headersOf } from './incoming-request.ts';
+import { writerOf } from './response-writer.ts';
 import { UpgradedConnection } from './upgraded-connection.ts';
 
 type Emit = (event: ListenerEvent) => void;
@@ -47,14 +51,13 @@ export function openHttpsListener(emit: Emit): Port<ListenerCommand> {
 
 /** The time for which a stopping server still serves everything. */
 const lingerMs = 50;
-/** HTTP/1.1 has no flow control, so TLS would encrypt a large reply in one turn. */
-const pieceBytes = 1024 * 1024;
 
 class HttpsListener {
   readonly #emit: Emit;
   readonly #exchanges = new Map<number, Http2ServerResponse>();
   readonly #upgrades = new Map<number, UpgradedConnection>();
   readonly #forwards = new Map<number, ForwardedExchange | ForwardedUpgrade>();
+  readonly #gates = new ConnectionGates();
   #settings: Command<'listen'> | undefined;
   #own: HttpsServer | undefined;
   #borrowed: Borrowed | undefined;
@@ -89,6 +92,10 @@ class HttpsListener {
       case 'receive':
         this.#upgrades.get(command.exchange)?.receive(command.messages);
         this.#forwards.get(command.exchange)?.port.allow(command.messages);
+        return;
+      case 'abort':
+        this.#upgrades.get(command.exchange)?.abort();
+        this.#exchanges.get(command.exchange)?.destroy(new Error('the client does not read its response'));
         return;
       case 'goaway':
         return this.#exchanges.get(command.exchange)?.stream?.session?.close();
@@ -160,7 +167,7 @@ class HttpsListener {
     borrowed.https.retire(() => {
       borrowed.isGivenBack = true;
       this.#emit({ type: 'givenBack' });
-      for (const response of this.#exchanges.values()) this.#endIfLeftWatch(response);
+      for (const [exchange, response] of this.#exchanges) this.#endIfLeftWatch(exchange, response);
     });
   }
 
@@ -170,9 +177,10 @@ class HttpsListener {
   }
 
   /** The balancer could not move the client of such a watch to another master. */
-  #endIfLeftWatch(response: Http2ServerResponse): void {
+  #endIfLeftWatch(exchange: number, response: Http2ServerResponse): void {
     if (!this.#isLeft(response) || !response.headersSent || response.writableEnded) return;
-    if (parseTarget(response.req.method, response.req.url).info.verb === 'watch') response.end();
+    if (parseTarget(response.req.method, response.req.url).info.verb === 'watch')
+      this.#writerOf(exchange, response).end();
   }
 
   /** Closes the servers. New connections still get their first response, and are then asked to reconnect. */
@@ -203,6 +211,10 @@ class HttpsListener {
     response.on('error', () => {});
     request.on('error', () => {});
     if (forwardTargetOf(request.url) !== null) return this.#forward(exchange, request, response);
+    this.#gates.enter(request, response, this.#bodyBytesMax, () => this.#start(exchange, request, response));
+  }
+
+  #start(exchange: number, request: Http2ServerRequest, response: Http2ServerResponse): void {
     this.#exchanges.set(exchange, response);
     response.on('close', () => {
       this.#exchanges.delete(exchange);
@@ -248,11 +260,21 @@ class HttpsListener {
       this.#upgrades.delete(exchange);
       this.#emit({ type: 'closed', exchange });
     });
-    this.#emit({ type: 'upgrade', exchange, request: this.#read(request, emptyBytes) });
+    this.#emit({
+      type: 'upgrade',
+      exchange,
+      connection: this.#gates.idOf(request),
+      request: this.#read(request, emptyBytes),
+    });
   }
 
   #hand(exchange: number, request: Http2ServerRequest, body: Uint8Array): void {
-    this.#emit({ type: 'request', exchange, request: this.#read(request, body) });
+    this.#emit({
+      type: 'request',
+      exchange,
+      connection: this.#gates.idOf(request),
+      request: this.#read(request, body),
+    });
   }
 
   #read(request: Http2ServerRequest | IncomingMessage, body: Uint8Array): HttpRequest {
@@ -270,14 +292,21 @@ class HttpsListener {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
     const all = Object.assign({}, headers, { 'content-length': body.length }) as OutgoingHttpHeaders;
-    if (response.stream !== undefined)
-      return respondAtOnce(response.stream, Object.assign(all, { ':status': status }), body);
-    // The sessions of HTTP/2 are closed instead.
-    response.writeHead(
-      status,
-      this.#isDraining || this.#isLeft(response) ? Object.assign(all, { connection: 'close' }) : all,
-    );
-    endInPieces(response, body);
+    const { stream } = response;
+    if (stream === undefined) {
+      // The sessions of HTTP/2 are closed instead.
+      const isLast = this.#isDraining || this.#isLeft(response);
+      response.writeHead(status, isLast ? Object.assign(all, { connection: 'close' }) : all);
+    } else if (!respondAtOnce(stream, Object.assign(all, { ':status': status }))) return;
+    const target = stream ?? response;
+    if (body.length <= smallReplyBytes) return void target.end(body);
+    const writer = this.#writerOf(exchange, target);
+    writer.write(body);
+    writer.end();
+  }
+
+  #writerOf(exchange: number, target: Writable): PieceWriter {
+    return writerOf(target, exchange, this.#emit);
   }
 
   #begin(exchange: number, status: number, headers: HttpHeaders): void {
@@ -287,7 +316,8 @@ class HttpsListener {
     response.writeHead(status, (isLast ? { connection: 'close', ...headers } : headers) as never);
     // Watch clients wait for the headers before the first event.
     (response as { flushHeaders?: () => void }).flushHeaders?.();
-    this.#endIfLeftWatch(response);
+    this.#gates.leave(response);
+    this.#endIfLeftWatch(exchange, response);
   }
 
   #write(exchange: number, bytes: Uint8Array): void {
@@ -295,32 +325,30 @@ class HttpsListener {
     this.#forwards.get(exchange)?.port.arrived(bytes);
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.destroyed || response.writableEnded) return;
-    response.write(bytes, () => this.#emit({ type: 'written', exchange }));
+    this.#writerOf(exchange, response).write(bytes, () => this.#emit({ type: 'written', exchange }));
   }
 
   #end({ exchange, failure }: Command<'end'>): void {
     this.#upgrades.get(exchange)?.end(failure !== undefined);
     this.#forwards.get(exchange)?.port.conclude(failure ?? '');
     const response = this.#exchanges.get(exchange);
-    if (failure === undefined) response?.end();
+    if (response === undefined) return;
+    const writer = this.#writerOf(exchange, response);
+    if (failure === undefined) writer.end();
     // What was written still reaches the client. Without an error, HTTP/2 would reset the stream with NO_ERROR.
-    else response?.write(emptyBytes, () => response.destroy(new Error(failure)));
+    else writer.end(() => response.write(emptyBytes, () => response.destroy(new Error(failure))));
   }
 }
 
-function endInPieces(response: Http2ServerResponse, body: Uint8Array): void {
-  if (body.length <= pieceBytes) return void response.end(body);
-  response.write(body.subarray(0, pieceBytes), (error) => {
-    if (!(error instanceof Error)) setImmediate(endInPieces, response, body.subarray(pieceBytes));
-  });
-}
-
-/** `response.end` would leave room for trailers, and end the stream with a second write that the client awaits. */
-function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders, body: Uint8Array): void {
-  if (stream.closed || stream.destroyed) return;
+/**
+ * Sends the headers, and returns whether a body can follow. `response.end` would leave room for trailers, and end the
+ * stream with a second write that the client awaits.
+ */
+function respondAtOnce(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders): boolean {
+  if (stream.closed || stream.destroyed) return false;
   stream.respond(headers);
   // The response to HEAD, and one with the status 204 or 304, has ended with its headers.
-  if (!stream.writableEnded) stream.end(body);
+  return !stream.writableEnded;
 }
 
 /**
@@ -343,8 +371,7 @@ type CertificateFacts = Pick<HttpRequest, 'certificate' | 'isCertificateFalse'>;
 const certificates = new WeakMap<object, CertificateFacts>();
 
 function certificateOf(request: Http2ServerRequest | IncomingMessage): CertificateFacts {
-  // In HTTP/2, each request has its own socket object, so the session identifies the connection.
-  const connection = ('stream' in request ? request.stream.session : undefined) ?? request.socket;
+  const connection = connectionOf(request);
   const known = certificates.get(connection);
   if (known !== undefined) return known;
   const facts = readCertificate(request.socket as TLSSocket);

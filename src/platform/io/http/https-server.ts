@@ -3,6 +3,7 @@ import type { Server as HttpServer } from 'node:http';
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
 import { Server } from 'node:net';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
+import { streamsPerConnectionMax } from '../sockets/limits.ts';
 import { closeAfterAccepting, OpenSockets } from '../sockets/listening.ts';
 import { SilentServer } from './silent-server.ts';
 
@@ -45,6 +46,7 @@ export class HttpsServer {
         // Clients without a certificate use a token. The API server reports invalid certificates.
         rejectUnauthorized: false,
         maxSessionMemory: sessionMemoryMb,
+        settings: { maxConcurrentStreams: streamsPerConnectionMax },
       }),
     );
     // Node.js has no options for these if the server also supports HTTP/2.

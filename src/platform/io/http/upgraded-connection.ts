@@ -98,6 +98,10 @@ export class UpgradedConnection {
     }
   }
 
+  abort(): void {
+    this.#socket.destroy();
+  }
+
   #openWebSocket(subprotocol: string): void {
     const server = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax });
     // The name of a protocol can contain a slash, as in the SPDY tunnel. ws would refuse it as an invalid token. So

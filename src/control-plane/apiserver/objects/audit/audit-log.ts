@@ -55,7 +55,7 @@ export class AuditLog {
 
   /** Begins the record of a request. The other methods do nothing for a request without a record. */
   authenticated(request: ApiRequest, user: User): void {
-    if (this.#begin(request, user)) this.#write(request, 'RequestReceived');
+    if (this.#begin(request, user) && request.auditId === undefined) this.#write(request, 'RequestReceived');
   }
 
   impersonated(request: ApiRequest, user: User): void {
@@ -86,7 +86,8 @@ export class AuditLog {
     const isStranger = response.status === 401 && !this.#records.has(request) && this.#begin(request, null);
     const id = this.#records.get(request)?.id;
     if (id === undefined) return response;
-    this.#write(request, isStranger ? 'ResponseStarted' : 'ResponseComplete', response.status, response.bytes);
+    if (response.deferredBytes === undefined)
+      this.#write(request, isStranger ? 'ResponseStarted' : 'ResponseComplete', response.status, response.bytes);
     return { ...response, headers: { ...response.headers, 'Audit-Id': id } };
   }
 
@@ -106,7 +107,7 @@ export class AuditLog {
   #begin(request: ApiRequest, user: User | null): boolean {
     const decision = decideAudit(this.#settings.policy, request, user);
     if (decision.level === 'None') return false;
-    const id = request.auditHeaders?.id || newUid(this.#random);
+    const id = request.auditId ?? (request.auditHeaders?.id || newUid(this.#random));
     const record = { id, receivedMs: this.#wallMs(), user, annotations: new Map(), ...decision };
     this.#records.set(request, record);
     return true;

@@ -127,7 +127,8 @@ export function eventFrame(
   return watchFrame(type, renderedEvent(environment, form, type, event));
 }
 
-function renderedEvent(
+/** Returns the object of an event in a form. */
+export function renderedEvent(
   environment: ObjectEnvironment,
   form: Form,
   type: WatchEventType,

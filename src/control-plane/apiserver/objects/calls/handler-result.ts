@@ -33,6 +33,8 @@ export interface WatchPlan {
   readonly timeoutSeconds: number | undefined;
   /** The stream ends after `frames`, which contain an error. */
   readonly isRefused: boolean;
+  /** Larger chunks are announced first. Undefined: none are. */
+  readonly chunkBytesMax?: number | undefined;
   /** See access/internal.ts. */
   readonly isInternal: boolean;
 }

@@ -70,8 +70,10 @@ export function* transact(
   return yield* askStore(environment, { type: 'transaction', transaction, isVital }, 'transaction');
 }
 
+/** Reads a range. With a limit, the reply is a page, which has fewer keys than that if they are large. */
 export function* readRange(environment: ObjectEnvironment, query: RangeQuery): Flow<ReplyOfType<'range'>> {
-  return yield* askStore(environment, { type: 'range', query, serializable: false }, 'range');
+  const request = { type: 'range', query, serializable: false } as const;
+  return yield* askStore(environment, query.limit > 0 ? { isPage: true, ...request } : request, 'range');
 }
 
 /** Reads one key linearizably. The caller owns the value. */

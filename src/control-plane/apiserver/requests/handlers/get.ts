@@ -10,6 +10,7 @@ import type { Flow } from '../../../../runtime/actor/flow.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { awaitRevision, parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { type Call, callForm } from '../../objects/calls/call.ts';
+import { deferral } from '../../objects/calls/deferred-read.ts';
 import { rendered } from '../../objects/calls/form.ts';
 import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { awaitBarrier, waitForCache } from '../../objects/storage/store-client.ts';
@@ -20,6 +21,8 @@ export function* handleGet(environment: RequestEnvironment, call: Call): Flow<Ha
   const entry = yield* readEntry(environment, call, call.request.parameters['resourceVersion']);
   // As in Kubernetes, the options of a table are checked only if there is an object.
   const form = callForm(call, getOptions(call.request).includeObject);
+  const deferred = deferral(call.request, entry.bytes.length);
+  if (deferred !== null) return { type: 'complete', response: deferred };
   return complete(200, yield* converting(environment, () => rendered(environment, form, entry.bytes)));
 }
 

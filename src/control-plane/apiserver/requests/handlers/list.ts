@@ -5,6 +5,7 @@
  */
 
 import { assert } from '../../../../base/assert.ts';
+import { lengthOfParts } from '../../../../base/bytes.ts';
 import type { ListMeta } from '../../../../kubernetes/api/object-meta.ts';
 import type { ListOptions } from '../../../../kubernetes/api/request.ts';
 import { badRequest, expiredList, isExpired } from '../../../../kubernetes/api/status-errors.ts';
@@ -19,6 +20,7 @@ import { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { awaitRevision, parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, isUnfiltered, type Selection, selects } from '../../objects/cache/selection.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
+import { deferral } from '../../objects/calls/deferred-read.ts';
 import { renderedList } from '../../objects/calls/form.ts';
 import { complete, type HandlerResult } from '../../objects/calls/handler-result.ts';
 import { historyPageKeys } from '../../objects/limits.ts';
@@ -47,6 +49,8 @@ export function* handleList(environment: RequestEnvironment, call: Call): Flow<H
   const metadata = listMetadataOf(call, page);
   const form = callForm(call, options.includeObject);
   const items = page.entries.map((entry) => entry.bytes);
+  const deferred = deferral(call.request, lengthOfParts(items));
+  if (deferred !== null) return { type: 'complete', response: deferred };
   yield* prepareToShow(environment, form, items);
   return complete(200, yield* inSlices(renderedList(environment, form, items, metadata, call.warnings !== undefined)));
 }

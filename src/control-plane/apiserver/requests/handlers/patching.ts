@@ -6,7 +6,7 @@ import { invalid } from '../../../../kubernetes/api/field-error.ts';
 import { apiVersionOf, type GroupVersionKind } from '../../../../kubernetes/api/group-version.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
-import { applyJsonPatch } from '../../../../kubernetes/api/patch/json-patch.ts';
+import { applyJsonPatch, copiedTooMuch } from '../../../../kubernetes/api/patch/json-patch.ts';
 import { applyMergePatch } from '../../../../kubernetes/api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../../../kubernetes/api/patch/strategic-merge-patch.ts';
 import type { PatchType } from '../../../../kubernetes/api/request.ts';
@@ -62,5 +62,8 @@ function jsonPatched(tree: JsonObject, patch: Json): Json {
   const result = applyJsonPatch(tree, patch);
   // A patch operation can move a deep tree into another one. The result must not exceed the maximum depth.
   if (result.type === 'patched') return notTooDeep(result.value);
+  // kube-apiserver has the reason only among the causes, which most clients do not show.
+  if (result.message.startsWith(copiedTooMuch))
+    throw unprocessablePatch(result.message, `${result.message}; copy less in one patch`);
   throw result.type === 'malformed' ? badRequest(result.message) : unprocessablePatch(result.message);
 }

@@ -21,7 +21,14 @@ import { parseResourceVersion } from '../../objects/cache/revision-text.ts';
 import { candidatesOf, type Selection, selects } from '../../objects/cache/selection.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
 import { type Call, callForm, callSelection } from '../../objects/calls/call.ts';
-import { bookmarkFrame, eventFrame, type Form, formOfLaterEvents, rendered } from '../../objects/calls/form.ts';
+import {
+  bookmarkFrame,
+  eventFrame,
+  type Form,
+  formOfLaterEvents,
+  rendered,
+  renderedEvent,
+} from '../../objects/calls/form.ts';
 import type { HandlerResult, WatchPlan } from '../../objects/calls/handler-result.ts';
 import { type Frame } from '../../objects/calls/handler-result.ts';
 import { followRetryMs, storeLostMs } from '../../objects/limits.ts';
@@ -120,6 +127,7 @@ function planOf(
     warnings: [...(call.warnings ?? [])],
     timeoutSeconds: options.timeoutSeconds,
     isRefused: false,
+    chunkBytesMax: call.request.replyBytesMax,
     isInternal: isInternal(call.request),
   };
   if (since === null) {
@@ -133,10 +141,11 @@ function planOf(
     const error = expired(`too old resource version: ${since} (${cache.revision})`);
     return { ...plan, frames: [errorFrame(error)], isRefused: true };
   }
-  const frames: Uint8Array[] = [];
+  const frames: Frame[] = [];
   for (const event of history) {
-    const frame = selectedFrame(environment, frames.length === 0 ? form : formOfLaterEvents(form), selection, event);
-    if (frame !== undefined) frames.push(frame);
+    const type = eventTypeFor(selection, event);
+    const own = frames.length === 0 ? form : formOfLaterEvents(form);
+    if (type !== undefined) frames.push(lazyFrame(own, type, () => renderedEvent(environment, own, type, event)));
   }
   return { ...plan, form: frames.length > 0 ? formOfLaterEvents(form) : form, frames };
 }
@@ -168,6 +177,14 @@ export function errorFrame(error: StatusError): Uint8Array {
   return watchFrame('ERROR', utf8(JSON.stringify(error.status)));
 }
 
+/** Returns a frame that is made when it is sent, so that a client that does not read has no copy of the objects. */
+function lazyFrame(form: Form, type: WatchEventType, render: () => Uint8Array): Frame {
+  if (form.served.custom === null && form.output !== 'table') return () => watchFrame(type, render());
+  // The form of a custom object depends on its definition and its webhook at this moment.
+  const object = render();
+  return () => watchFrame(type, object);
+}
+
 function stateFrames(
   environment: RequestEnvironment,
   { form, blank, selection, revision }: Pick<WatchPlan, 'form' | 'blank' | 'selection' | 'revision'>,
@@ -177,9 +194,7 @@ function stateFrames(
   const later = formOfLaterEvents(form);
   environment.cache.scan(form.served.stored, selection, null, (entry: CacheEntry) => {
     const own = frames.length === 0 ? form : later;
-    const render = (): Uint8Array => watchFrame('ADDED', rendered(environment, own, entry.bytes));
-    // The form of a custom object depends on its definition and its webhook at this moment.
-    frames.push(own.served.custom === null && own.output !== 'table' ? render : render());
+    frames.push(lazyFrame(own, 'ADDED', () => rendered(environment, own, entry.bytes)));
     return true;
   });
   if (endsWithBookmark) frames.push(bookmarkFrame({ form, blank }, revision, true));

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../../../base/assert.ts';
+import { emptyBytes } from '../../../../base/bytes.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
@@ -27,6 +28,10 @@ export class Watcher {
   /** The form of the next event. */
   #form: Form;
   #credit: number;
+  /** The first credit. */
+  readonly #window: number;
+  /** True if the next frame is large and was announced. It is sent when all credit is back. */
+  #isAnnounced = false;
   #isHeadSent = false;
   /** The first `#sent` frames have been sent, the others wait. */
   #queue: Frame[];
@@ -46,6 +51,7 @@ export class Watcher {
     this.counted = counted;
     this.#form = plan.form;
     this.#credit = credit;
+    this.#window = credit;
     this.#queue = [...frames];
     this.#initial = frames.length;
     this.#revision = plan.revision;
@@ -81,7 +87,11 @@ export class Watcher {
 
   /** True if the rest of the initial state waits for the next turn, and not for the client. */
   get isPaced(): boolean {
-    return this.#credit > 0 && this.#sent < this.#initial;
+    return this.#canSend && this.#sent < this.#initial;
+  }
+
+  get #canSend(): boolean {
+    return this.#isAnnounced ? this.#credit === this.#window : this.#credit > 0;
   }
 
   get form(): Form {
@@ -131,9 +141,14 @@ export class Watcher {
       const { warnings } = this.plan;
       this.#emit(effects, { type: 'head', status: 200, contentType: jsonContentType, headers: {}, warnings });
     }
-    for (let count = 0; this.#credit > 0 && this.#sent < this.#queue.length; count += 1) {
+    for (let count = 0; this.#canSend && this.#sent < this.#queue.length; count += 1) {
       if (count >= initialChunksMax && this.isPaced) break;
-      this.#emit(effects, chunks.of(this.#nextFrames()));
+      const next = this.#nextFrames();
+      this.#isAnnounced = typeof next === 'number';
+      this.#emit(
+        effects,
+        typeof next === 'number' ? { type: 'chunk', bytes: emptyBytes, nextBytes: next } : chunks.of(next),
+      );
     }
     this.#forgetSent();
     if (this.#queue.length > 0) return { effects, isOver: false };
@@ -153,14 +168,18 @@ export class Watcher {
     this.#sent = 0;
   }
 
-  /** Takes frames up to the size of one stream item. A larger frame is an item of its own. */
-  #nextFrames(): readonly Uint8Array[] {
+  /**
+   * Takes frames up to the size of one stream item. A larger frame is an item of its own. If it has to be announced
+   * first, returns its size.
+   */
+  #nextFrames(): readonly Uint8Array[] | number {
     const parts: Uint8Array[] = [];
     let bytes = 0;
     while (this.#sent < this.#queue.length) {
       const queued = this.#queue[this.#sent] as Frame;
       const frame = typeof queued === 'function' ? queued() : queued;
       if (parts.length > 0 && bytes + frame.length > chunkBytesMax) break;
+      if (!this.#isAnnounced && frame.length > (this.plan.chunkBytesMax ?? Infinity)) return frame.length;
       if (this.#sent >= this.#initial) this.#liveBytes -= frame.length;
       parts.push(frame);
       bytes += frame.length;

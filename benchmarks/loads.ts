@@ -1,0 +1,48 @@
+/**
+ * Measures what the load of one client does to the process and to a second client, which writes through both APIs all
+ * the time. Each load gets a new cluster. `BENCH_LOADS` is a regular expression that selects loads by their names.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Clients } from '../test/support/cases/loads/clients.ts';
+import { LoadedCluster } from '../test/support/cases/loads/loaded-cluster.ts';
+import { type Load, loads } from '../test/support/cases/loads/loads.ts';
+import { releases } from './rounds.ts';
+import type { Figure } from './statistics.ts';
+
+const loadMs = 4_000;
+const pauseMs = 10;
+
+export async function benchLoads(): Promise<Figure[]> {
+  const selection = new RegExp(process.env['BENCH_LOADS'] ?? '');
+  const figures: Figure[] = [];
+  for (const [title, load] of Object.entries(loads).filter(([name]) => selection.test(name))) {
+    for (const { name: release, root } of releases()) {
+      const name = release === 'this' ? title : `${title} (${release})`;
+      const failed = ({ message }: Error) => ({ value: Number.NaN, note: message });
+      figures.push({ name, unit: 'MB more', ...(await measure(root, load).catch(failed)) });
+    }
+  }
+  return figures;
+}
+
+async function measure(root: string, { start }: Load): Promise<{ readonly value: number; readonly note: string }> {
+  await using cluster = new LoadedCluster(root);
+  using clients = new Clients(await cluster.begin());
+  const writers = clients.writers();
+  for (const write of writers) await write();
+  start(clients, cluster);
+  const endMs = performance.now() + loadMs;
+  const longest = await Promise.all(writers.map((write) => longestMs(write, endMs)));
+  return { value: (await cluster.growth()) / 1e6, note: `longest write: ${Math.max(...longest).toFixed(0)} ms` };
+}
+
+async function longestMs(write: () => Promise<void>, endMs: number): Promise<number> {
+  let longest = 0;
+  while (performance.now() < endMs) {
+    const startMs = performance.now();
+    await write();
+    longest = Math.max(longest, performance.now() - startMs);
+    await delay(pauseMs);
+  }
+  return longest;
+}

@@ -1,0 +1,53 @@
+/** Lets the requests to an API server wait for their turn on their connection; see request-gate.ts. */
+import type { IncomingMessage } from 'node:http';
+import type { Http2ServerRequest } from 'node:http2';
+import type { EventEmitter } from 'node:stream';
+import { streamsPerConnectionMax } from '../sockets/limits.ts';
+import { RequestGate } from '../sockets/request-gate.ts';
+
+type Request = IncomingMessage | Http2ServerRequest;
+
+export class ConnectionGates {
+  readonly #connections = new WeakMap<object, { readonly id: number; readonly gate: RequestGate }>();
+  readonly #leaves = new WeakMap<object, () => void>();
+  #lastId = 0;
+
+  /** Returns a number that all requests of a connection share. */
+  idOf(request: Request): number {
+    return this.#of(request).id;
+  }
+
+  /** Calls `start` when the request has its turn, which lasts until the response closes or `leave` is called. */
+  enter(request: Request, response: EventEmitter, bodyBytesMax: number, start: () => void): void {
+    const { gate } = this.#of(request);
+    // HTTP/1.1 cannot tell a client how many requests it may pipeline.
+    if (gate.waiting >= streamsPerConnectionMax) return void request.socket.destroy();
+    const hasNoBody = request.method === 'GET' || request.method === 'DELETE';
+    const bodyBytes = Number(request.headers['content-length'] ?? (hasNoBody ? 0 : bodyBytesMax / 8));
+    const leave = gate.enter(Math.min(bodyBytes, bodyBytesMax), () => {
+      if (!('stream' in request ? request.stream : request.socket).destroyed) start();
+    });
+    response.on('close', leave);
+    if ('stream' in request) this.#leaves.set(response, leave);
+  }
+
+  /** Ends the turn of a response that has no foreseeable end. With HTTP/1.1, the next one has to wait for it anyway. */
+  leave(response: object): void {
+    this.#leaves.get(response)?.();
+  }
+
+  #of(request: Request): { readonly id: number; readonly gate: RequestGate } {
+    const connection = connectionOf(request);
+    const known = this.#connections.get(connection);
+    if (known !== undefined) return known;
+    this.#lastId += 1;
+    const created = { id: this.#lastId, gate: 'stream' in request ? new RequestGate() : new RequestGate(1) };
+    this.#connections.set(connection, created);
+    return created;
+  }
+}
+
+/** In HTTP/2, each request has its own socket object, so the session identifies the connection. */
+export function connectionOf(request: Request): object {
+  return ('stream' in request ? request.stream.session : undefined) ?? request.socket;
+}

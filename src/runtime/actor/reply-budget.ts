@@ -1,0 +1,239 @@
+/**
+ * Back-pressure for the large replies of a server. A reply takes memory from the time it is made until its client has
+ * read it, so the server learns its size first, reserves room here, and only then makes it.
+ *
+ * One connection can take a quarter of the room, and waiting connections take turns. A client with many connections can
+ * still take everything, so replies that nobody reads are aborted while others wait. That room goes to the newest
+ * requests, because the older ones probably come from the same client.
+ */
+import type { Effect } from './effect.ts';
+import {
+  abandonedReplyMs,
+  mediumReplyBytes,
+  smallReplyBytes,
+  stalledReplyMs,
+  unreadBytesMax,
+  unreadBytesPerConnectionMax,
+} from './limits.ts';
+
+export const budgetTimer = 'reply-budget';
+const checkMs = 500;
+
+/** A request or a stream of a client. */
+interface Call {
+  readonly id: number;
+  readonly connection: number;
+  claims: Set<Claim> | null;
+  /** For how long the client has read nothing. Only the time in which the room is scarce counts. */
+  silentMs: number;
+}
+
+/** The room for one reply. While it is `granted`, the server makes the reply. */
+export interface Claim {
+  readonly number: number;
+  readonly call: Call;
+  readonly pool: Pool;
+  readonly bytes: number;
+  readonly granted: () => readonly Effect[];
+  state: 'waiting' | 'granted' | 'sending' | 'released';
+}
+
+/** The room for replies of similar sizes. */
+class Pool {
+  readonly held = new Set<Claim>();
+  /** The waiting claims of each connection. The first connection has the next turn. */
+  readonly waiting = new Map<number, Set<Claim>>();
+  readonly #bytesOf = new Map<number, number>();
+  bytes = 0;
+
+  get isFull(): boolean {
+    return this.bytes >= unreadBytesMax;
+  }
+
+  hasShareLeft(connection: number): boolean {
+    return (this.#bytesOf.get(connection) ?? 0) < unreadBytesPerConnectionMax;
+  }
+
+  /** Returns the first claim of each connection that waits only because the pool is full. */
+  *candidates(): Generator<Claim, undefined> {
+    for (const [connection, [first]] of this.waiting)
+      if (first !== undefined && this.hasShareLeft(connection)) yield first;
+  }
+
+  enqueue(claim: Claim): void {
+    const { connection } = claim.call;
+    this.waiting.set(connection, (this.waiting.get(connection) ?? new Set<Claim>()).add(claim));
+  }
+
+  hold(claim: Claim): void {
+    const { connection } = claim.call;
+    this.remove(claim);
+    const others = this.waiting.get(connection);
+    if (others !== undefined && this.waiting.delete(connection)) this.waiting.set(connection, others);
+    this.held.add(claim);
+    this.#count(connection, claim.bytes);
+  }
+
+  remove(claim: Claim): void {
+    const { connection } = claim.call;
+    if (this.held.delete(claim)) this.#count(connection, -claim.bytes);
+    const queue = this.waiting.get(connection);
+    if (queue?.delete(claim) === true && queue.size === 0) this.waiting.delete(connection);
+  }
+
+  #count(connection: number, change: number): void {
+    const bytes = (this.#bytesOf.get(connection) ?? 0) + change;
+    this.bytes += change;
+    if (bytes === 0) this.#bytesOf.delete(connection);
+    else this.#bytesOf.set(connection, bytes);
+  }
+}
+
+export class ReplyBudget {
+  readonly #abort: (call: number) => Effect;
+  readonly #calls = new Map<number, Call>();
+  readonly #medium = new Pool();
+  readonly #large = new Pool();
+  #claims = 0;
+  #isChecking = false;
+
+  /** `abort` returns the effect that ends a call at once and drops its unsent bytes. */
+  constructor(abort: (call: number) => Effect) {
+    this.#abort = abort;
+  }
+
+  opened(id: number, connection: number): void {
+    this.#calls.set(id, { id, connection, claims: null, silentMs: 0 });
+  }
+
+  /** Releases the room of a call whose client has read everything or is gone. */
+  closed(id: number): readonly Effect[] {
+    const call = this.#calls.get(id);
+    this.#calls.delete(id);
+    return call === undefined ? [] : this.#releaseAll(call);
+  }
+
+  /** Releases the room of a call that goes on. */
+  releaseAll(id: number): readonly Effect[] {
+    const call = this.#calls.get(id);
+    return call === undefined ? [] : this.#releaseAll(call);
+  }
+
+  /**
+   * Calls `granted` when there is room for a reply, which may be at once, and never if the call closes before. `keep`
+   * gets the claim first, for a stream that has several.
+   */
+  reserve(
+    id: number,
+    bytes: number,
+    granted: () => readonly Effect[],
+    keep?: (claim: Claim) => void,
+  ): readonly Effect[] {
+    const call = this.#calls.get(id);
+    if (call === undefined) return [];
+    const claim = this.#claim(call, bytes, granted);
+    keep?.(claim);
+    claim.pool.enqueue(claim);
+    return [...this.#grant(claim.pool), ...this.#checkLater()];
+  }
+
+  /**
+   * Notes that the only reply of a call now waits for the client. A large one without a reservation, such as the
+   * result of a write, takes its room even if there is none.
+   */
+  sending(id: number, bytes: number): readonly Effect[] {
+    const call = this.#calls.get(id);
+    if (call === undefined) return [];
+    const [reserved] = call.claims ?? [];
+    if (reserved === undefined && bytes <= smallReplyBytes) return [];
+    const claim = reserved ?? this.#claim(call, bytes, () => []);
+    if (reserved === undefined) claim.pool.hold(claim);
+    claim.state = 'sending';
+    return this.#checkLater();
+  }
+
+  /** Notes that the client has read something. */
+  progressed(id: number): void {
+    const call = this.#calls.get(id);
+    if (call !== undefined) call.silentMs = 0;
+  }
+
+  release(claim: Claim): readonly Effect[] {
+    drop(claim);
+    return this.#grant(claim.pool);
+  }
+
+  /** Handles `budgetTimer`: aborts the stalled replies whose room is needed. */
+  check(): readonly Effect[] {
+    this.#isChecking = false;
+    const sending = [...this.#medium.held, ...this.#large.held].filter(({ state }) => state === 'sending');
+    for (const call of new Set(sending.map((claim) => claim.call))) call.silentMs += checkMs;
+    const effects = sending.flatMap((claim) => this.#reclaim(claim));
+    return [...effects, ...this.#grant(this.#medium), ...this.#grant(this.#large), ...this.#checkLater()];
+  }
+
+  #reclaim({ call, pool, state }: Claim): readonly Effect[] {
+    if (state !== 'sending' || call.silentMs < stalledReplyMs) return [];
+    const rivals = pool.isFull ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection) : [];
+    const isAbandoned = call.silentMs >= abandonedReplyMs && pool.waiting.has(call.connection);
+    if (rivals.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
+    this.#calls.delete(call.id);
+    for (const claim of call.claims ?? []) drop(claim);
+    const message = 'a reply was aborted, because its client did not read it while other replies waited for memory';
+    const effects: Effect[] = [this.#abort(call.id), { type: 'log', level: 'warn', message, fields: {} }];
+    for (const rival of rivals.sort((left, right) => right.number - left.number))
+      if (!pool.isFull && rival.state === 'waiting') effects.push(...admit(rival));
+    return effects;
+  }
+
+  #claim(call: Call, bytes: number, granted: Claim['granted']): Claim {
+    this.#claims += 1;
+    const pool = bytes <= mediumReplyBytes ? this.#medium : this.#large;
+    // Otherwise a single huge reply with a slow reader would hold back all others.
+    const counted = Math.min(bytes, unreadBytesPerConnectionMax);
+    const claim: Claim = { number: this.#claims, call, pool, bytes: counted, granted, state: 'waiting' };
+    call.claims ??= new Set();
+    call.claims.add(claim);
+    return claim;
+  }
+
+  #releaseAll({ claims }: Call): readonly Effect[] {
+    if (claims === null) return [];
+    for (const claim of claims) drop(claim);
+    return [...this.#grant(this.#medium), ...this.#grant(this.#large)];
+  }
+
+  #grant(pool: Pool): readonly Effect[] {
+    const effects: Effect[] = [];
+    while (!pool.isFull) {
+      const { value: next } = pool.candidates().next();
+      if (next === undefined) break;
+      effects.push(...admit(next));
+    }
+    return effects;
+  }
+
+  #checkLater(): readonly Effect[] {
+    const isScarce = [this.#medium, this.#large].some((pool) => pool.waiting.size > 0 || isOverdrawn(pool));
+    if (this.#isChecking || !isScarce) return [];
+    this.#isChecking = true;
+    return [{ type: 'timer', key: budgetTimer, afterMs: checkMs }];
+  }
+}
+
+function admit(claim: Claim): readonly Effect[] {
+  claim.pool.hold(claim);
+  claim.state = 'granted';
+  return claim.granted();
+}
+
+function drop(claim: Claim): void {
+  claim.pool.remove(claim);
+  claim.call.claims?.delete(claim);
+  claim.state = 'released';
+}
+
+/** Only replies without a reservation can take a pool this far. */
+function isOverdrawn({ bytes }: Pool): boolean {
+  return bytes > 2 * unreadBytesMax;
+}
