@@ -16,10 +16,12 @@ import * as images from '../src/node/images/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
 import * as forwarding from '../src/platform/io/forwarding/limits.ts';
 import * as programs from '../src/platform/io/programs/limits.ts';
+import * as sockets from '../src/platform/io/sockets/limits.ts';
 import * as playground from '../src/playground/core/limits.ts';
 import * as shell from '../src/programs/shell/limits.ts';
+import * as actors from '../src/runtime/actor/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
-import { quotaBytesDefault } from '../src/store/mvcc/limits.ts';
+import { examinedKeysMax, quotaBytesDefault, replyBytesMax } from '../src/store/mvcc/limits.ts';
 import * as store from '../src/store/replica/limits.ts';
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
@@ -39,7 +41,18 @@ const limits = [
     'writes are rejected. Set `store.quotaBytes` to change it',
   ],
   ['size of an object or a store write', size(store.requestBytesMax), 'rejected'],
-  ['operations per transaction', count(store.operationsPerTransactionMax), 'rejected'],
+  ['operations per transaction, with those around it', count(store.operationsPerTransactionMax), 'rejected'],
+  ['levels of nested transactions', count(store.transactionDepthMax), 'rejected'],
+  ['keys that a transaction examines', count(examinedKeysMax), 'rejected. Twice the keys of the store are added'],
+  ['size of a reply of the store', size(replyBytesMax), 'rejected'],
+  ['open store requests of one library client', count(store.clientBacklogMax), 'rejected'],
+  ['values in these requests', size(store.clientBacklogBytesMax), 'rejected'],
+  ['open requests and watches per API connection', count(sockets.streamsPerConnectionMax), 'the client waits'],
+  ['requests in progress per API connection', count(sockets.activeRequestsMax), 'further ones wait'],
+  ['unread replies per API connection', size(actors.unreadBytesPerConnectionMax), 'further large replies wait'],
+  ['unread replies per API and master', size(actors.unreadBytesMax), 'further large replies wait'],
+  ['time without reading while others wait', seconds(actors.stalledReplyMs), 'the reply is aborted'],
+  ['log entries of an actor without a pause', count(actors.logEntriesPerStepMax), 'further ones are dropped'],
   ['request body size', size(api.bodyBytesMax), 'status 413'],
   ['operations per JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],
   ['request duration, except for watches', seconds(api.requestTimeoutMs), 'status 504'],

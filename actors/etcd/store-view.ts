@@ -1,7 +1,7 @@
 /** The store as one call of the API sees it. All requests for a pod pass the rules of pod-view.ts here. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamReader, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
-import { smallReplyBytes } from '../../src/runtime/actor/limits.ts';
+import { replyMargin, smallReplyBytes } from '../../src/runtime/actor/limits.ts';
 import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import type { GrpcCredentials } from '../../src/runtime/ports/grpc-port.ts';
 import type { EtcdFailure } from '../../src/store/etcd/failure.ts';
@@ -15,8 +15,6 @@ import type { StoreReply, StoreRequest } from '../../src/store/replica/store-req
 import type { StoreAccess } from './store-access.ts';
 
 type OnReply = (reply: StoreReply | EtcdFailure) => readonly Effect[];
-
-const replyMargin = 1.25;
 
 export class StoreView {
   readonly #store: StoreAccess;
@@ -57,8 +55,7 @@ export class StoreView {
     if (request.type !== 'range' && request.type !== 'transaction') return this.ask(request, onReply);
     return this.ask({ replyBytesMax, ...request }, (reply) => {
       if (reply.type !== 'failure' || reply.replyBytes === undefined) return onReply(reply);
-      // The margin is for keys that are added in the meantime.
-      const bytes = Math.ceil(Math.max(reply.replyBytes, replyBytesMax) * replyMargin);
+      const bytes = Math.ceil(reply.replyBytes * replyMargin);
       return [
         ...this.budget.releaseAll(this.#call),
         ...this.budget.reserve(this.#call, bytes, () => this.askInTurn(request, onReply, bytes)),

@@ -22,7 +22,7 @@ import {
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Exchanges, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import type { AskOutcome } from '../../src/runtime/actor/flow.ts';
-import { smallReplyBytes } from '../../src/runtime/actor/limits.ts';
+import { replyMargin, smallReplyBytes } from '../../src/runtime/actor/limits.ts';
 import { askRequest, subscription } from '../../src/runtime/actor/messages.ts';
 import type { ReplyBudget } from '../../src/runtime/actor/reply-budget.ts';
 import { StreamCredit } from '../../src/runtime/actor/stream-credit.ts';
@@ -30,8 +30,6 @@ import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 export const streamCredit = 4;
-/** The room of a deferred read has a margin for objects that are added in the meantime. */
-const replyMargin = 1.25;
 /** The time in which the API server can still respond that a request has reached its time limit. */
 const responseGraceMs = 1_000;
 

@@ -40,6 +40,9 @@ export const sliceMs = 10;
 export const deadLettersKept = 64;
 export const logEntriesKept = 256;
 
+/** Log entries that an actor can write before it lets its host run. Further ones are dropped. */
+export const logEntriesPerStepMax = 10_000;
+
 /** Actors that have ended for good whose last error a host keeps, for the senders of later requests. */
 export const crashesKept = 1_000;
 
@@ -65,3 +68,9 @@ export const stalledReplyMs = 3_000;
 
 /** The same if only the client's own connection waits. */
 export const abandonedReplyMs = 30_000;
+
+/** The room of a repeated request is larger than its reply by this factor, for what is added in the meantime. */
+export const replyMargin = 1.25;
+
+/** The bytes of the large requests in progress at which a `RequestGate` lets further large ones wait. */
+export const activeBytesMax = 4 * 1024 * 1024;

@@ -11,6 +11,7 @@ import { ActorScheduler } from './actor-scheduler.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
 import { Interactions } from './interactions.ts';
+import { logEntriesPerStepMax } from './limits.ts';
 import { Source } from './source.ts';
 
 const nothing: readonly Effect[] = [];
@@ -25,6 +26,8 @@ export class Pipeline implements ActorIncarnation {
   #now: ClockReading;
   /** Emitted effects that were not returned yet. */
   #emitted: Effect[] = [];
+  /** The log entries since the last step, including the dropped ones. */
+  #logEntries = 0;
   #failure: { readonly error: unknown } | null = null;
   #isFeeding = false;
   /** True while a step runs or is certain to come. */
@@ -74,6 +77,7 @@ export class Pipeline implements ActorIncarnation {
   }
 
   takeEffects(): readonly Effect[] {
+    this.#reportDropped();
     return this.#emitted.splice(0);
   }
 
@@ -115,6 +119,7 @@ export class Pipeline implements ActorIncarnation {
     this.#isFeeding = false;
     routeMarks(undefined);
     this.#hasStep = false;
+    this.#reportDropped();
     const emitted = this.#emitted.length === 0 ? nothing : this.#emitted;
     if (emitted !== nothing) this.#emitted = [];
     if (this.#failure !== null) this.#throwFailure();
@@ -122,9 +127,22 @@ export class Pipeline implements ActorIncarnation {
   }
 
   #take(effects: Effect | readonly Effect[]): void {
-    if (!Array.isArray(effects)) this.#emitted.push(effects as Effect);
-    else for (const effect of effects) this.#emitted.push(effect);
+    if (!Array.isArray(effects)) this.#keep(effects as Effect);
+    else for (const effect of effects) this.#keep(effect);
     this.#needStep();
+  }
+
+  #keep(effect: Effect): void {
+    if (effect.type === 'log') this.#logEntries += 1;
+    if (effect.type !== 'log' || this.#logEntries <= logEntriesPerStepMax) this.#emitted.push(effect);
+  }
+
+  #reportDropped(): void {
+    const dropped = this.#logEntries - logEntriesPerStepMax;
+    this.#logEntries = 0;
+    if (dropped <= 0) return;
+    const message = `log entries were dropped, because the actor wrote more than ${logEntriesPerStepMax} without a pause`;
+    this.#emitted.push({ type: 'log', level: 'warn', message, fields: { dropped } });
   }
 
   #needStep(): void {

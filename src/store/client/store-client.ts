@@ -26,6 +26,7 @@ import { type Fence, readWhileHeld, whileHeld } from '../replica/recipes/electio
 import { requestProblem, watchProblem } from '../replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { KeyUpdates, type ValueChange } from './key-updates.ts';
+import { RequestWindow } from './request-window.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
@@ -52,6 +53,7 @@ export class StoreClient {
   readonly #running: () => readonly StoreRef[];
   readonly #fullDisks: (() => readonly string[]) | undefined;
   readonly #updates: KeyUpdates;
+  readonly #window: RequestWindow;
   readonly #replicas = new FailoverList<StoreRef>([]);
 
   /**
@@ -69,6 +71,7 @@ export class StoreClient {
     this.#running = running;
     this.#fullDisks = fullDisks;
     this.#updates = new KeyUpdates(clock);
+    this.#window = new RequestWindow(clock);
   }
 
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
@@ -282,11 +285,18 @@ export class StoreClient {
     };
   }
 
-  async #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
-    // Retries and forks send the request later, when the caller may have reused its bytes and lists.
-    const request = copyOf(given);
+  #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
+    const deadline = new Deadline(this.#clock, options.timeoutMs ?? requestTimeoutMs);
+    return this.#window.run(given, deadline, (request) => this.#send(request, options, deadline, isWanted));
+  }
+
+  async #send(
+    request: StoreRequest,
+    options: StoreRequestOptions,
+    deadline: Deadline,
+    isWanted: () => boolean,
+  ): Promise<StoreReply> {
     const { timeoutMs = requestTimeoutMs } = options;
-    const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
     const attempt = async (remainingMs: number): Promise<StoreReply> => {
       if (!isWanted()) throw storeCancelled(awaitedBy(request));
@@ -338,16 +348,6 @@ export function textOf(keyValue: KeyValue): string {
 export function putTransaction(key: string, value: string | Uint8Array, lease: LeaseId = noLease): Transaction {
   const bytes = typeof value === 'string' ? utf8(value) : value;
   return { compares: [], success: [putOperation(key, bytes, { lease })], failure: [] };
-}
-
-/** Copies plain data. `structuredClone` would copy the whole buffer behind each array of bytes. */
-function copyOf<Data>(data: Data): Data {
-  if (typeof data !== 'object' || data === null) return data;
-  if (data instanceof Uint8Array) return new Uint8Array(data) as Data;
-  if (Array.isArray(data)) return data.map(copyOf) as Data;
-  const copy = { ...data };
-  for (const name in copy) copy[name] = copyOf(copy[name]);
-  return copy;
 }
 
 function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreReply>): StoreRequestError {

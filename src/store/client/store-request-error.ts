@@ -8,12 +8,20 @@ export class StoreRequestError extends Error {
   readonly code: string;
   /** True if the request definitely had no effect. Otherwise its outcome is indeterminate. */
   readonly definite: boolean;
+  /** See StoreError. @internal */
+  declare readonly replyBytes?: number;
 
-  constructor({ code, definite, message }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string }) {
+  constructor({
+    code,
+    definite,
+    message,
+    replyBytes,
+  }: Pick<StoreError, 'definite' | 'message' | 'replyBytes'> & { readonly code: string }) {
     super(message);
     this.name = 'StoreRequestError';
     this.code = code;
     this.definite = definite;
+    if (replyBytes !== undefined) this.replyBytes = replyBytes;
   }
 }
 

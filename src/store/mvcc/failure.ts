@@ -13,4 +13,6 @@ export type MvccFailure =
   | { readonly type: 'duplicateKey'; readonly key: string }
   /** `bytes` is the size of the reply, or any number above `replyBytesMax` if the reply is larger than that. */
   | { readonly type: 'replyTooLarge'; readonly bytes: number }
+  /** The ranges of a transaction would examine more than `keysMax` keys. */
+  | { readonly type: 'tooManyOperations'; readonly keysMax: number }
   | { readonly type: 'noSpace'; readonly bytes: number; readonly quotaBytes: number };

@@ -6,6 +6,12 @@ export const quotaBytesDefault = 2 * 1024 * 1024 * 1024;
 /** The size of the keys and values in one reply; see reply-size.ts. Entries of the log rely on this number. */
 export const replyBytesMax = 64 * 1024 * 1024;
 
+/**
+ * The keys that the ranges of one transaction may examine, in addition to twice the keys of the store. A count returns
+ * no keys, but takes as long to find them. Entries of the log rely on this number.
+ */
+export const examinedKeysMax = 1_000_000;
+
 /** The size at which a page ends, for readers that continue after its last key. */
 export const pageBytes = 8 * 1024 * 1024;
 

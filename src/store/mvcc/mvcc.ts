@@ -35,10 +35,6 @@ import {
 } from './transaction-plan.ts';
 import { WatchHub } from './watch-hub.ts';
 
-function checkReply({ bytes }: ReplySize, bytesMax: number): MvccFailure | null {
-  return bytes > Math.min(bytesMax, replyBytesMax) ? { type: 'replyTooLarge', bytes } : null;
-}
-
 export class Mvcc implements PlanContext {
   readonly leases = new LeaseTable();
   readonly watches: WatchHub;
@@ -66,8 +62,7 @@ export class Mvcc implements PlanContext {
    */
   range(query: RangeQuery, bytesMax: number = replyBytesMax): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
     const failure =
-      checkRevision(this.#keyspace, query.revision) ??
-      checkReply(new ReplySize(this.#keyspace, replyBytesMax).addRange(query), bytesMax);
+      checkRevision(this.#keyspace, query.revision) ?? new ReplySize(this.#keyspace, bytesMax).addRange(query).excess;
     return failure ?? { type: 'range', ...this.#read(query) };
   }
 
@@ -99,7 +94,7 @@ export class Mvcc implements PlanContext {
   /**
    * Executes a transaction at one revision. If it fails, nothing changes. Without writes, the revision does not change.
    * Fails with `noSpace` if its puts would take the keyspace beyond `quotaBytes`, and with `replyTooLarge` if its
-   * results have more than `resultBytesMax`.
+   * results have more than `resultBytesMax`. Without that number, neither its results nor its work have a limit.
    */
   transact(
     transaction: Transaction,
@@ -108,13 +103,12 @@ export class Mvcc implements PlanContext {
   ): TransactionResult | MvccFailure {
     const duplicate = findDuplicateKey(transaction);
     if (duplicate !== null) return { type: 'duplicateKey', key: duplicate };
+    const size = resultBytesMax === undefined ? null : new ReplySize(this.#keyspace, resultBytesMax);
+    const excess = size?.addCompares(transaction).excess ?? null;
+    if (excess !== null) return excess;
     const plan = planTransaction(this, transaction);
-    const failure = checkPlan(this, plan) ?? this.#checkSpace(plan, quotaBytes);
+    const failure = checkPlan(this, plan) ?? this.#checkSpace(plan, quotaBytes) ?? size?.addPlan(plan).excess ?? null;
     if (failure !== null) return failure;
-    if (resultBytesMax !== undefined) {
-      const excess = checkReply(new ReplySize(this.#keyspace, replyBytesMax).addPlan(plan), resultBytesMax);
-      if (excess !== null) return excess;
-    }
     const results = this.#execute(plan);
     this.#commit();
     return { type: 'transaction', succeeded: plan.succeeded, results };

@@ -2,7 +2,7 @@
  * Requests to the keyspace and their results, as data. Follows etcd rpc.proto: RangeRequest, PutRequest,
  * DeleteRangeRequest, Compare, TxnRequest.
  */
-import type { KeyRange } from './key-range.ts';
+import { isSingleKey, type KeyRange } from './key-range.ts';
 import type { KeyValue, LeaseId, Revision } from './key-value.ts';
 
 /**
@@ -118,13 +118,13 @@ export function isReadOnly(transaction: Transaction): boolean {
   return transaction.success.every(isReadOnlyOperation) && transaction.failure.every(isReadOnlyOperation);
 }
 
-/** Returns whether the results of a branch can contain keys. */
-export function returnsKeys({ success, failure }: Transaction): boolean {
-  return success.some(returnsKeysOf) || failure.some(returnsKeysOf);
+/** Returns whether a transaction can return keys, or compares a range of them. */
+export function readsKeys({ compares, success, failure }: Transaction): boolean {
+  return success.some(isReading) || failure.some(isReading) || compares.some(({ range }) => !isSingleKey(range));
 }
 
-function returnsKeysOf(operation: Operation): boolean {
-  if (operation.type === 'transaction') return returnsKeys(operation.transaction);
+function isReading(operation: Operation): boolean {
+  if (operation.type === 'transaction') return readsKeys(operation.transaction);
   return operation.type === 'range' || operation.previous;
 }
 

@@ -13,23 +13,22 @@ import { readList, readTransaction, writeTransaction } from './transaction-codec
 
 const formatVersion = 2;
 const formatWithoutQuota = 1;
-const commandTypes: readonly Command['type'][] = [
+const commandTypes: readonly (Command['type'] | 'limitedTransaction')[] = [
   'transaction',
   'leaseGrant',
   'leaseRevoke',
   'leaseCheckpoint',
   'compact',
+  // A transaction that is preceded by the limit of its reply.
+  'limitedTransaction',
 ];
-/** Takes the place of the type for a transaction that is preceded by the limit of its reply. */
-const limitedTransaction = 0x80;
 
 /** Encodes one command. Batches are joined from encoded commands, so their size is known while they grow. */
 export function encodeCommand(command: Command): Uint8Array {
   const writer = new ByteWriter(commandCapacity(command), transientBytes);
-  if (command.type === 'transaction' && command.replyBytesMax !== undefined) {
-    writer.byte(limitedTransaction);
-    writer.varint(command.replyBytesMax);
-  } else writer.byte(commandTypes.indexOf(command.type));
+  const replyBytesMax = command.type === 'transaction' ? command.replyBytesMax : undefined;
+  writer.byte(commandTypes.indexOf(replyBytesMax === undefined ? command.type : 'limitedTransaction'));
+  if (replyBytesMax !== undefined) writer.varint(replyBytesMax);
   switch (command.type) {
     case 'transaction':
       writeTransaction(writer, command.transaction);
@@ -87,11 +86,10 @@ export function decodeBatch(bytes: Uint8Array): CommandBatch | null {
 }
 
 function readCommand(reader: ByteReader): Command {
-  const code = reader.byte();
-  if (code === limitedTransaction)
-    return { type: 'transaction', replyBytesMax: reader.varint(), transaction: readTransaction(reader) };
-  const type = commandTypes[code];
+  const type = commandTypes[reader.byte()];
   switch (type) {
+    case 'limitedTransaction':
+      return { type: 'transaction', replyBytesMax: reader.varint(), transaction: readTransaction(reader) };
     case 'transaction':
       return { type, transaction: readTransaction(reader) };
     case 'leaseGrant':

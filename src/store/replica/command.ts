@@ -10,7 +10,7 @@
 import type { Brand } from '../../base/brand.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
 import { replyBytesMax } from '../mvcc/limits.ts';
-import { returnsKeys, type Transaction } from '../mvcc/transaction.ts';
+import { readsKeys, type Transaction } from '../mvcc/transaction.ts';
 import type { ReplicaId } from '../raft/message.ts';
 
 /** Identifies a start of a replica. Every start has a higher session. */
@@ -26,8 +26,8 @@ export interface LeaseCheckpoint {
 
 export type Command =
   /**
-   * Every replica refuses the transaction if its results exceed `replyBytesMax`. The limit is absent if they cannot
-   * contain keys, and in entries of versions up to 0.8.0, which had none.
+   * Every replica refuses the transaction if its results exceed `replyBytesMax`. The limit is absent if it reads
+   * no keys, and in entries of versions up to 0.8.0, which had none.
    */
   | { readonly type: 'transaction'; readonly transaction: Transaction; readonly replyBytesMax?: number }
   | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number }
@@ -57,9 +57,8 @@ export interface CommandBatch {
 
 /** Returns the command for the request of a transaction that writes. */
 export function commandOf(request: Command & { readonly type: 'transaction' }): Command {
-  const { type, transaction } = request;
-  if (!returnsKeys(transaction)) return { type, transaction };
-  return { type, transaction, replyBytesMax: request.replyBytesMax ?? replyBytesMax };
+  const { replyBytesMax: limit = replyBytesMax, ...command } = request;
+  return readsKeys(command.transaction) ? { replyBytesMax: limit, ...command } : command;
 }
 
 /** Returns the highest number of the batch. */

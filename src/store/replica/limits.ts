@@ -15,6 +15,13 @@ export const transactionDepthMax = 8;
 /** Requests of one replica that wait for a reply. */
 export const pendingRequestsMax = 10_000;
 
+/** The requests of one client of the library that are on their way. Further ones wait in the client. */
+export const clientWindowRequests = 1_000;
+
+/** The open requests of such a client, and the bytes that they write. */
+export const clientBacklogMax = 100_000;
+export const clientBacklogBytesMax = 256 * 1024 * 1024;
+
 /**
  * The number of election timeouts without a leader after which a replica ends the watches that require a leader. A
  * usual election takes one to two.

@@ -18,7 +18,6 @@ export type StoreErrorCode =
   /** The request does not have the form that its type requires. */
   | 'invalidRequest'
   | 'requestTooLarge'
-  | 'tooManyOperations'
   | 'tooManyRequests'
   | 'emptyKey'
   | 'invalidLease'
@@ -66,6 +65,10 @@ export function errorOf(failure: MvccFailure): StoreError {
     case 'replyTooLarge':
       if (failure.bytes > replyBytesMax) return error(replyTooLargeText);
       return { ...error(`the reply would have ${failure.bytes} bytes`), replyBytes: failure.bytes };
+    case 'tooManyOperations':
+      return error(
+        `the ranges of the transaction would examine more than ${failure.keysMax} keys; split it into several transactions`,
+      );
     case 'noSpace':
       return error(`the store is full: it has ${failure.bytes} of ${failure.quotaBytes} bytes`);
   }

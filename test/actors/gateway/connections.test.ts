@@ -7,9 +7,11 @@ import type { HttpRequest } from '../../../src/kubernetes/ports/listener-port.ts
 import type { ApiSessionItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../../src/runtime/actor/exchanges.ts';
+import { ReplyBudget } from '../../../src/runtime/actor/reply-budget.ts';
 
 const exchange = 7;
 const exchanges = new Exchanges();
+const budget = new ReplyBudget(() => ({ type: 'stop' }));
 const path = '/api/v1/namespaces/default/pods/web';
 
 function itemOf(id: number, body: ApiSessionItem): readonly Effect[] {
@@ -32,7 +34,7 @@ function idOf(effects: readonly Effect[]): number {
 }
 
 function opened(): { readonly connections: Connections; readonly id: number } {
-  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const id = idOf(connections.open(exchange, requestOf(`${path}/exec?command=cat&stdin=true&stdout=true`, webSocket)));
   itemOf(id, { type: 'accepted' });
   connections.written(exchange);
@@ -40,7 +42,7 @@ function opened(): { readonly connections: Connections; readonly id: number } {
 }
 
 test('a connection is upgraded when its session is accepted, and output may come then', () => {
-  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const request = requestOf(`${path}/exec?command=echo&command=hi&stdout=true`, webSocket);
   const asked = connections.open(exchange, request);
   expect(asked).toMatchObject([
@@ -56,7 +58,7 @@ test('a connection is upgraded when its session is accepted, and output may come
 });
 
 test('a rejected session gets an HTTP response, immediately if the request cannot be upgraded', () => {
-  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const id = idOf(connections.open(exchange, requestOf(`${path}/exec?command=true&stdout=true`, webSocket)));
   const response = { status: 404, contentType: 'application/json', bytes: utf8('{}'), warnings: [], headers: {} };
   expect(commandsOf(itemOf(id, { type: 'refused', response }))).toMatchObject([{ type: 'respond', status: 404 }]);
@@ -132,7 +134,7 @@ function textsOf(effects: readonly Effect[]): readonly string[] {
 test.each(['/api/v1/pods', '/apis/example.com/v1/lamps'])(
   'a watch of %s sends each event as a text message',
   (list) => {
-    const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+    const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
     const id = idOf(connections.open(exchange, requestOf(`${list}?watch=true`, { upgrade: 'websocket' })));
     expect(commandsOf(exchanges.take({ type: 'item', id, body: head }))).toMatchObject([
       { type: 'switch', to: 'websocket', isText: true },
@@ -148,7 +150,7 @@ test.each(['/api/v1/pods', '/apis/example.com/v1/lamps'])(
 );
 
 test('logs and channels can be in base64', () => {
-  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const open = (target: string, protocol: string): number =>
     idOf(connections.open(exchange, requestOf(path + target, { ...webSocket, 'sec-websocket-protocol': protocol })));
   const log = open('/log', 'base64.binary.k8s.io');

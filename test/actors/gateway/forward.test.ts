@@ -10,9 +10,11 @@ import type { HttpRequest } from '../../../src/kubernetes/ports/listener-port.ts
 import type { ApiSessionItem } from '../../../src/kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../../src/runtime/actor/exchanges.ts';
+import { ReplyBudget } from '../../../src/runtime/actor/reply-budget.ts';
 
 const exchange = 7;
 const exchanges = new Exchanges();
+const budget = new ReplyBudget(() => ({ type: 'stop' }));
 const prefix = '/api/v1/namespaces/default/pods/https:web:8443/proxy';
 
 function itemOf(id: number, body: ApiSessionItem): readonly Effect[] {
@@ -28,7 +30,7 @@ function commandsOf(effects: readonly Effect[]): readonly unknown[] {
 }
 
 function connected(): { readonly connections: Connections; readonly id: number; readonly effects: readonly Effect[] } {
-  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const connections = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const [asked] = connections.forward(exchange, requestOf('POST', `${prefix}/a?b`));
   const id = asked?.type === 'subscribe' ? asked.id : 0;
   return { connections, id, effects: itemOf(id, { type: 'accepted' }) };
@@ -95,7 +97,7 @@ test('a broken connection is reported, and a rejection becomes the response', ()
   expect(commandsOf(exchanges.take({ type: 'ended', id, reason: 'peerFailed' }))).toMatchObject([
     { type: 'end', failure: expect.any(String) },
   ]);
-  const others = new Connections('master-0/apiserver', 'gateway/1/', exchanges);
+  const others = new Connections('master-0/apiserver', 'gateway/1/', exchanges, budget);
   const [asked] = others.forward(exchange, requestOf('GET', `${prefix}/`));
   const response = { status: 403, contentType: 'application/json', bytes: utf8('{}'), warnings: [], headers: {} };
   const refused = itemOf(asked?.type === 'subscribe' ? asked.id : 0, { type: 'refused', response });

@@ -3,9 +3,9 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from
 import { unzipSync } from 'node:zlib';
 import { timerMsMax } from '../../../base/timer-limit.ts';
 import { smallReplyBytes } from '../../../runtime/actor/limits.ts';
+import type { RequestGate } from '../../../runtime/actor/request-gate.ts';
 import { receiveWindow } from '../../../runtime/ports/grpc-port.ts';
 import { PieceWriter } from '../sockets/piece-writer.ts';
-import type { RequestGate } from '../sockets/request-gate.ts';
 import { announcedLength, framed, MessageReader } from './grpc-frames.ts';
 
 export const statusCodes = {

@@ -7,9 +7,10 @@ import { createServer as createHttpServer, type IncomingMessage, type ServerResp
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server, Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';
+import { RequestGate } from '../../../runtime/actor/request-gate.ts';
 import type { GrpcCommand, GrpcCredentials, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';
+import { activeRequestsMax } from '../sockets/limits.ts';
 import { OpenSockets } from '../sockets/listening.ts';
-import { RequestGate } from '../sockets/request-gate.ts';
 import { GrpcCall, statusCodes, type Timers } from './grpc-call.ts';
 import { createSessionServer } from './session-server.ts';
 
@@ -125,7 +126,7 @@ export class GrpcServer {
 
   #connected(socket: Socket, peer: Peer, command: ListenCommand): void {
     this.#lastConnection += 1;
-    const connection = { id: this.#lastConnection, peer, gate: new RequestGate() };
+    const connection = { id: this.#lastConnection, peer, gate: new RequestGate(activeRequestsMax) };
     const server = createSessionServer(this.#transport.timers).on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));

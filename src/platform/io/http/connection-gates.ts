@@ -2,8 +2,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import type { EventEmitter } from 'node:stream';
-import { streamsPerConnectionMax } from '../sockets/limits.ts';
-import { RequestGate } from '../sockets/request-gate.ts';
+import { RequestGate } from '../../../runtime/actor/request-gate.ts';
+import { activeRequestsMax, streamsPerConnectionMax } from '../sockets/limits.ts';
 
 type Request = IncomingMessage | Http2ServerRequest;
 
@@ -23,6 +23,7 @@ export class ConnectionGates {
     // HTTP/1.1 cannot tell a client how many requests it may pipeline.
     if (gate.waiting >= streamsPerConnectionMax) return void request.socket.destroy();
     const hasNoBody = request.method === 'GET' || request.method === 'DELETE';
+    // A body of unknown length counts as a large one.
     const bodyBytes = Number(request.headers['content-length'] ?? (hasNoBody ? 0 : bodyBytesMax / 8));
     const leave = gate.enter(Math.min(bodyBytes, bodyBytesMax), () => {
       if (!('stream' in request ? request.stream : request.socket).destroyed) start();
@@ -41,7 +42,7 @@ export class ConnectionGates {
     const known = this.#connections.get(connection);
     if (known !== undefined) return known;
     this.#lastId += 1;
-    const created = { id: this.#lastId, gate: 'stream' in request ? new RequestGate() : new RequestGate(1) };
+    const created = { id: this.#lastId, gate: new RequestGate('stream' in request ? activeRequestsMax : 1) };
     this.#connections.set(connection, created);
     return created;
   }

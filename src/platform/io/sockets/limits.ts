@@ -5,6 +5,3 @@ export const streamsPerConnectionMax = 10_000;
 
 /** The requests that are read, handled or answered at the same time. Watches and waits for a lock do not count. */
 export const activeRequestsMax = 256;
-
-/** The size of their large bodies at which further large ones are not read yet. */
-export const activeBodyBytesMax = 4 * 1024 * 1024;

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+/** The process is killed above this size, as in a container with a memory limit. */
+const memoryBytesMax = 2 * 1024 ** 3;
 const [root] = process.argv.slice(2);
 const library = await import(pathToFileURL(resolve(root, 'dist/index.js')).href);
 const cluster = await library.Cluster.start({ masters: 3, nodes: 0, serveEtcd: true });
@@ -18,11 +20,20 @@ let before = 0;
 let peak = 0;
 const sample = () => {
   peak = Math.max(peak, process.memoryUsage.rss());
+  if (peak > memoryBytesMax) process.kill(process.pid, 'SIGKILL');
 };
 setInterval(sample, 20);
 const outcomes = async (calls) => (await Promise.allSettled(calls)).map(({ reason }) => reason?.code ?? 'ok');
 
+async function flood(args) {
+  const actor = await cluster.spawn('flood', new URL('flooding-actor.mjs', import.meta.url), { args });
+  actor.ask('flood', null, { timeoutMs: 60_000 }).catch(() => {});
+}
+
 const commands = {
+  logs: () => flood('logs'),
+  puts: () => flood('puts'),
+  largePuts: () => flood('largePuts'),
   async begin() {
     const { url, token, authority, etcd } = cluster.access;
     const [ca, cert, key] = [etcd.caFile, etcd.certFile, etcd.keyFile].map((file) => readFileSync(file, 'utf8'));

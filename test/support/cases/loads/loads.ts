@@ -78,14 +78,14 @@ const sendProgress: Send = (clients, session) =>
     times(1_000_000, () => progress),
   );
 const sendKeepAlives: Send = (clients, session) => {
-  const keepAlive = leaseRequest.encode({ id: String(clients.target.lease) });
+  const keepAlive = leaseRequest.encode({ id: clients.target.lease });
   return clients.call(
     session,
     'Lease/LeaseKeepAlive',
     times(1_000_000, () => keepAlive),
   );
 };
-const largePut = unary('KV/Put', putRequest.encode({ key: 'flood', lease: '1', value: Buffer.alloc(megabyte) }));
+const largePut = unary('KV/Put', putRequest.encode({ key: 'flood', lease: 1, value: Buffer.alloc(megabyte) }));
 const emptyPatch: Send = (clients, session) => clients.http2(session, `${configMaps}/big-0`, '{}');
 
 export const loads: Readonly<Record<string, Load>> = {
@@ -126,4 +126,7 @@ export const loads: Readonly<Record<string, Load>> = {
   },
   'library: a transaction of 64 ranges': inLibrary('transaction'),
   'library: 100 ranges at once': inLibrary('ranges'),
+  'actor: 5,000,000 log entries': inLibrary('logs'),
+  'actor: 200,000 puts without awaiting': inLibrary('puts'),
+  'actor: 2,000 puts of 1 MB without awaiting': inLibrary('largePuts'),
 };

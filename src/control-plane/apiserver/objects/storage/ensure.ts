@@ -10,7 +10,6 @@ import type { AnyObject, ManagedFieldsEntry } from '../../../../kubernetes/api/o
 import type { Flow } from '../../../../runtime/actor/flow.ts';
 import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import { type Operation, putOperation, type Transaction } from '../../../../store/mvcc/transaction.ts';
-import { operationsPerTransactionMax } from '../../../../store/replica/limits.ts';
 import { encoded } from '../changes/change.ts';
 import { entriesOfNew, type Ownership, setManagedFields } from '../changes/field-ownership.ts';
 import type { ObjectEnvironment } from '../environment.ts';
@@ -18,7 +17,8 @@ import { newUid } from '../identity.ts';
 import { transact } from './store-client.ts';
 import { type ServedResource, storageKey } from './stored-resource.ts';
 
-const etcdPutsMax = 100;
+/** A nested transaction shares the limit of 128 operations with those around it. */
+const groupPutsMax = 100;
 const ownWrite: Ownership = { type: 'update', manager: 'kube-apiserver', subresource: '', isReset: false };
 
 /** A thread that simulates many clusters determines the fields of each default role only once. */
@@ -46,8 +46,8 @@ export function* ensure(
   if (missing.length === 0 && more.length === 0) return environment.cache.revision;
   const puts = missing.map((original) => prepared(environment, original));
   // An etcd counts the operations of nested transactions together.
-  while (environment.settings.usesEtcd === true && puts.length > etcdPutsMax) {
-    yield* transact(environment, putIfAbsent(puts.splice(0, etcdPutsMax)), true);
+  while (environment.settings.usesEtcd === true && puts.length > groupPutsMax) {
+    yield* transact(environment, putIfAbsent(puts.splice(0, groupPutsMax)), true);
   }
   const { success, ...transaction } = putIfAbsent(puts);
   const reply = yield* transact(environment, { ...transaction, success: [...success, ...more] }, true);
@@ -107,8 +107,8 @@ function putIfAbsent(puts: readonly Put[]): Transaction {
     }),
   );
   const groups: Operation[] = [];
-  for (let start = 0; start < parts.length; start += operationsPerTransactionMax) {
-    const success = parts.slice(start, start + operationsPerTransactionMax);
+  for (let start = 0; start < parts.length; start += groupPutsMax) {
+    const success = parts.slice(start, start + groupPutsMax);
     groups.push({ type: 'transaction', transaction: { compares: [], success, failure: [] } });
   }
   return { compares: [], success: groups, failure: [] };

@@ -1,9 +1,8 @@
 /**
- * Back-pressure for the requests of one connection. Those beyond its limits wait with their bodies unread, so flow
- * control stops the client, and the queues that all clients share stay short.
+ * Back-pressure for the requests of one client. Those beyond its limits wait, so that the queues that all clients share
+ * stay short. A server leaves their bodies unread, and flow control then stops the client.
  */
-import { smallReplyBytes } from '../../../runtime/actor/limits.ts';
-import { activeBodyBytesMax, activeRequestsMax } from './limits.ts';
+import { activeBytesMax, smallReplyBytes } from './limits.ts';
 
 interface Entry {
   /** 0 for a small body. */
@@ -11,16 +10,28 @@ interface Entry {
   readonly start: () => void;
 }
 
+/** A set that gives up its entries in order. */
+class Queue extends Set<Entry> {
+  /** A new iterator would pass over all removed entries again. This one never reaches the end. */
+  readonly #next = this.values();
+
+  shift(): Entry | undefined {
+    const entry = this.size === 0 ? undefined : this.#next.next().value;
+    if (entry !== undefined) this.delete(entry);
+    return entry;
+  }
+}
+
 export class RequestGate {
   readonly #activeMax: number;
   readonly #active = new Set<Entry>();
   /** Small requests do not wait for large ones. */
-  readonly #small = new Set<Entry>();
-  readonly #large = new Set<Entry>();
+  readonly #small = new Queue();
+  readonly #large = new Queue();
   #bytes = 0;
   #isAdmitting = false;
 
-  constructor(activeMax: number = activeRequestsMax) {
+  constructor(activeMax: number) {
     this.#activeMax = activeMax;
   }
 
@@ -32,8 +43,13 @@ export class RequestGate {
   enter(bodyBytes: number, start: () => void): () => void {
     const entry = { bytes: bodyBytes > smallReplyBytes ? bodyBytes : 0, start };
     const queue = entry.bytes > 0 ? this.#large : this.#small;
-    queue.add(entry);
-    this.#admit();
+    if (this.waiting === 0 && entry.bytes === 0 && this.#active.size < this.#activeMax) {
+      this.#active.add(entry);
+      start();
+    } else {
+      queue.add(entry);
+      this.#admit();
+    }
     return () => {
       queue.delete(entry);
       if (!this.#active.delete(entry)) return;
@@ -46,10 +62,9 @@ export class RequestGate {
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     while (this.#active.size < this.#activeMax) {
-      const queue = this.#large.size > 0 && this.#bytes < activeBodyBytesMax ? this.#large : this.#small;
-      const [entry] = queue;
+      const queue = this.#large.size > 0 && this.#bytes < activeBytesMax ? this.#large : this.#small;
+      const entry = queue.shift();
       if (entry === undefined) break;
-      queue.delete(entry);
       this.#active.add(entry);
       this.#bytes += entry.bytes;
       entry.start();

@@ -1,0 +1,102 @@
+/**
+ * Bounds the requests of one client whose caller does not wait for them. Only a window of them is on its way, so they
+ * cannot fill the queues that all clients share. The others wait here, up to a limit.
+ */
+import { replyMargin, smallReplyBytes } from '../../runtime/actor/limits.ts';
+import { RequestGate } from '../../runtime/actor/request-gate.ts';
+import type { Deadline } from '../../waiting/deadline.ts';
+import { clientBacklogBytesMax, clientBacklogMax, clientWindowRequests } from '../replica/limits.ts';
+import type { StoreRequest } from '../replica/store-request.ts';
+import type { StoreClock } from './store-connection.ts';
+import { StoreRequestError } from './store-request-error.ts';
+
+/** With more open requests than this, the size of a large reply is learned first, and counts towards the window. */
+const unpacedMax = 2;
+
+export class RequestWindow {
+  readonly #clock: StoreClock;
+  readonly #gate = new RequestGate(clientWindowRequests);
+  #open = 0;
+  #openBytes = 0;
+
+  constructor(clock: StoreClock) {
+    this.#clock = clock;
+  }
+
+  /** Calls `send` with a copy of the request when it has its turn, which is usually at once. */
+  async run<Reply>(
+    given: StoreRequest,
+    deadline: Deadline,
+    send: (request: StoreRequest) => Promise<Reply>,
+  ): Promise<Reply> {
+    if (this.#open >= clientBacklogMax || this.#openBytes >= clientBacklogBytesMax) throw this.#refusal();
+    // Retries and forks send the request later, when the caller may have reused its bytes and lists.
+    const request = copyOf(given);
+    const bytes = writtenBytes(request);
+    const isPaced = this.#open >= unpacedMax && (request.type === 'range' || request.type === 'transaction');
+    this.#open += 1;
+    this.#openBytes += bytes;
+    try {
+      for (let replyBytesMax = smallReplyBytes; ; ) {
+        const { turn, leave } = this.#enter(Math.max(bytes, replyBytesMax), deadline);
+        try {
+          if (turn !== null) await turn;
+          return await send(isPaced ? { ...request, replyBytesMax } : request);
+        } catch (error) {
+          if (!isPaced || !(error instanceof StoreRequestError) || error.replyBytes === undefined) throw error;
+          replyBytesMax = Math.ceil(error.replyBytes * replyMargin);
+        } finally {
+          leave();
+        }
+      }
+    } finally {
+      this.#open -= 1;
+      this.#openBytes -= bytes;
+    }
+  }
+
+  /** `turn` is null if the request can be sent at once. */
+  #enter(bytes: number, deadline: Deadline): { readonly turn: Promise<void> | null; readonly leave: () => void } {
+    const entry = { hasStarted: false, start: (): void => {} };
+    const leave = this.#gate.enter(bytes, () => {
+      entry.hasStarted = true;
+      entry.start();
+    });
+    if (entry.hasStarted) return { turn: null, leave };
+    const turn = new Promise<void>((resolve, reject) => {
+      const cancel = this.#clock.after(deadline.remainingMs, () => reject(this.#refusal()));
+      entry.start = (): void => {
+        cancel();
+        resolve();
+      };
+    });
+    return { turn, leave };
+  }
+
+  #refusal(): StoreRequestError {
+    const message = `the request was not executed, because this client has ${this.#open} open requests; await some of them before you send more`;
+    return new StoreRequestError({ code: 'tooManyRequests', definite: true, message });
+  }
+}
+
+/** Returns the bytes of the keys and values that a request writes. */
+function writtenBytes(request: StoreRequest): number {
+  if (request.type !== 'transaction') return 0;
+  const { success, failure } = request.transaction;
+  let bytes = 0;
+  for (const operation of [...success, ...failure]) {
+    if (operation.type === 'put') bytes += operation.key.length + operation.value.length;
+    else if (operation.type === 'transaction') bytes += writtenBytes(operation);
+  }
+  return bytes;
+}
+
+/** Copies plain data. `structuredClone` would copy the whole buffer behind each array of bytes. */
+function copyOf<Data>(data: Data): Data {
+  if (typeof data !== 'object' || data === null) return data;
+  if (data instanceof Uint8Array) return new Uint8Array(data) as Data;
+  if (Array.isArray(data)) return data.map(copyOf) as Data;
+  const copy = { ...data };
+  for (const name in copy) copy[name] = copyOf(copy[name]);
+  return copy;
+}
