@@ -2,6 +2,8 @@
  * Measures what the load of one client does to the process and to a second client, which writes through both APIs all
  * the time. Each load gets a new cluster. `BENCH_LOADS` is a regular expression that selects loads by their names.
  */
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Clients } from '../test/support/cases/loads/clients.ts';
 import { LoadedCluster } from '../test/support/cases/loads/loaded-cluster.ts';
@@ -10,7 +12,6 @@ import { releases } from './rounds.ts';
 import type { Figure } from './statistics.ts';
 
 const loadMs = 4_000;
-const pauseMs = 10;
 
 export async function benchLoads(): Promise<Figure[]> {
   const selection = new RegExp(process.env['BENCH_LOADS'] ?? '');
@@ -28,21 +29,16 @@ export async function benchLoads(): Promise<Figure[]> {
 async function measure(root: string, { start }: Load): Promise<{ readonly value: number; readonly note: string }> {
   await using cluster = new LoadedCluster(root);
   using clients = new Clients(await cluster.begin());
-  const writers = clients.writers();
-  for (const write of writers) await write();
+  const second = spawn(process.execPath, ['scripts/run.mjs', 'benchmarks/second-client.ts'], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const lines = createInterface(second.stdout)[Symbol.asyncIterator]();
+  second.stdin.on('error', () => {}).write(`${JSON.stringify(clients.target)}\n`);
+  await lines.next();
   start(clients, cluster);
-  const endMs = performance.now() + loadMs;
-  const longest = await Promise.all(writers.map((write) => longestMs(write, endMs)));
-  return { value: (await cluster.growth()) / 1e6, note: `longest write: ${Math.max(...longest).toFixed(0)} ms` };
-}
-
-async function longestMs(write: () => Promise<void>, endMs: number): Promise<number> {
-  let longest = 0;
-  while (performance.now() < endMs) {
-    const startMs = performance.now();
-    await write();
-    longest = Math.max(longest, performance.now() - startMs);
-    await delay(pauseMs);
-  }
-  return longest;
+  await delay(loadMs);
+  second.stdin.end();
+  const { value: longestMs } = await lines.next();
+  const note = longestMs === undefined ? 'a write has failed' : `longest write: ${longestMs} ms`;
+  return { value: (await cluster.growth()) / 1e6, note };
 }

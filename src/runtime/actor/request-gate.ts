@@ -39,7 +39,7 @@ export class RequestGate {
     return this.#small.size + this.#large.size;
   }
 
-  /** Calls `start` when the request has its turn, which may be at once. Returns the function that ends or cancels it. */
+  /** Calls `start` when the request has its turn, possibly at once. The returned function ends or cancels it. */
   enter(bodyBytes: number, start: () => void): () => void {
     const entry = { bytes: bodyBytes > smallReplyBytes ? bodyBytes : 0, start };
     const queue = entry.bytes > 0 ? this.#large : this.#small;

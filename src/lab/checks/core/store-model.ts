@@ -1,9 +1,12 @@
 /** Compares the replicas of the store, their replies and their watches with the committed log. */
+
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { containsKey, everyKey } from '../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../store/mvcc/key-value.ts';
 import type { Keyspace } from '../../../store/mvcc/keyspace.ts';
+import { pageBytes } from '../../../store/mvcc/limits.ts';
+import { returnedBytes } from '../../../store/mvcc/reply-size.ts';
 import type { Compare, RangeQuery, RangeResult, Transaction } from '../../../store/mvcc/transaction.ts';
 import type { WatchOptions } from '../../../store/mvcc/watcher.ts';
 import type { WatchItem } from '../../../store/protocol/store.ts';
@@ -78,7 +81,7 @@ export function storeReplyProblem(
     return `shows ${key}revision ${revision}, although ${known} was committed before the request`;
   }
   if (request.type === 'range' && reply.type === 'range')
-    return rangeProblem(log, request.query, reply, revision, request.queuedAt);
+    return rangeProblem(log, queryOfPage(request, reply), reply, revision, request.queuedAt);
   if (request.type !== 'transaction' || reply.type !== 'transaction' || revision <= log.base) return null;
   return transactionProblem(log, request.transaction, reply, known);
 }
@@ -104,7 +107,7 @@ export function storeWatchJudge(
   let position = after(isNew ? startRevision - 1 : -1);
   return (item) => {
     if (item.type === 'watching' && startRevision === 0) position = after(item.revision);
-    if (item.type === 'progress') return position.progress(item.revision);
+    if (item.type === 'progress' && item.nextBytes === undefined) return position.progress(item.revision);
     if (item.type !== 'events') return null;
     for (const { type, keyValue, previous } of item.events) {
       const due = position.event(keyValue.key, keyValue.modRevision);
@@ -117,6 +120,12 @@ export function storeWatchJudge(
     }
     return item.fragment ? null : position.progress(item.throughRevision);
   };
+}
+
+/** A page can end before the limit of its query. */
+function queryOfPage({ query, isPage }: StoreRequest & { readonly type: 'range' }, page: RangeResult): RangeQuery {
+  const bytes = page.keyValues.reduce((sum, { key, value }) => sum + returnedBytes(key, value.length), 0);
+  return isPage === true && bytes > pageBytes ? { ...query, limit: page.keyValues.length } : query;
 }
 
 function rangeProblem(

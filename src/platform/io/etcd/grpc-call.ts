@@ -62,6 +62,11 @@ export class GrpcCall {
       this.#largeWrites = 0;
       this.#finish();
     });
+    // After a reset without an error code, a stream closes only when all its data has been read.
+    stream.on('aborted', () => {
+      this.#finish();
+      stream.resume();
+    });
     const timeoutMs = timeoutMsOf(headers['grpc-timeout']);
     if (timeoutMs <= timerMsMax)
       this.#deadline = timers.setTimeout(() => this.fail(statusCodes.deadlineExceeded, 'Deadline exceeded'), timeoutMs);

@@ -1,4 +1,4 @@
-/** Runs a cluster of one release with 10 MB in each API, and reports its memory. Argument: the folder of the release. */
+/** Runs a cluster with 10 MB in each API, and reports its memory. The argument is the folder of a built release. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
