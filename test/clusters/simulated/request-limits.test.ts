@@ -11,7 +11,7 @@ test('a transaction with too large a reply changes no replica, and concurrent la
   await using cluster = await Cluster.start({ kubernetes: false, ...options });
   const { store } = cluster;
   for (let index = 0; index < 2; index += 1) await store.put(`big/${index}`, new Uint8Array(1_000_000));
-  const ranges = (count: number) => Array(count).fill({ type: 'range', query: rangeQuery(big) });
+  const ranges = (count: number) => Array.from({ length: count }, () => ({ type: 'range', query: rangeQuery(big) }));
   const refused = store.transaction({ compares: [], success: [putKey('refused', 'a'), ...ranges(64)] });
   await expect(refused).rejects.toMatchObject({ code: 'replyTooLarge', definite: true });
   const before = await store.revision();

@@ -32,7 +32,7 @@ function apply(machine: StateMachine, command: object): unknown {
 }
 
 test('a write with too large a reply has no effect, except in the log of an earlier version', () => {
-  const request = of([putOperation('written', new Uint8Array(1)), ...Array(64).fill(all)]);
+  const request = of([putOperation('written', new Uint8Array(1)), ...Array.from({ length: 64 }, () => all)]);
   const machine = machineWith(10);
   const before = machine.mvcc.hash();
   expect(apply(machine, commandOf(request))).toBe('replyTooLarge');
@@ -90,11 +90,14 @@ test('no transaction returns more than its limit, whatever it writes before it r
 
 test('a transaction whose counts or compares would examine too many keys has no effect', () => {
   const count: Operation = { type: 'range', query: rangeQuery(everyKey, { countOnly: true }) };
-  const compares = Array(64).fill({ type: 'version', range: everyKey, operator: '>', operand: 0 });
-  for (const transaction of [of(Array(64).fill(count)).transaction, { compares, success: [], failure: [] }]) {
+  const compares = Array.from({ length: 64 }, () => ({ type: 'version', range: everyKey, operator: '>', operand: 0 }));
+  for (const transaction of [
+    of(Array.from({ length: 64 }, () => count)).transaction,
+    { compares, success: [], failure: [] },
+  ]) {
     const machine = new StateMachine();
     machine.mvcc.transact(of(puts(1_000)).transaction);
-    const request = of([...puts(1), ...Array(60).fill({ type: 'transaction', transaction })]);
+    const request = of([...puts(1), ...Array.from({ length: 60 }, () => ({ type: 'transaction', transaction }))]);
     expect([apply(machine, commandOf(request)), machine.mvcc.revision]).toEqual(['tooManyOperations', 2]);
   }
 });

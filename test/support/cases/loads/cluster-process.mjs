@@ -48,7 +48,7 @@ const commands = {
   },
   transaction() {
     const range = { type: 'range', query: { range: stored, revision: 0, limit: 0, keysOnly: false, countOnly: false } };
-    const success = [library.putKey('written', 'yes'), ...Array(64).fill(range)];
+    const success = [library.putKey('written', 'yes'), ...Array.from({ length: 64 }, () => range)];
     return outcomes([cluster.store.transaction({ compares: [], success })]);
   },
   ranges: () => outcomes(Array.from({ length: 100 }, () => cluster.store.range(stored).then(() => {}))),
