@@ -30,6 +30,9 @@ import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 export const streamCredit = 4;
+/** The number of reads at a time that can have a response of this size without a reservation. */
+const unreservedReadsMax = 32;
+const unreservedBytes = 512 * 1024;
 /** The time in which the API server can still respond that a request has reached its time limit. */
 const responseGraceMs = 1_000;
 
@@ -40,6 +43,8 @@ export class Requests {
   /** The ids of open asks and streams, by the number of their HTTP exchange. */
   readonly #asks = new Map<number, number>();
   readonly #streams = new Map<number, { readonly id: number; readonly credit: StreamCredit }>();
+  /** The exchanges of the reads that have the limit `unreservedBytes`. */
+  readonly #unreserved = new Set<number>();
 
   constructor(apiServer: ApiServerRef, exchanges: Exchanges, budget: ReplyBudget) {
     this.#budget = budget;
@@ -52,12 +57,10 @@ export class Requests {
     switch (translation.type) {
       case 'refuse':
         return [respond(exchange, translation.response)];
-      case 'call':
-        return this.#ask(
-          exchange,
-          isDeferrable(translation.request) ? paced(translation.request) : translation.request,
-          translation.isYaml,
-        );
+      case 'call': {
+        const { request: call, isYaml } = translation;
+        return this.#ask(exchange, isDeferrable(call) ? paced(call, this.#firstLimit(exchange)) : call, isYaml);
+      }
       case 'open':
         return this.#subscribe(exchange, paced(translation.request));
     }
@@ -73,6 +76,7 @@ export class Requests {
     const asked = this.#asks.get(exchange);
     const subscribed = this.#streams.get(exchange)?.id;
     this.#asks.delete(exchange);
+    this.#unreserved.delete(exchange);
     this.#streams.delete(exchange);
     if (asked !== undefined && this.#exchanges.close(asked)) return [{ type: 'cancelAsk', id: asked }];
     if (subscribed !== undefined && this.#exchanges.close(subscribed)) return [{ type: 'unsubscribe', id: subscribed }];
@@ -87,11 +91,19 @@ export class Requests {
     ]);
   }
 
+  /** To repeat a list costs a third more, so the usual ones get through at once while there is room. */
+  #firstLimit(exchange: number): number {
+    if (this.#unreserved.size >= unreservedReadsMax || !this.#budget.hasRoom(exchange)) return smallReplyBytes;
+    this.#unreserved.add(exchange);
+    return unreservedBytes;
+  }
+
   #ask(exchange: number, request: ApiRequest, isYaml: boolean): readonly Effect[] {
     const timeoutMs = (isRead(request) ? apiReadTimeoutMs : apiCallTimeoutMs) + responseGraceMs;
     const asked = askRequest(this.#apiServer, 'call', request, timeoutMs);
     const asking = this.#exchanges.ask(asked, (outcome) => {
       this.#asks.delete(exchange);
+      this.#unreserved.delete(exchange);
       const response = responseOf(outcome, isRead(request));
       if (response.deferredBytes !== undefined) return this.#defer(exchange, request, isYaml, response);
       const shown = isYaml && outcome.type === 'reply' ? asYaml(response) : response;
@@ -148,8 +160,8 @@ export class Requests {
 }
 
 /** Returns a request whose large response or chunks the API server keeps back until there is room for them. */
-export function paced<Request extends ApiRequest>(request: Request): Request {
-  return { replyBytesMax: smallReplyBytes, ...request };
+export function paced<Request extends ApiRequest>(request: Request, replyBytesMax = smallReplyBytes): Request {
+  return { replyBytesMax, ...request };
 }
 
 /** A subresource may lead to another program, which would see the request twice. */

@@ -111,8 +111,8 @@ export interface RecallRequest {
   readonly objects: readonly string[];
 }
 
-/** How a gateway keeps large responses back until it has room for them. */
-interface Pacing {
+/** A request for a resource. The API server validates its parameters. */
+export interface ResourceRequest extends ResourceRequestInfo, Query {
   /**
    * A read with a larger response gets only `deferredBytes`, and a watch announces larger chunks with `nextBytes`.
    * @internal
@@ -120,10 +120,6 @@ interface Pacing {
   readonly replyBytesMax?: number;
   /** The ID of the audit events of a read that was deferred. @internal */
   readonly auditId?: string;
-}
-
-/** A request for a resource. The API server validates its parameters. */
-export interface ResourceRequest extends ResourceRequestInfo, Query, Pacing {
   /**
    * How long the sender waits in all, if that is longer than the timeout of its ask. It then accepts interim responses.
    * @internal
@@ -160,7 +156,11 @@ export interface RequestBody {
   readonly bytes: Uint8Array;
 }
 
-export interface NonResourceRequest extends NonResourceRequestInfo, Query, Pacing {
+export interface NonResourceRequest extends NonResourceRequestInfo, Query {
+  /** See ResourceRequest. @internal */
+  readonly replyBytesMax?: number;
+  /** @internal */
+  readonly auditId?: string;
   readonly accept: string;
   /** The ETag of the client's version. If it is still current, the response has status 304. */
   readonly ifNoneMatch?: string;

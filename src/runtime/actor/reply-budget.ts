@@ -152,6 +152,12 @@ export class ReplyBudget {
     return this.#checkLater();
   }
 
+  /** Returns whether a call would get the room for a reply of medium size at once. */
+  hasRoom(id: number): boolean {
+    const connection = this.#calls.get(id)?.connection;
+    return connection !== undefined && !this.#medium.isFull && this.#medium.hasShareLeft(connection);
+  }
+
   /** Notes that the client has read something. */
   progressed(id: number): void {
     const call = this.#calls.get(id);

@@ -78,6 +78,8 @@ test('an announced item gets its credit when the earlier ones are taken and ther
   const server = new Server();
   for (const call of upTo(16)) server.request(call, 1, mebibyte);
   server.budget.opened(17, 1);
+  server.budget.opened(19, 2);
+  expect([server.budget.hasRoom(17), server.budget.hasRoom(19)]).toEqual([false, true]);
   const stream = new StreamCredit(server.budget, 17, 5);
   const credits = (effects: readonly Effect[]): number => effects.filter(({ type }) => type === 'credit').length;
   stream.sent();
