@@ -82,8 +82,11 @@ class Pool {
   }
 
   #count(connection: number, change: number): void {
-    const bytes = (this.#bytesOf.get(connection) ?? 0) + change;
-    this.bytes += change;
+    const before = this.#bytesOf.get(connection) ?? 0;
+    const bytes = before + change;
+    // The replies to the writes of one connection have no reservation, and must not cost it or others their room.
+    const countedMax = 2 * unreadBytesPerConnectionMax;
+    this.bytes += Math.min(bytes, countedMax) - Math.min(before, countedMax);
     if (bytes === 0) this.#bytesOf.delete(connection);
     else this.#bytesOf.set(connection, bytes);
   }

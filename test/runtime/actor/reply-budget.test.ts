@@ -74,6 +74,17 @@ test('unread replies without a reservation are aborted when they take twice the 
   expect(server.aborted).toEqual(upTo(72));
 });
 
+test('a single connection keeps all unread replies to its writes, and others still get room', () => {
+  const server = new Server();
+  for (const call of upTo(256)) {
+    server.budget.opened(call, 1);
+    server.budget.sending(call, mebibyte);
+  }
+  server.request(257, 2, mebibyte);
+  server.pass(60);
+  expect(server).toMatchObject({ sent: [257], aborted: [] });
+});
+
 test('an announced item gets its credit when the earlier ones are taken and there is room', () => {
   const server = new Server();
   for (const call of upTo(16)) server.request(call, 1, mebibyte);
