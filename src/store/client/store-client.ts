@@ -41,6 +41,7 @@ import { requestProblem, watchProblem } from '../replica/request-shape.ts';
 import { definiteError } from '../replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { KeyUpdates, type ValueChange } from './key-updates.ts';
+import { RequestWindow } from './request-window.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
@@ -69,6 +70,7 @@ export class StoreClient {
   readonly #fullDisks: (() => readonly string[]) | undefined;
   readonly #updates: KeyUpdates;
   readonly #watchStarts: WatchStarts;
+  readonly #window: RequestWindow;
   readonly #replicas = new FailoverList<StoreRef>([]);
 
   /**
@@ -87,6 +89,7 @@ export class StoreClient {
     this.#fullDisks = fullDisks;
     this.#updates = new KeyUpdates(clock);
     this.#watchStarts = new WatchStarts(connection, clock, running);
+    this.#window = new RequestWindow(clock);
   }
 
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
@@ -115,7 +118,8 @@ export class StoreClient {
   }
 
   /**
-   * Reads all keys of a range in ascending order, at one revision. The read is linearizable.
+   * Reads all keys of a range in ascending order, at one revision. The read is linearizable. It rejects with the code
+   * `replyTooLarge` if the keys and values have more than 64 MiB.
    * @example await cluster.store.range({ start: 'seat/', end: 'seat0' });
    */
   range(range: KeyRange, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
@@ -305,11 +309,18 @@ export class StoreClient {
     };
   }
 
-  async #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
-    // Retries and forks send the request later, when the caller may have reused its bytes and lists.
-    const request = ofClient(copyOf(given));
+  #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
+    const deadline = new Deadline(this.#clock, options.timeoutMs ?? requestTimeoutMs);
+    return this.#window.run(ofClient(given), deadline, (request) => this.#send(request, options, deadline, isWanted));
+  }
+
+  async #send(
+    request: StoreRequest,
+    options: StoreRequestOptions,
+    deadline: Deadline,
+    isWanted: () => boolean,
+  ): Promise<StoreReply> {
     const { timeoutMs = requestTimeoutMs } = options;
-    const deadline = new Deadline(this.#clock, timeoutMs);
     let silences = 0;
     const attempt = async (remainingMs: number): Promise<StoreReply> => {
       if (!isWanted()) throw storeCancelled(awaitedBy(request));
@@ -374,16 +385,6 @@ function ofClient(request: StoreRequest): StoreRequest {
     : request;
 }
 
-/** Copies plain data. `structuredClone` would copy the whole buffer behind each array of bytes. */
-function copyOf<Data>(data: Data): Data {
-  if (typeof data !== 'object' || data === null) return data;
-  if (data instanceof Uint8Array) return new Uint8Array(data) as Data;
-  if (Array.isArray(data)) return data.map(copyOf) as Data;
-  const copy = { ...data };
-  for (const name in copy) copy[name] = copyOf(copy[name]);
-  return copy;
-}
-
 function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreReply>): StoreRequestError {
   if (outcome.type === 'reply') {
     assert(outcome.reply.type === 'failed', 'an error is made of a failure');
@@ -396,7 +397,9 @@ function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreR
 
 /** Returns whether another replica may do better after this failure. */
 function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
-  return code !== 'cancelled' && code !== 'compacted' && (isTransient(code) || !definite || isRead(request));
+  return (
+    !['cancelled', 'compacted', 'replyTooLarge'].includes(code) && (isTransient(code) || !definite || isRead(request))
+  );
 }
 
 /** Completes "waiting for". */

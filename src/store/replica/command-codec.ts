@@ -17,19 +17,25 @@ const formatWithoutReserve = 2;
 const formatWithoutQuota = 1;
 /** Added to the type of a command. */
 const vitalFlag = 0x80;
-const commandTypes: readonly Command['type'][] = [
+const commandTypes: readonly (Command['type'] | 'limitedTransaction')[] = [
   'transaction',
   'leaseGrant',
   'leaseRevoke',
   'leaseCheckpoint',
   'compact',
+  // A transaction that is preceded by the limit of its reply.
+  'limitedTransaction',
 ];
 
 /** Encodes one command. Batches are joined from encoded commands, so their size is known while they grow. */
 export function encodeCommand(command: Command): Uint8Array {
   const writer = new ByteWriter(commandCapacity(command), transientBytes);
   const isVital = 'isVital' in command && command.isVital === true;
-  writer.byte(commandTypes.indexOf(command.type) + (isVital ? vitalFlag : 0));
+  const replyBytesMax = command.type === 'transaction' ? command.replyBytesMax : undefined;
+  writer.byte(
+    commandTypes.indexOf(replyBytesMax === undefined ? command.type : 'limitedTransaction') + (isVital ? vitalFlag : 0),
+  );
+  if (replyBytesMax !== undefined) writer.varint(replyBytesMax);
   switch (command.type) {
     case 'transaction':
       writeTransaction(writer, command.transaction);
@@ -98,8 +104,10 @@ function readCommand(reader: ByteReader): Command {
   return command;
 }
 
-function readFields(reader: ByteReader, type: Command['type'] | undefined): Command {
+function readFields(reader: ByteReader, type: (typeof commandTypes)[number] | undefined): Command {
   switch (type) {
+    case 'limitedTransaction':
+      return { type: 'transaction', replyBytesMax: reader.varint(), transaction: readTransaction(reader) };
     case 'transaction':
       return { type, transaction: readTransaction(reader) };
     case 'leaseGrant':

@@ -9,7 +9,8 @@
  */
 import type { Brand } from '../../base/brand.ts';
 import type { LeaseId, Revision } from '../mvcc/key-value.ts';
-import type { Transaction } from '../mvcc/transaction.ts';
+import { replyBytesMax } from '../mvcc/limits.ts';
+import { readsKeys, type Transaction } from '../mvcc/transaction.ts';
 import type { ReplicaId } from '../raft/message.ts';
 
 /** Identifies a start of a replica. Every start has a higher session. */
@@ -25,7 +26,16 @@ export interface LeaseCheckpoint {
 
 /** The quota does not apply to a vital command, which the cluster needs to continue or to free space. */
 export type Command =
-  | { readonly type: 'transaction'; readonly transaction: Transaction; readonly isVital?: boolean }
+  /**
+   * Every replica refuses the transaction if its results exceed `replyBytesMax`. The limit is absent if it reads
+   * no keys, and in entries of versions up to 0.8.0, which had none.
+   */
+  | {
+      readonly type: 'transaction';
+      readonly transaction: Transaction;
+      readonly replyBytesMax?: number;
+      readonly isVital?: boolean;
+    }
   | { readonly type: 'leaseGrant'; readonly id: LeaseId; readonly ttlSeconds: number; readonly isVital?: boolean }
   | { readonly type: 'leaseRevoke'; readonly id: LeaseId }
   | { readonly type: 'leaseCheckpoint'; readonly checkpoints: readonly LeaseCheckpoint[] }
@@ -54,6 +64,12 @@ export interface CommandBatch {
    */
   readonly reserveBytes: number | null;
   readonly commands: readonly Command[];
+}
+
+/** Returns the command for the request of a transaction that writes. */
+export function commandOf(request: Command & { readonly type: 'transaction' }): Command {
+  const { replyBytesMax: limit = replyBytesMax, ...command } = request;
+  return readsKeys(command.transaction) ? { replyBytesMax: limit, ...command } : command;
 }
 
 /** Returns the highest number of the batch. */

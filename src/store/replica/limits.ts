@@ -3,7 +3,10 @@
 /** Bytes of keys and values in one request. The same as etcd's default. */
 export const requestBytesMax = 1536 * 1024;
 
-/** Operations in one branch of a transaction, and compares of a transaction. The same as etcd's default. */
+/**
+ * Operations in one branch of a transaction, and compares of a transaction. A nested transaction shares the number with
+ * those around it. The same as etcd's default.
+ */
 export const operationsPerTransactionMax = 128;
 
 /** Levels of nested transactions. */
@@ -11,6 +14,13 @@ export const transactionDepthMax = 8;
 
 /** Requests of one replica that wait for a reply. */
 export const pendingRequestsMax = 10_000;
+
+/** The requests of one client of the library that are on their way. Further ones wait in the client. */
+export const clientWindowRequests = 1_000;
+
+/** The open requests of such a client, and the bytes that they write. */
+export const clientBacklogMax = 100_000;
+export const clientBacklogBytesMax = 256 * 1024 * 1024;
 
 /**
  * The number of election timeouts without a leader after which a replica ends the watches that require a leader. A

@@ -109,8 +109,11 @@ export class StateMachine {
   #applyCommand(command: Command, batch: CommandBatch): CommandResult {
     switch (command.type) {
       case 'transaction':
-        if (command.isVital === true) return this.mvcc.transact(command.transaction);
-        return this.mvcc.transact(command.transaction, (plan) => this.#checkPlanSpace(plan, batch));
+        return this.mvcc.transact(
+          command.transaction,
+          command.isVital === true ? undefined : (plan) => this.#checkPlanSpace(plan, batch),
+          command.replyBytesMax,
+        );
       case 'leaseGrant': {
         const refusal = command.isVital === true ? null : this.#checkSpace(leaseBytes, batch);
         const result = refusal ?? this.mvcc.leaseGrant(command.id, command.ttlSeconds);

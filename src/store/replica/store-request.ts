@@ -35,6 +35,10 @@ export type StoreRequest =
        * @internal
        */
       readonly queuedAt?: Revision;
+      /** The reply may end before the limit of the query, and is never refused for its size. @internal */
+      readonly isPage?: boolean;
+      /** Lowers the limit of the reply. @internal */
+      readonly replyBytesMax?: number;
     }
   /** A read-only transaction is not written to the log. */
   | {
@@ -42,6 +46,8 @@ export type StoreRequest =
       readonly transaction: Transaction;
       /** For a component of the cluster, which needs the write even if the store is full. @internal */
       readonly isVital?: boolean;
+      /** Lowers the limit of the reply. @internal */
+      readonly replyBytesMax?: number;
     }
   /** With id 0, the store chooses the id. */
   | {
