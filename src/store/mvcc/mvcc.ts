@@ -13,6 +13,8 @@ import { everyKey, isSingleKey } from './key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from './key-value.ts';
 import { Keyspace } from './keyspace.ts';
 import { LeaseTable } from './lease-table.ts';
+import { pageBytes, replyBytesMax } from './limits.ts';
+import { ReplySize, returnedBytes } from './reply-size.ts';
 import { keyValueOf, type StoredVersion } from './stored-version.ts';
 import type {
   Operation,
@@ -55,11 +57,17 @@ export class Mvcc implements PlanContext {
 
   /**
    * Reads a range. Fails with `compacted` below the compaction revision, and with `futureRevision` above the current
-   * one.
+   * one. Fails with `replyTooLarge` if the result has more than `bytesMax`.
    */
-  range(query: RangeQuery): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
-    const failure = checkRevision(this.#keyspace, query.revision);
+  range(query: RangeQuery, bytesMax: number = replyBytesMax): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
+    const failure =
+      checkRevision(this.#keyspace, query.revision) ?? new ReplySize(this.#keyspace, bytesMax).addRange(query).excess;
     return failure ?? { type: 'range', ...this.#read(query) };
+  }
+
+  /** Like `range`, but the result ends with the key that makes it larger than `pageBytes`. */
+  page(query: RangeQuery): ({ readonly type: 'range' } & RangeResult) | MvccFailure {
+    return checkRevision(this.#keyspace, query.revision) ?? { type: 'range', ...this.#read(query, pageBytes) };
   }
 
   /** Returns the two keys of a range that were created last, up to `revision`, the newest first. */
@@ -84,16 +92,21 @@ export class Mvcc implements PlanContext {
 
   /**
    * Executes a transaction at one revision. If it fails, nothing changes. Without writes, the revision does not change.
-   * `checkSpace` can refuse a plan that is otherwise possible.
+   * `checkSpace` can refuse a plan that is otherwise possible. Fails with `replyTooLarge` if its results have more
+   * than `resultBytesMax`. Without that number, neither its results nor its work have a limit.
    */
   transact(
     transaction: Transaction,
     checkSpace?: (plan: TransactionPlan) => MvccFailure | null,
+    resultBytesMax?: number,
   ): TransactionResult | MvccFailure {
     const duplicate = findDuplicateKey(transaction);
     if (duplicate !== null) return { type: 'duplicateKey', key: duplicate };
+    const size = resultBytesMax === undefined ? null : new ReplySize(this.#keyspace, resultBytesMax);
+    const excess = size?.addCompares(transaction).excess ?? null;
+    if (excess !== null) return excess;
     const plan = planTransaction(this, transaction);
-    const failure = checkPlan(this, plan) ?? checkSpace?.(plan) ?? null;
+    const failure = checkPlan(this, plan) ?? checkSpace?.(plan) ?? size?.addPlan(plan).excess ?? null;
     if (failure !== null) return failure;
     const results = this.#execute(plan);
     this.#commit();
@@ -148,12 +161,14 @@ export class Mvcc implements PlanContext {
     this.watches.replaceKeyspace(keyspace);
   }
 
-  #read(query: RangeQuery): RangeResult {
+  #read(query: RangeQuery, bytesMax = Number.POSITIVE_INFINITY): RangeResult {
     const keyValues: KeyValue[] = [];
+    let bytes = 0;
     let count = 0;
     this.#keyspace.scanStored(query.range, query.revision === 0 ? null : query.revision, (stored) => {
       count += 1;
-      if (!query.countOnly && (query.limit === 0 || count <= query.limit)) {
+      if (!query.countOnly && (query.limit === 0 || count <= query.limit) && bytes <= bytesMax) {
+        bytes += returnedBytes(stored.key, query.keysOnly ? 0 : stored.value.length);
         keyValues.push(query.keysOnly ? keyValueOf(stored, emptyBytes) : keyValueOf(stored));
       }
       return true;

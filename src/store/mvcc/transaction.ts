@@ -2,7 +2,7 @@
  * Requests to the keyspace and their results, as data. Follows etcd rpc.proto: RangeRequest, PutRequest,
  * DeleteRangeRequest, Compare, TxnRequest.
  */
-import type { KeyRange } from './key-range.ts';
+import { isSingleKey, type KeyRange } from './key-range.ts';
 import type { KeyValue, LeaseId, Revision } from './key-value.ts';
 
 /**
@@ -116,6 +116,16 @@ export function putOperation(
  */
 export function isReadOnly(transaction: Transaction): boolean {
   return transaction.success.every(isReadOnlyOperation) && transaction.failure.every(isReadOnlyOperation);
+}
+
+/** Returns whether a transaction can return keys, or compares a range of them. */
+export function readsKeys({ compares, success, failure }: Transaction): boolean {
+  return success.some(isReading) || failure.some(isReading) || compares.some(({ range }) => !isSingleKey(range));
+}
+
+function isReading(operation: Operation): boolean {
+  if (operation.type === 'transaction') return readsKeys(operation.transaction);
+  return operation.type === 'range' || operation.previous;
 }
 
 function isReadOnlyOperation(operation: Operation): boolean {

@@ -134,7 +134,13 @@ export function eventFrame(
   return watchFrame(type, renderedEvent(environment, form, type, event));
 }
 
-function renderedEvent(environment: TableEnvironment, form: Form, type: WatchEventType, event: CacheEvent): Uint8Array {
+/** Returns the object of an event in a form. */
+export function renderedEvent(
+  environment: TableEnvironment,
+  form: Form,
+  type: WatchEventType,
+  event: CacheEvent,
+): Uint8Array {
   const { served, output } = form;
   const isTable = output === 'table' && isAsStored(served);
   if (!isTable || type === 'DELETED' || event.entry === null) return rendered(environment, form, bytesOf(event, type));
