@@ -18,6 +18,8 @@ import * as api from '../src/control-plane/apiserver/objects/limits.ts';
 import { webhookResponseBytesMax } from '../src/control-plane/apiserver/objects/webhooks/limits.ts';
 import { podsPerNodeMax } from '../src/node/kubelet/limits.ts';
 import * as forwarding from '../src/platform/io/forwarding/limits.ts';
+import * as sockets from '../src/platform/io/sockets/limits.ts';
+import * as actors from '../src/runtime/actor/limits.ts';
 import { journalActsMax } from '../src/runtime/sim/limits.ts';
 import { examinedKeysMax, quotaBytesDefault, replyBytesMax } from '../src/store/mvcc/limits.ts';
 import * as store from '../src/store/replica/limits.ts';
