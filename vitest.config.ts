@@ -5,7 +5,7 @@ import './test/support/setup/load-typescript.mjs';
 import { simulationFlags } from './test/clusters/scenarios/v8-flags.ts';
 import { skippedFiles, unfinishedFiles } from './test/support/setup/reporters.ts';
 
-// The folder and the name of a file decide how it runs. See "Tests" in CONTRIBUTING.md.
+// The folder and the name of a file decide how it runs. See test/README.md.
 const simulated = 'test/clusters/simulated/**/*.test.ts';
 const threads = 'test/{clusters/threads,external}/**/*.test.ts';
 const platform = 'test/**/*.integration{,.slow}.test.ts';

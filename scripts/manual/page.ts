@@ -1,4 +1,4 @@
-/** Reads the code blocks of a page of the manual. "The manual runs" in CONTRIBUTING.md describes their marks. */
+/** Reads the code blocks of a page of the manual. README.md beside it describes their marks. */
 
 export interface Block {
   readonly language: string;

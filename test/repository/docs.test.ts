@@ -67,6 +67,13 @@ fileRule('files that the pages name are there', {
   bad: ['docs/new.md', 'See `src/none.ts`.'],
 });
 
+fileRule('the two pages that a contributor reads first stay short', {
+  files: /^(docs\/internals\/architecture|CONTRIBUTING)\.md$/,
+  problems: ({ path, text }) =>
+    (path === 'CONTRIBUTING.md' ? text.length > 8_000 : matches(text, /\S+/g).length > 2_500) ? ['too long'] : [],
+  bad: ['CONTRIBUTING.md', 'a'.repeat(8_001)],
+});
+
 fileRule('actors/README.md has a row for each actor', {
   files: /^actors\/README\.md$/,
   problems: ({ text }) =>
