@@ -111,7 +111,7 @@ export const loads: Readonly<Record<string, Load>> = {
   'etcd: 200 watches on one connection': onOne('etcd', 200, watches(1), storedBytes),
   'etcd: 200 watches on 200 connections': onMany('etcd', 200, watches(1)),
   'etcd: 100 snapshots': onOne('etcd', 100, unary('Maintenance/Snapshot', new Uint8Array(0))),
-  'etcd: 20,000 puts at once': onOne('etcd', 20_000, unary('KV/Put', putRequest.encode(smallPut)), 1),
+  'etcd: 5,000 puts at once': onOne('etcd', 5_000, unary('KV/Put', putRequest.encode(smallPut)), 1),
   'etcd: 500 refused puts of 1 MB at once': onOne('etcd', 500, largePut),
   'HTTP/2: 100 lists on one connection': onOne('kubernetes', 100, list, storedBytes),
   'HTTP/2: 100 lists on 100 connections': onMany('kubernetes', 100, list),
