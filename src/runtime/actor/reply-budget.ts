@@ -43,6 +43,11 @@ class Pool {
   readonly held = new Set<Claim>();
   /** The waiting claims of each connection. The first connection has the next turn. */
   readonly waiting = new Map<number, Set<Claim>>();
+  /**
+   * For how long each connection has read none of its replies. HTTP/2 sends the streams of a connection one after
+   * another, so a stream can be silent for long although its client reads as fast as it can.
+   */
+  readonly silentMsOf = new Map<number, number>();
   readonly #bytesOf = new Map<number, number>();
   bytes = 0;
 
@@ -58,6 +63,11 @@ class Pool {
   *candidates(): Generator<Claim, undefined> {
     for (const [connection, [first]] of this.waiting)
       if (first !== undefined && this.hasShareLeft(connection)) yield first;
+  }
+
+  passSilence(durationMs: number): void {
+    for (const connection of this.#bytesOf.keys())
+      this.silentMsOf.set(connection, (this.silentMsOf.get(connection) ?? 0) + durationMs);
   }
 
   enqueue(claim: Claim): void {
@@ -77,6 +87,7 @@ class Pool {
   remove(claim: Claim): void {
     const { connection } = claim.call;
     if (this.held.delete(claim)) this.#count(connection, -claim.bytes);
+    if (!this.#bytesOf.has(connection)) this.silentMsOf.delete(connection);
     const queue = this.waiting.get(connection);
     if (queue?.delete(claim) === true && queue.size === 0) this.waiting.delete(connection);
   }
@@ -164,10 +175,13 @@ export class ReplyBudget {
   /** Notes that the client has read something. */
   progressed(id: number): void {
     const call = this.#calls.get(id);
-    if (call !== undefined) call.silentMs = 0;
+    if (call === undefined) return;
+    call.silentMs = 0;
+    for (const claim of call.claims ?? []) noteReading(claim);
   }
 
   release(claim: Claim): readonly Effect[] {
+    noteReading(claim);
     drop(claim);
     return this.#grant(claim.pool);
   }
@@ -177,14 +191,16 @@ export class ReplyBudget {
     this.#isChecking = false;
     const sending = [...this.#medium.held, ...this.#large.held].filter(({ state }) => state === 'sending');
     for (const call of new Set(sending.map((claim) => claim.call))) call.silentMs += checkMs;
+    for (const pool of [this.#medium, this.#large]) pool.passSilence(checkMs);
     const effects = sending.flatMap((claim) => this.#reclaim(claim));
     return [...effects, ...this.#grant(this.#medium), ...this.#grant(this.#large), ...this.#checkLater()];
   }
 
   #reclaim({ call, pool, state }: Claim): readonly Effect[] {
-    if (state !== 'sending' || call.silentMs < stalledReplyMs) return [];
+    const silentMs = Math.min(call.silentMs, pool.silentMsOf.get(call.connection) ?? 0);
+    if (state !== 'sending' || silentMs < stalledReplyMs) return [];
     const rivals = pool.isFull ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection) : [];
-    const isAbandoned = call.silentMs >= abandonedReplyMs && pool.waiting.has(call.connection);
+    const isAbandoned = silentMs >= abandonedReplyMs && pool.waiting.has(call.connection);
     if (rivals.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
     this.#calls.delete(call.id);
     for (const claim of call.claims ?? []) drop(claim);
@@ -208,7 +224,10 @@ export class ReplyBudget {
 
   #releaseAll({ claims }: Call): readonly Effect[] {
     if (claims === null) return [];
-    for (const claim of claims) drop(claim);
+    for (const claim of claims) {
+      noteReading(claim);
+      drop(claim);
+    }
     return [...this.#grant(this.#medium), ...this.#grant(this.#large)];
   }
 
@@ -234,6 +253,10 @@ function admit(claim: Claim): readonly Effect[] {
   claim.pool.hold(claim);
   claim.state = 'granted';
   return claim.granted();
+}
+
+function noteReading({ call, pool, state }: Claim): void {
+  if (state === 'sending') pool.silentMsOf.delete(call.connection);
 }
 
 function drop(claim: Claim): void {

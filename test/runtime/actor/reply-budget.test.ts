@@ -55,6 +55,16 @@ test('a reply that nobody waits for stays, and one that blocks its own connectio
   expect(server).toMatchObject({ sent: [1, 2, 3], aborted: [2] });
 });
 
+test('a reply that waits behind another one of its connection is not aborted while the client reads that one', () => {
+  const server = new Server();
+  for (const call of upTo(20)) server.request(call, Math.ceil(call / 4));
+  const firstOfEach = [1, 5, 9, 13];
+  server.pass(60, firstOfEach);
+  expect(server).toMatchObject({ sent: firstOfEach.flatMap((call) => [call, call + 1]), aborted: [] });
+  server.pass(3, firstOfEach.slice(1));
+  expect(server.aborted).toEqual([1, 2]);
+});
+
 test('single objects do not wait for lists, and a closed call gets no room', () => {
   const server = new Server();
   for (const call of upTo(10)) server.request(call, call);
