@@ -101,3 +101,12 @@ test('a block scalar can contain code fences, tabs and non-breaking spaces', () 
   const data = 'data:\n  readme: |\n    ```\n    \ttab\n    \u00A0space\n    ```\n';
   expect(parseManifest(`${yaml}${data}`)).toMatchObject([{ data: { readme: '```\n\ttab\n\u00A0space\n```\n' } }]);
 });
+
+test('each document of a joined file is read, or the message names the character that prevents it', () => {
+  const names = (text) => parseManifest(text).map(({ metadata }) => metadata.name);
+  const other = yaml.replace('name: a', 'name: b');
+  expect(names(`${yaml}---\n\uFEFF${other}`)).toEqual(['a', 'b']);
+  expect(names(`${yaml}---\n${other}`.replaceAll('\n', '\r'))).toEqual(['a', 'b']);
+  for (const rest of [`\uFEFF---\n${other}`, '\u001A'])
+    expect(() => names(yaml + rest)).toThrow('line 5 begins with an invisible character');
+});

@@ -5,6 +5,9 @@ import type { YamlError } from '../../kubernetes/api/yaml/read-document.ts';
 const foreignSpace = /^ *[\u00A0\u2000-\u200B\u202F\u3000]/m;
 const foreignSpaceBehindKey = /^[^#'"]*:[\u00A0\u2000-\u200B\u202F\u3000]/;
 
+/** Matches a control or format character at the start of a line, such as the byte order mark of an appended file. */
+const invisibleStart = /^(?![\t\r])[\p{Cc}\p{Cf}]/u;
+
 /** Matches the part of a parser message that quotes the text. */
 const quotation = /(?:: "|characters: |(?<=escape )sequence |\n| at line \d).*$/s;
 
@@ -18,6 +21,7 @@ export function yamlErrorText({ code, message, line, column }: YamlError, text: 
   if (/^(```|~~~)/.test(found)) return `line ${line} is ${found}, which is Markdown; remove it`;
   const directive = message.startsWith('Missing directives-end') ? lines.findIndex((each) => each.startsWith('%')) : -1;
   if (directive >= 0) return `line ${directive + 1} is a directive, which kubectl refuses; remove it`;
+  if (invisibleStart.test(lines[line - 1] ?? '')) return `line ${line} begins with an invisible character; remove it`;
   if (code === 'TAB_AS_INDENT') return `line ${line} is indented with a tab; use spaces`;
   // Without a plain space after the colon, a key has no value, and the parser reports the start of the mapping.
   const glued = lines.findIndex((each, index) => index >= line - 1 && foreignSpaceBehindKey.test(each));

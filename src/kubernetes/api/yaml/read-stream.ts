@@ -76,15 +76,15 @@ function documentsFrom(text: string, start: number): readonly StreamDocument[] {
     if (lines.length > 0) documents.push(documentIn(lines, line - 1 - lines.length));
     lines = [];
   };
-  for (const each of text.slice(start).split('\n')) {
+  for (const each of text.slice(start).split(/\r\n?|\n/)) {
     if (each.startsWith('---')) {
       const behind = each.slice('---'.length).trim();
       if (behind !== '' && !behind.startsWith('#'))
         throw new YamlError('only a comment can follow --- on the same line', { line, column: 5 });
       end();
+    } else {
+      lines.push(each);
     }
-    // Documents keep their separator, because directives such as %YAML need it.
-    lines.push(each);
     line += 1;
   }
   end();
