@@ -1,7 +1,7 @@
 /**
- * The clock of an actor's streams: a SchedulerLike whose time comes from the inputs. So the time operators of RxJS
- * follow virtual time, and a seed repeats them. Work for later waits for a timer of the actor. Nothing runs outside of
- * a step.
+ * The RxJS scheduler of an actor. It takes its time from the actor's inputs instead of the wall clock, so the time
+ * operators of RxJS follow virtual time, and a simulation with the same seed repeats them. Scheduled work waits for a
+ * timer of the actor, and always runs within a step, which is the handling of one input.
  *
  * Time operators of RxJS use the wall clock by default. Pass this scheduler to each of them: `debounceTime(100,
  * scheduler)`.

@@ -1,7 +1,7 @@
 /**
- * Addresses of actors. A path is a place, and an incarnation is one incarnation of the actor at that place
- * (docs/reference/actors.md). A path looks like `shop/cart`. Its first segment is the member, which users kill,
- * pause and partition.
+ * Actor addresses, and functions for their paths. A path such as `shop/cart` names an actor across restarts, and the
+ * incarnation number tells its successive runs apart (docs/reference/actors.md). The first segment of a path is the
+ * member: the simulated machine or process that users kill, pause and partition.
  */
 import { assert } from '../../base/assert.ts';
 

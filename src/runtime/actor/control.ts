@@ -1,4 +1,7 @@
-/** The asks to spawned actors that the runtime responds, and not a handler. */
+/**
+ * The control requests to spawned actors, which are the actors that users write. These requests travel as asks, but the
+ * runtime replies to them itself instead of calling a handler of the user.
+ */
 import type { Body } from './protocol.ts';
 
 /** A message to a spawned actor. */

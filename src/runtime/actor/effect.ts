@@ -55,7 +55,10 @@ export type Effect =
   | { readonly type: 'end'; readonly stream: StreamId; readonly reason: StreamEndReason; readonly cause?: ThrownError }
   | { readonly type: 'watch'; readonly path: string }
   | { readonly type: 'unwatch'; readonly path: string }
-  /** Fires once after `afterMs`. Setting a timer with the same key again moves it. For `tellsLag` see its input. */
+  /**
+   * Fires once after `afterMs`. Setting a timer with the same key again moves it. `tellsLag` requests the field
+   * `watchedLagMs` in the input `timer`.
+   */
   | { readonly type: 'timer'; readonly key: string; readonly afterMs: number; readonly tellsLag?: boolean }
   | { readonly type: 'cancelTimer'; readonly key: string }
   /** A command for the port of that name, such as a disk or a listener. The result arrives as an `io` input. */

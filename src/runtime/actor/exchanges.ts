@@ -1,6 +1,7 @@
 /**
- * The open requests and subscriptions of an actor. This class assigns their ids, and passes each reply to the code
- * that waits for it.
+ * Tracks the open exchanges of an actor, which are its outgoing asks and its subscriptions. This class assigns their
+ * ids, and passes each reply or stream item to the code that waits for it. `FlowRunner`, `Interactions` and step
+ * machines use it.
  */
 import type { Effect } from './effect.ts';
 import { type StreamEndReason, sendFailures } from './failure.ts';
@@ -28,12 +29,12 @@ export class Exchanges {
   readonly #streams = new Map<number, StreamReader>();
   #lastId = 0;
 
-  /** Returns the effect that asks the request. The outcome is passed to `onEnd`. */
+  /** Returns the effect that sends the request. The outcome is passed to `onEnd`. */
   ask<Reply>(
     { to, body, timeoutMs, isReliable }: AskRequest<Reply>,
     onEnd: (outcome: AskOutcome<Reply>) => readonly Effect[],
   ): AskEffect {
-    // The receiver responds as its protocol says, which has given the request its type.
+    // The cast is safe, because the receiver replies as its protocol says, and `Reply` comes from that protocol.
     const effect = { type: 'ask', to, id: this.openAsk(onEnd as OutcomeReader), body, timeoutMs } as const;
     return isReliable === true ? { isReliable, ...effect } : effect;
   }

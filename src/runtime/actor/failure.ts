@@ -39,7 +39,7 @@ export const sendFailures: { readonly [Code in SendFailureCode]: SendFailure & {
  */
 export type StreamEndReason = 'completed' | 'rejected' | 'failed' | 'overflow' | 'gap' | 'peerFailed' | 'noSuchActor';
 
-/** What the codes mean that come without an error or other details. */
+/** Explanations for the failure codes that come without an error or other details. */
 const explanations: Partial<Record<SendFailureCode, string>> = {
   peerFailed: 'the actor has stopped or is unreachable',
   noSuchActor: 'no actor with this name is running',

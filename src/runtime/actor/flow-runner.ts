@@ -1,7 +1,7 @@
 /**
- * Runs the flows of one actor. It is a step machine: the actor passes inputs to it and returns its effects. A flow ends
- * when it returns, throws or is cancelled. It is cancelled at its deadline, or when its caller is gone. Its `finally`
- * blocks run in each case.
+ * Runs the flows of one actor. A flow is a generator that yields what it waits for (flow.ts). The actor passes its
+ * inputs to the runner, and returns the runner's effects to the host. A flow ends when it returns, throws or is
+ * cancelled, which happens at its deadline or when its caller is gone. Its `finally` blocks run in each case.
  */
 import { assert, must } from '../../base/assert.ts';
 import type { Effect } from './effect.ts';

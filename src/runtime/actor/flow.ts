@@ -22,7 +22,7 @@ export type AskOutcome<Reply> =
 
 export type Flow<Result> = Generator<FlowStep, Result, unknown>;
 
-/** Asks one request and returns the outcome. Does not throw if the ask fails. */
+/** Sends one request and returns the outcome. Does not throw if the ask fails. */
 export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
   to: ActorPath<P>,
   type: Type,
@@ -33,7 +33,7 @@ export function* ask<P extends Protocol, Type extends keyof P['asks'] & string>(
   return outcomeOf(step, yield step);
 }
 
-/** Asks several requests at once and returns the outcomes in the order of the requests. */
+/** Sends several requests at once and returns the outcomes in the order of the requests. */
 export function* askAll<Reply>(asks: readonly AskStep<Reply>[]): Flow<readonly AskOutcome<Reply>[]> {
   return (yield { type: 'all', asks }) as readonly AskOutcome<Reply>[];
 }

@@ -1,4 +1,7 @@
-/** Everything that can happen to an actor. Inputs are handled one at a time. Each has the time of its turn. */
+/**
+ * The inputs of an actor: everything that can happen to it. The host passes them to the actor one at a time. Each input
+ * carries the time at which the current turn began, where a turn is one pass of the host's loop.
+ */
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
 import type { Address } from './address.ts';
 import type { ActorStatus, SendFailure, StreamEndReason } from './failure.ts';

@@ -1,4 +1,7 @@
-/** Operators for the inputs of an actor. */
+/**
+ * RxJS operators with which an actor selects from its stream of inputs, such as the tells of one type or the events of
+ * one port.
+ */
 import { filter, map, type Observable, type OperatorFunction } from 'rxjs';
 import type { Effect } from './effect.ts';
 import type { Input, PortEvents } from './input.ts';

@@ -1,8 +1,8 @@
 /**
- * The interactions of an actor with others, each as an Observable: a request, a stream, the incarnation of another
- * actor, a child, a flow. Subscribing starts the interaction, and unsubscribing ends it. A failure is an error of the
- * Observable. This class assigns the ids by which replies are matched, so an actor that uses it must not emit `ask` or
- * `subscribe` effects itself.
+ * The interactions of an actor with others, each as an Observable: a request, a stream, a watch of another actor's
+ * status, a child, or a flow (flow.ts). An actor gets these functions in its `StreamContext`. Subscribing starts the
+ * interaction, and unsubscribing ends it. A failure is an error of the Observable. This class assigns the ids by which
+ * replies are matched, so an actor that uses it must not emit `ask` or `subscribe` effects itself.
  */
 import { Observable, type Subscriber } from 'rxjs';
 import type { Effect } from './effect.ts';

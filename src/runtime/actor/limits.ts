@@ -1,4 +1,7 @@
-/** Limits of the actor kernel. */
+/**
+ * The limits of the actor runtime. A link connects two threads, and its window is the credit for messages that were
+ * sent but not consumed yet. A turn is one pass of the loop that runs a thread's actors (host/host.ts).
+ */
 
 /** Messages and bytes that can be in transit on one link, in one direction between two threads. */
 export const linkWindowMessages = 8_192;
@@ -31,8 +34,8 @@ export const inputsPerShare = 128;
 export const inputsPerTurn = 1_024;
 
 /**
- * The time after which an actor leaves its thread to the others, and a thread looks for messages and timers. So a
- * heartbeat waits for few steps of other actors, however slowly the thread runs on a busy machine.
+ * The time after which an actor yields to the other actors of its thread, and a thread checks for new messages and
+ * timers. So a heartbeat waits for few steps of other actors, however slowly the thread runs on a busy machine.
  */
 export const sliceMs = 10;
 
@@ -43,7 +46,10 @@ export const logEntriesKept = 256;
 /** Log entries that an actor can write before it lets its host run. Further ones are dropped. */
 export const logEntriesPerStepMax = 10_000;
 
-/** Actors that have ended for good whose last error a host keeps, for the senders of later requests. */
+/**
+ * The number of permanently crashed actors whose last error a host keeps, to report it to the senders of later
+ * requests.
+ */
 export const crashesKept = 1_000;
 
 /** Silence of a watched thread before it gets a ping, and before it counts as unresponsive. */
@@ -59,17 +65,23 @@ export const smallReplyBytes = 64 * 1024;
 /** Replies up to this size, such as single objects, have a budget of their own, so that they never wait for lists. */
 export const mediumReplyBytes = 2 * 1024 * 1024;
 
-/** The unread replies in each of these two budgets at which further ones wait: of a server, and of one connection. */
+/**
+ * The number of unread reply bytes at which further replies wait, for a whole server and for one connection. The limits
+ * apply separately to the budgets for medium and for large replies.
+ */
 export const unreadBytesMax = 64 * 1024 * 1024;
 export const unreadBytesPerConnectionMax = 16 * 1024 * 1024;
 
 /** A reply of which the client reads nothing for this time is aborted if other connections wait for its room. */
 export const stalledReplyMs = 3_000;
 
-/** The same if only the client's own connection waits. */
+/** The same timeout for the case that only other requests of the client's own connection are waiting. */
 export const abandonedReplyMs = 30_000;
 
-/** The room of a repeated request is larger than its reply by this factor, for what is added in the meantime. */
+/**
+ * When a request is retried with a reservation, it reserves its reply's size times this factor, because the reply can
+ * grow in the meantime.
+ */
 export const replyMargin = 1.25;
 
 /** The bytes of the large requests in progress at which a `RequestGate` lets further large ones wait. */

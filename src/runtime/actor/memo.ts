@@ -18,7 +18,7 @@ interface ViewResult {
   readonly value: object;
 }
 
-/** The number of keys below which those of dropped results stay. */
+/** The map is not swept for the keys of garbage-collected results until it has this many keys. */
 const sweptKeysMin = 1_024;
 
 const groupsMax = 64;

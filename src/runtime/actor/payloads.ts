@@ -116,7 +116,7 @@ class Encoder {
     return encoded;
   }
 
-  /** Returns keys and values in turns. */
+  /** Returns a flat list in which keys and values alternate. */
   #entries(object: object, keys: readonly string[]): unknown[] {
     return keys.flatMap((key) => [this.encode(key), this.#part(key, (object as Record<string, unknown>)[key])]);
   }

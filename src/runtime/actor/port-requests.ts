@@ -1,4 +1,7 @@
-/** Sends requests of flows to a port. They are sent at the end of the turn, and the reply resumes the flow. */
+/**
+ * Lets flows (flow.ts) send requests to a port, which is an actor's connection to I/O (port.ts). The requests are
+ * queued until the actor takes them at the end of its turn, and the port's reply resumes the flow.
+ */
 import type { Effect } from './effect.ts';
 import { type Flow, waitFor } from './flow.ts';
 
@@ -17,13 +20,13 @@ export class PortRequests<Command extends Numbered, Event extends Numbered> {
     this.#port = port;
   }
 
-  /** Asks the port one request. `make` gets the number of the request, and the reply has the same number. */
+  /** Sends one request to the port. `make` gets the number of the request, and the reply has the same number. */
   *ask(make: (id: number) => Command): Flow<Event> {
     const [reply] = yield* this.askAll([make]);
     return reply as Event;
   }
 
-  /** Asks several requests at once, and returns the replies in the order of the requests. */
+  /** Sends several requests at once, and returns the replies in the order of the requests. */
   *askAll(makes: readonly ((id: number) => Command)[]): Flow<readonly Event[]> {
     const ids = makes.map((make) => this.#send(make));
     try {

@@ -1,6 +1,7 @@
 /**
- * Ports connect actors to the world. There is no other connection. Real hosts use those in src/platform/io, and
- * simulated hosts their simulations. Both have the same commands and events.
+ * The interface of ports. A port is an actor's only access to I/O, such as a disk or a listening socket: the actor
+ * sends it commands and receives events. Real threads use the ports in src/platform/io, and simulated threads use
+ * simulated ports with the same commands and events.
  */
 import type { Address } from './address.ts';
 

@@ -1,6 +1,7 @@
 /**
  * Back-pressure for the large replies of a server. A reply takes memory from the time it is made until its client has
- * read it, so the server learns its size first, reserves room here, and only then makes it.
+ * read it, so the server learns its size first, reserves that much room in this budget, and only then builds the reply.
+ * The HTTPS gateway and the etcd server use it.
  *
  * One connection can take a quarter of the room, and waiting connections take turns. A client with many connections can
  * still take everything, so replies that nobody reads are aborted while others wait. That room goes to the newest
@@ -28,7 +29,7 @@ interface Call {
   silentMs: number;
 }
 
-/** The room for one reply. While it is `granted`, the server makes the reply. */
+/** The reserved room for one reply. In the state `granted`, the server is building the reply. */
 export interface Claim {
   readonly number: number;
   readonly call: Call;
@@ -84,7 +85,8 @@ class Pool {
   #count(connection: number, change: number): void {
     const before = this.#bytesOf.get(connection) ?? 0;
     const bytes = before + change;
-    // The replies to the writes of one connection have no reservation, and must not cost it or others their room.
+    // The replies to writes have no reservation and can exceed every limit. The count is capped, so that they do not
+    // use up the room of this connection or of others.
     const countedMax = 2 * unreadBytesPerConnectionMax;
     this.bytes += Math.min(bytes, countedMax) - Math.min(before, countedMax);
     if (bytes === 0) this.#bytesOf.delete(connection);
@@ -116,7 +118,7 @@ export class ReplyBudget {
     return call === undefined ? [] : this.#releaseAll(call);
   }
 
-  /** Releases the room of a call that goes on. */
+  /** Releases the room of a call that stays open. */
   releaseAll(id: number): readonly Effect[] {
     const call = this.#calls.get(id);
     return call === undefined ? [] : this.#releaseAll(call);
@@ -242,7 +244,7 @@ function drop(claim: Claim): void {
   claim.state = 'released';
 }
 
-/** Only replies without a reservation can take a pool this far. */
+/** Returns whether a pool is far above its limit, which only replies without a reservation can cause. */
 function isOverdrawn({ bytes }: Pool): boolean {
   return bytes > 2 * unreadBytesMax;
 }

@@ -5,7 +5,10 @@ import type { OpenPort } from './port.ts';
 import type { AnyProtocol, Protocol } from './protocol.ts';
 import { StepMachineIncarnation } from './step-machine.ts';
 
-/** A type of actor that a host can start by name, with the ports that it uses. */
+/**
+ * A role is a type of actor that a host can start by name: its code, together with the ports through which it does I/O.
+ * Each thread is started with the list of roles that it can run.
+ */
 export interface Role {
   readonly name: string;
   /** Starts an incarnation of the actor. Throws to refuse the start. */

@@ -1,6 +1,6 @@
 /**
- * An Observable whose values come from calls of `feed`. It is like a Subject of RxJS, but never ends, and is faster
- * with one subscriber, which is the usual case for the input of an actor.
+ * An Observable whose values come from calls of `feed`. It delivers the inputs of actors. It is like a Subject of RxJS,
+ * but never ends, and is faster with one subscriber, which is the usual case.
  */
 import { Observable, type Subscriber } from 'rxjs';
 

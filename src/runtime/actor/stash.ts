@@ -1,4 +1,7 @@
-/** The lane of a mailbox in which an actor leaves the messages that it cannot handle yet. */
+/**
+ * A stash, as in Akka: the part of a mailbox in which an actor keeps the messages that it cannot handle yet. Their size
+ * is counted, so that the mailbox's limit includes them.
+ */
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import { mailboxInputsMax } from './limits.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Runs a step machine. Most messages of a cluster go to step machines, so there is no other code between the host and
- * the step.
+ * Adapts a step machine, which is an actor written as synchronous `init` and `step` functions, to the interface that a
+ * host calls. Most messages of a cluster go to step machines, so there is no other code between the host and the step.
  */
 
 import { routeMarks } from '../../base/marks.ts';

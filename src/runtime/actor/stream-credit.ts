@@ -1,8 +1,10 @@
 /**
- * The credit of a subscription whose items go to a client. The credit of an item returns when the client has taken it.
+ * Flow control for a stream that a server relays from another actor to a network client. The sending actor needs one
+ * credit for each item, and gets it back when the client has taken the item.
  *
  * That bounds the number of items, but not their size. So the sender first announces a large item with an empty one,
- * and sends it only when all its credit is back. The credit of the announcement returns when the budget has room.
+ * and sends it only when all its credit is back. The credit of the announcement returns when the server's `ReplyBudget`
+ * has room for the item.
  */
 import type { Effect } from './effect.ts';
 import type { Claim, ReplyBudget } from './reply-budget.ts';

@@ -21,7 +21,10 @@ export type Supervision =
       /** After more restarts than this within `windowMs`, the fault is escalated. */
       readonly restartsMax: number;
       readonly windowMs: number;
-      /** True if the actor stops instead, because nobody above it would keep to the limit. */
+      /**
+       * True if the actor stops at the limit instead of escalating, because its supervisor would restart it regardless
+       * of the limit.
+       */
       readonly stopsAtLimit?: boolean;
     };
 

@@ -1,13 +1,14 @@
 /**
- * The threads that actors name for their children. Such a thread starts when a parent first needs it, and is removed a
- * while after its last child has ended. The hosts start and supervise the children themselves.
+ * Starts and removes the threads on which actors spawn their children with the option `thread`. Such a thread starts
+ * when a parent first needs it, and is removed a while after its last child has ended. The children themselves are
+ * started and supervised by the hosts, which are the actor runtimes of the threads.
  */
 import type { ThreadEvent } from '../host/thread-event.ts';
 import type { Fabric } from './fabric.ts';
 import type { Launcher } from './launcher.ts';
 import type { ThreadSupervisor } from './thread-supervisor.ts';
 
-/** A thread is removed when it is unused at two looks in a row. */
+/** The time between two sweeps. A thread is removed when two sweeps in a row find it unused. */
 const lookMs = 5_000;
 
 export class ChildThreads {

@@ -1,4 +1,7 @@
-/** The delays and losses of one client's requests and replies. */
+/**
+ * Applies injected delays and losses to the requests and replies of one client, which is code outside the cluster that
+ * calls its servers.
+ */
 
 import { type SendFailure, sendFailures } from '../actor/failure.ts';
 import type { Fabric } from './fabric.ts';
@@ -12,7 +15,7 @@ const gapMs = 0.001;
 export class ClientLinks {
   readonly #clock: Pick<Fabric, 'after' | 'monotonicMs'>;
   readonly #faults = new Set<ClientLinkFault>();
-  /** The time at which the last delayed message arrives, by direction and server. */
+  /** The time at which the last delayed message arrives, indexed by direction and server. */
   readonly #arrivalsMs = new Map<string, number>();
   /** Fails each request that still waits for a lost message. */
   readonly #resets = new Set<() => void>();

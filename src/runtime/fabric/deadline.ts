@@ -1,6 +1,9 @@
 import type { Clock } from './fabric.ts';
 
-/** Resolves with the result of `promise`, or with `fallback` once `timeoutMs` of the cluster's time have passed. */
+/**
+ * Waits with a deadline on the cluster's clock, which is virtual in simulation. Resolves with the result of `promise`,
+ * or with `fallback` once `timeoutMs` of the cluster's time have passed.
+ */
 export function withinTime<T>(clock: Clock, promise: Promise<T>, timeoutMs: number, fallback: T): Promise<T> {
   return orAfter(clock, promise, timeoutMs, fallback, (race) => clock.drive(race));
 }

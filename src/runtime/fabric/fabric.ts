@@ -36,7 +36,7 @@ export interface LinkEnd {
 
 /** A delayed task of the runtime, as data, so that forks of a simulation can do it too. */
 export type RuntimeTask =
-  /** A spawned actor has escalated a crash of this incarnation. */
+  /** Restarts a spawned actor that has escalated a crash of this incarnation. */
   | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
   | { readonly type: 'startThread'; readonly thread: string }
   | { readonly type: 'startChildThread'; readonly name: string; readonly asker: string }
@@ -70,7 +70,7 @@ export interface FabricThreads {
    */
   addRoutes(thread: string, paths: readonly string[]): void;
   removeRoutes(paths: readonly string[]): void;
-  /** Lets a thread of spawned actors report `drained` when its links are empty, except those to paused threads. */
+  /** Makes a thread of spawned actors report `drained` when its links are empty, except those to paused threads. */
   drainThread(name: string): void;
   /**
    * Closes the links of a thread of spawned actors that is about to be removed, so that further children wait for its
@@ -96,7 +96,10 @@ export interface FabricFaults {
    */
   pauseAll(): void;
   resumeAll(): void;
-  /** Waits for a limited time until these paused threads stand still. Absent if they do so at once. */
+  /**
+   * Waits for a limited time until these paused threads have really stopped running. Absent if a pause takes effect at
+   * once.
+   */
   pausesTaken?(threads: readonly string[]): Promise<void>;
   /** Replaces the fault rules on all threads, including those that start later. */
   setFaults(rules: readonly FaultRule[]): Promise<void>;
@@ -141,7 +144,7 @@ export interface FabricClock<Task = never> {
 }
 
 export interface Fabric<Task = never> extends FabricThreads, FabricFaults, FabricClock<Task> {
-  /** That of the thread on which the program and the library run. */
+  /** The environment of the thread on which the user's program and this library run. */
   readonly environment: FabricEnvironment;
   /**
    * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real

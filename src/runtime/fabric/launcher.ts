@@ -1,6 +1,7 @@
 /**
- * Starts the threads and actors of a topology on a fabric and links them. It records which were killed deliberately, so
- * that only crashed ones are restarted automatically.
+ * Starts the threads and actors of a topology (topology.ts) on a fabric (fabric.ts), and links the threads. The cluster
+ * also kills, restarts and removes them through this class. It records which ones were killed deliberately, so that
+ * only crashed ones are restarted automatically.
  */
 
 import { assert, must } from '../../base/assert.ts';
@@ -32,7 +33,7 @@ export class Launcher {
   readonly #options: LauncherOptions;
   /** The last incarnation of each actor, by path. The next incarnation has a higher number, also on another thread. */
   readonly #incarnations = new Map<string, number>();
-  /** The first incarnation of each actor whose path another one has had before. */
+  /** For each path that an earlier actor has used: the number of the current actor's first incarnation. */
   readonly #firstIncarnations = new Map<string, number>();
   readonly #up = new Set<string>();
   readonly #downOnPurpose = new Set<string>();
@@ -350,7 +351,7 @@ export class Launcher {
     const { fabric } = this.#options;
     this.#addRoutes(design);
     const started = fabric.startActors(design.name, this.#specs(design, 'first'));
-    // A paused thread starts the actors when it resumes.
+    // A paused thread starts the actors only when it resumes, so the caller must not wait for that.
     if (!fabric.isPaused(design.name)) return started;
     void started.catch(() => {});
   }

@@ -1,6 +1,6 @@
 /**
- * The running actors that other actors have spawned, as their threads have reported them. The topology has only the
- * actors that the cluster starts itself.
+ * Tracks the running child actors of a cluster from the events that their threads report. The `Launcher` needs this in
+ * addition to the topology, which has only the actors that the cluster starts itself.
  */
 
 import { isWithin, parentOf } from '../actor/address.ts';
@@ -53,7 +53,7 @@ export class RunningChildren {
     for (const path of this.#children.keys()) this.#ended(thread, path);
   }
 
-  /** A successor on another thread can be reported first. */
+  /** Checks the thread, because the start of a successor on another thread can be reported before this end. */
   #ended(thread: string, path: string): void {
     if (this.at(path)?.thread === thread) this.#children.delete(path);
   }

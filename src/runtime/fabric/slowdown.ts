@@ -1,4 +1,7 @@
-/** Slow members and actors. A thread is throttled as a whole if all its actors are meant. */
+/**
+ * Converts a request to slow down members or actors into the faults that hosts carry out. A member is a machine of the
+ * cluster, such as a master. A thread is throttled as a whole if the request covers all its actors.
+ */
 import { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';
 import type { HostFaults } from '../host/faults/host-faults.ts';

@@ -1,4 +1,7 @@
-/** Removes threads of spawned actors that are no longer needed, without losing the messages from or to them. */
+/**
+ * Removes threads of spawned actors (the actors of users) that are no longer needed. A thread is drained first, so that
+ * no message from or to it is lost; see host/delivery/drain.ts.
+ */
 import { stopGraceMs } from '../actor/limits.ts';
 import { waitAtMost } from './deadline.ts';
 import type { Fabric } from './fabric.ts';
@@ -14,7 +17,7 @@ export class ThreadDrains {
     this.#launcher = launcher;
   }
 
-  /** Takes the event `drained`. */
+  /** Handles the event `drained` of a thread. */
   drained(thread: string): void {
     this.#drains.get(thread)?.finish();
   }
@@ -33,7 +36,8 @@ export class ThreadDrains {
 
   /** A blocked thread never responds, so the wait is limited. */
   async #drain(thread: string, outlastsPause: () => boolean): Promise<void> {
-    // The markers of an earlier drain do not follow the messages that were sent since.
+    // Waits for an earlier drain and then starts its own, because the earlier one does not cover the messages that were
+    // sent since it began.
     while (this.#drains.has(thread)) await this.#drains.get(thread)?.done;
     const fabric = this.#fabric;
     if (!this.#launcher.isUp(thread)) return;

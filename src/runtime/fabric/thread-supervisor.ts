@@ -1,6 +1,6 @@
 /**
- * The top of the supervision tree. It restarts crashed threads with growing pauses, until they have crashed too often.
- * A spawned actor that escalates is restarted in the same way, but without its thread.
+ * The top of the supervision tree. It restarts crashed threads with exponential backoff, until they have crashed too
+ * often. A spawned actor that escalates is restarted in the same way, but without its thread.
  */
 
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -37,7 +37,8 @@ export class ThreadSupervisor {
     this.#launcher.noteCrash(thread);
     const delayMs = this.#delayOf(thread, this.#policyOf(thread));
     if (delayMs === null) return this.#giveUp(thread);
-    // The thread of an actor that stays down returns at once, because its host refuses the messages that wait.
+    // If the thread's actor has ended for good, the thread restarts at once, so that its host can refuse the messages
+    // that are waiting.
     const waitMs = this.#launcher.retired.has(thread) ? 0 : delayMs;
     this.#fabric.after(waitMs, () => this.startAgain(thread), { type: 'startThread', thread });
   }
@@ -75,7 +76,7 @@ export class ThreadSupervisor {
     if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
   }
 
-  /** Returns whether the last crash of a thread was one too many. */
+  /** Returns whether a thread has crashed so often that it is no longer restarted. */
   hasGivenUp(thread: string): boolean {
     return this.#givenUp.has(thread);
   }
@@ -97,7 +98,10 @@ export class ThreadSupervisor {
     this.#onGivenUp(thread);
   }
 
-  /** The own thread of a spawned actor has its name and its backoff. An actor at a final limit is retired instead. */
+  /**
+   * A spawned actor's own thread has the actor's name, and restarts with the actor's backoff. If the actor stops at its
+   * restart limit, the limit does not apply to the thread, because the actor is retired instead.
+   */
   #policyOf(thread: string): Supervision {
     const { thread: design, plan } = this.#launcher.topology.actorAt(thread) ?? {};
     const own = design?.entry === spawnedEntry ? plan?.supervision : undefined;

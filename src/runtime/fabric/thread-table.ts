@@ -1,6 +1,7 @@
 /**
- * The current threads of a cluster and their actors, with indexes. A cluster can have tens of thousands of actors, so
- * adding, removing or finding one must not take longer when there are more.
+ * The current topology of a cluster (topology.ts), which the `Launcher` keeps up to date: its threads and their actors,
+ * with indexes by path and by member. A cluster can have tens of thousands of actors, so adding, removing or finding
+ * one must not take longer when there are more.
  */
 import { must } from '../../base/assert.ts';
 import { memberOf } from '../actor/address.ts';

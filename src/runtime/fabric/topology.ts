@@ -1,6 +1,9 @@
 /**
  * The topology of a cluster as plain data: its threads, the actors on each thread, and which threads are linked.
  * Actors do not know on which thread they run.
+ *
+ * A design describes a thread or an actor that the `Launcher` is to start. The `entry` of a thread is its type, which
+ * decides what actors it can run. A member is a machine of the cluster, and is named by the first segment of a path.
  */
 
 import { memberOf } from '../actor/address.ts';

@@ -1,4 +1,8 @@
-/** The state that a host keeps for one running actor. Only the host and its tables use it. */
+/**
+ * A cell is the state that a host, which runs the actors of one thread, keeps for one running actor: its mailbox,
+ * ports, timers, open asks and streams, and children. Only the parts of the host use it, and the actor's own code never
+ * sees it.
+ */
 
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
@@ -48,7 +52,7 @@ export interface Child {
   isStopping: boolean;
   /** True after a fault has killed the child. It can come back, but its parent has seen it end and may replace it. */
   wasKilled: boolean;
-  /** Are called when it has ended for good. */
+  /** Callbacks for the moment when the child has ended for good. */
   readonly onGone: (() => void)[];
 }
 

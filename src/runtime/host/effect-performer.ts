@@ -1,4 +1,7 @@
-/** Carries out the effects of one step, in order. */
+/**
+ * Carries out the effects that an actor returns from a step (actor/effect.ts), by passing each one to the responsible
+ * part of the host. A `Cell` is the host's state for that actor.
+ */
 
 import { assert, must, unreachable } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';

@@ -1,4 +1,7 @@
-/** Lets a host part inform those above it. Listeners run at once and in order, and their errors pass through. */
+/**
+ * A minimal event emitter, with which a lower part of the host notifies the parts that depend on it. Listeners run
+ * synchronously and in order, and their errors reach the caller of `emit`.
+ */
 export class Emitter<Args extends readonly unknown[]> {
   readonly #listeners: ((...args: Args) => void)[] = [];
 

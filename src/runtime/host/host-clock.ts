@@ -1,6 +1,7 @@
 /**
- * The clock of a host. Faults can shift it or change its speed. Its monotonic time never goes back, so time that it
- * gained while it ran too fast remains. Its wall clock is correct again when the fault ends.
+ * The clock of one thread, which its host and its actors read. Faults can shift it or change its speed. Its monotonic
+ * time never goes back, so time that it gained while it ran too fast remains. Its wall clock is correct again when the
+ * fault ends.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';

@@ -1,4 +1,7 @@
-/** The parts of a host that take received envelopes and the effects of actors. */
+/**
+ * The parts of a host (host.ts), bundled for the code that dispatches received messages and carries out the effects of
+ * actors.
+ */
 
 import type { AskTable } from './delivery/ask-table.ts';
 import type { Drain } from './delivery/drain.ts';

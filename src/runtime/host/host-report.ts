@@ -1,4 +1,6 @@
-/** The state of a host, for inspection. */
+/**
+ * Builds the report with which a thread describes its actors, dead letters and metrics when the cluster inspects it.
+ */
 
 import type { RestartBuffer } from './delivery/restart-buffer.ts';
 import type { Children } from './supervision/children.ts';

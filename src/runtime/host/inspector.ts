@@ -1,6 +1,7 @@
 /**
- * Sees all messages of a simulation, and can change their way. A run with an inspector that changes nothing is the same
- * as one without. Real threads have none.
+ * An inspector sees all messages of a simulation, and can delay, drop or duplicate them. The lab uses inspectors to
+ * trace runs and to vary them. A run with an inspector that changes nothing is the same as one without. Real threads
+ * have no inspector.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Effect } from '../actor/effect.ts';
@@ -9,7 +10,7 @@ import type { OwnedEnvelope } from './delivery/codec.ts';
 import type { Envelope } from './delivery/envelope.ts';
 import type { Disturbance } from './faults/link-faults.ts';
 
-/** What one host tells, and asks. The arguments must not be changed. */
+/** The hooks that one host calls. They must not change their arguments. */
 export interface HostInspector {
   /** Decides what happens to a message that is being sent. `planned` is the decision of the fault rules. */
   readonly sends: (peer: string, from: string, to: string, envelope: Envelope, planned: Disturbance) => Disturbance;
@@ -45,8 +46,8 @@ export interface Inspector {
   /** Decides how long a batch takes to another thread. `drawnMs` is the random number of the simulation. */
   latencyMs(from: string, to: string, nowMs: MonotonicMs, drawnMs: number): number;
   /**
-   * Returns the time that replaces the message with this number for those who wait for it, or null. A change gives
-   * later messages other numbers.
+   * Returns the time at which code that waits for the message with this number continues instead, or null. This is
+   * needed because a change to a run gives later messages other numbers.
    */
   momentOf(number: number): number | null;
   /** Decides how long a woken thread waits for its turn. */

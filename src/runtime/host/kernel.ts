@@ -1,4 +1,8 @@
-/** The lowest layer of a host: its time, actors and links. All other parts use it, and it knows none of them. */
+/**
+ * The lowest layer of a host (host.ts), which runs the actors of one thread: its clock and timers, its table of actors,
+ * and the routing and delivery of messages. All other parts of the host use it, and it knows none of them. A `Cell` is
+ * the state of one actor, and a turn is one pass of the host's loop.
+ */
 
 import type { MonotonicMs } from '../../base/brand.ts';
 import { type CancelTimer, TimerQueue } from '../../base/timer-queue.ts';

@@ -1,4 +1,7 @@
-/** The actors of a host that have inputs. They take turns, each for a share of its inputs. */
+/**
+ * The run queue of a host: the actors of one thread that have waiting inputs. They are served round-robin, each for a
+ * limited number of inputs. A `Cell` is the state of one actor, and a turn is one pass of the host's loop.
+ */
 import type { InputBody } from '../actor/input.ts';
 import { inputsPerShare, sliceMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
@@ -7,7 +10,7 @@ import type { HostWorld } from './host-world.ts';
 
 export interface Runner {
   step(cell: Cell, input: InputBody): void;
-  /** If this returns true, the runner adds the actor again later. */
+  /** Returns whether an actor is throttled or still starting up. In that case, the runner queues it again later. */
   mustRest(cell: Cell): boolean;
 }
 

@@ -1,4 +1,8 @@
-/** Runs the steps of a host's actors. An error of a step, or of one of its effects, goes to supervision. */
+/**
+ * Runs the steps of one thread's actors. In a step, an actor handles one input, and the effects that it returns are
+ * carried out. An error of a step, or of one of its effects, goes to supervision. A `Cell` is the host's state for one
+ * actor.
+ */
 import { must } from '../../base/assert.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { ClockReading, Input, InputBody } from '../actor/input.ts';

@@ -1,4 +1,4 @@
-/** What a thread reports to its cluster, whether it is real or simulated. */
+/** The type of the events that a thread reports to its cluster, whether the thread is real or simulated. */
 
 import type { MessageKind } from '../actor/actor.ts';
 import type { HostEvent } from './host-world.ts';

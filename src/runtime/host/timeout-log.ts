@@ -1,6 +1,12 @@
-/** The timeouts that the user's code has set in a simulation. */
+/**
+ * Records the timeouts that the user's code sets in a simulation, so that a search for failures can choose faults that
+ * last longer than they do.
+ */
 
-/** Any fault outlasts a shorter timer, and a longer one is rather a schedule than a timeout. */
+/**
+ * Only timeouts in this range are recorded. Any fault outlasts a shorter timer, and a longer one is more likely a
+ * schedule than a timeout.
+ */
 const rangeMs = { min: 1_000, max: 600_000 };
 
 /** The distinct durations, rounded up to whole seconds. */

@@ -1,4 +1,8 @@
-/** How the envelopes of a simulation describe what programs do. No actor gets them: they are only for inspectors. */
+/**
+ * Describes the network traffic of simulated programs, such as HTTP requests and database queries, in the form of actor
+ * messages. No actor receives these messages. They exist for inspectors (inspector.ts), so that traces can show the
+ * traffic, and the triggers of faults can match it.
+ */
 import { type Envelope, operation } from './delivery/envelope.ts';
 
 /** A connection whose protocol has sessions. The connections of each client are numbered from 1. */
@@ -47,7 +51,7 @@ export function trafficOf(envelope: Envelope): Traffic | undefined {
   return body instanceof TrafficBody ? body.traffic : undefined;
 }
 
-/** A class, so that no payload of an actor can pass for it. */
+/** The body of such a message. It is a class, so that no payload of an actor can be mistaken for it. */
 export class TrafficBody {
   readonly type: string;
   readonly traffic: Traffic;

@@ -1,4 +1,8 @@
-/** Ties the code of a spawned actor to that actor, as far as the platform can follow code across callbacks. */
+/**
+ * The interface of actor scopes. A scope attributes running code to the spawned actor that has started it, also across
+ * callbacks and Promises, so that its timers and uncaught errors belong to that actor. The implementation for Node.js
+ * is in src/platform/nodejs/scopes.
+ */
 
 import type { Random } from '../../base/random.ts';
 import type { HostAccess } from '../actor/actor.ts';
@@ -34,7 +38,7 @@ export interface ScopeSimulation {
   /** Calls `run` after virtual time, outside of any actor. Returns a function that cancels the call. */
   readonly after: (delayMs: number, run: () => void) => () => void;
   readonly nowMs: () => number;
-  /** Stands for the simulation in tables of the platform. */
+  /** An object that identifies the simulation, as a key in the platform's tables. */
   readonly machine: object;
   /** Announces code that runs in the next turn of the event loop, so that the next event waits for it. */
   readonly willRun: () => void;
@@ -47,7 +51,7 @@ export interface ScopeSimulation {
 export interface Leak {
   /**
    * `timing` and `randomness` are warnings, mostly that a seed may not repeat. An `escape` is out of reach of faults.
-   * After a `halt`, a real server does not run as it would in a cluster, so no failure says anything. Each
+   * After a `halt`, a real server does not run as it would in a cluster, so a failure of the run proves nothing. Each
    * `notice` is about something else that a simulated process lacks, so all of them are reported.
    */
   readonly type: 'timing' | 'randomness' | 'escape' | 'halt' | 'notice';

@@ -1,8 +1,8 @@
 /**
- * The Disk port: a folder of files for one actor, which remains after the actor has ended. Commands complete in order,
- * each with one event that has its id. After a failed sync, the state of the file is unknown: do not repeat the sync,
- * but stop. After a failed write, every command fails until the port is opened again, so that nothing is written after
- * a gap.
+ * The commands and events of the Disk port, through which an actor uses files. Its disk is a folder of files for one
+ * actor, which remains after the actor has ended. Commands complete in order, each with one event that has its id.
+ * After a failed sync, the state of the file is unknown: do not repeat the sync, but stop. After a failed write, every
+ * command fails until the port is opened again, so that nothing is written after a gap.
  *
  * A full disk is not a failure. A write without space waits until there is space, and so do all later commands.
  */

@@ -1,9 +1,12 @@
 /**
- * The port of a gRPC client as commands and events. Messages are bytes. The arguments of the actor contain the
- * credentials for all endpoints.
+ * The commands and events of the port through which an actor makes gRPC calls, as to an external etcd. Messages are
+ * bytes. The arguments of the actor contain the credentials for all endpoints.
  */
 
-/** PEM strings. Empty texts: the authorities of the machine, or no certificate of the client. */
+/**
+ * PEM strings. An empty `ca` selects the machine's certificate authorities, and an empty `cert` means that the client
+ * has no certificate.
+ */
 export interface GrpcCredentials {
   readonly ca: string;
   readonly cert: string;
@@ -11,7 +14,7 @@ export interface GrpcCredentials {
 }
 
 export type GrpcClientCommand =
-  /** Sends one message. `answered` or `failed` follows. */
+  /** Sends one message. `replied` or `failed` follows. */
   | {
       readonly type: 'call';
       /** The number of the call. It must differ from those of other open calls. */

@@ -1,6 +1,7 @@
 /**
- * The Modules port: imports modules of the user on the thread of the actor whose arguments name them. Its event
- * contains functions, so it never leaves the thread. This is the only port with such events.
+ * The types of the Modules port, through which an actor loads code. It imports modules of the user on the thread of the
+ * actor whose arguments name them. Its event contains functions, so it never leaves the thread. This is the only port
+ * with such events.
  */
 
 /** A module of the user with all the user's modules that it imports, as plain data that any thread can run. */

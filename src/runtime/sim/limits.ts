@@ -1,7 +1,7 @@
 /** Limits of the simulator. */
 
 /**
- * Calls from outside to a simulated cluster that are recorded, such as requests, faults and waits. With more calls, the
- * cluster cannot be forked.
+ * The number of calls from outside, such as requests, faults and waits, that a simulated cluster records. A fork
+ * replays them, so a cluster with more calls cannot be forked.
  */
 export const journalActsMax = 100_000;

@@ -1,4 +1,7 @@
-/** Numbers all messages of a simulation, and tells when one was sent. Equal runs have equal numbers. */
+/**
+ * Numbers all messages of a simulation, so that the lab can wait for a certain message or inject a fault into it. Equal
+ * runs have equal numbers.
+ */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { operation } from '../host/delivery/envelope.ts';
@@ -9,7 +12,7 @@ export interface SimulatedTime {
   readonly nowMs: MonotonicMs;
 }
 
-/** A moment comes after everything else that happens at the same time. */
+/** Is added to the time that replaces a message, so that it comes after all other events of that time. */
 const afterMs = 1e-6;
 
 export class MessageNumbers {

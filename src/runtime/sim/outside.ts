@@ -1,7 +1,8 @@
 /**
- * Records the calls from outside to a universe: programs start threads, ask actors, break links and wait. Each call is
- * recorded with its moment. So another universe with the same seed can repeat all calls at the same moments, and reach
- * the same state.
+ * Records the calls that the user's program makes into a universe, which is one deterministic simulation (universe.ts):
+ * it starts threads, asks actors, breaks links and waits. Each call is recorded with its moment, which is a logical
+ * clock. A cluster is forked by replaying these calls at the same moments in another universe with the same seed, which
+ * then reaches the same state.
  *
  * Code outside runs between two events, or inside one if the universe calls it. So a new moment begins with the end of
  * each event, with each call to outside, and with the end of each recorded call. Between two of these points, only code

@@ -1,7 +1,8 @@
 /**
- * Simulates the Disk port of an actor on a `Volume`. Bytes are in the page cache when their command begins, and durable
- * when it completes, so a crash in between tears them. Deletions since the last sync can be undone. A sync takes time
- * and can fail. The disk belongs to a path, and remains when the actor there is restarted.
+ * Simulates the Disk port (ports/disk-port.ts), through which an actor uses files, on a simulated file system. Bytes
+ * are in the page cache when their command begins, and durable when it completes, so a crash in between tears them.
+ * Deletions since the last sync can be undone. A sync takes time and can fail. The disk belongs to a path, and remains
+ * when the actor there is restarted.
  */
 
 import { assert, must, unreachable } from '../../base/assert.ts';

@@ -1,4 +1,7 @@
-/** Makes the context of a spawned actor. */
+/**
+ * Builds the `context` object that the function of a spawned actor (an actor that a user has written) receives, with
+ * members such as `spawn`, `actor`, `sleep` and `log`.
+ */
 import { defer, firstValueFrom, map, type Observable } from 'rxjs';
 import { number, requireArgument, shown, text } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../actor/actor.ts';
@@ -73,7 +76,10 @@ export function contextFor(context: StreamContext<SpawnedArgs>, parts: ContextPa
   return Object.defineProperties(own, Object.getOwnPropertyDescriptors(services.members)) as CustomActorContext;
 }
 
-/** Returns an effect as it is sent. Throws if it is none: actors in plain JavaScript can emit anything. */
+/**
+ * Returns an effect as it is sent. Throws if the value is not an effect, because actors in plain JavaScript can emit
+ * anything.
+ */
 export function outgoing(effect: CustomEffect, builtIns: BuiltIns): Effect {
   if (!effectTypes.has((effect as CustomEffect | null)?.type))
     throw new TypeError(

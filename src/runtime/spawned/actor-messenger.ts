@@ -1,4 +1,7 @@
-/** Lets a spawned actor reach others, and wait, with Promises. They never settle after the actor has ended. */
+/**
+ * The `Messenger` (actor-ref.ts) of a spawned actor, through which its references reach other actors, and its `sleep`.
+ * The Promises of both never settle after the actor has ended.
+ */
 import type { SchedulerLike } from 'rxjs';
 import { ArgumentError } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../actor/actor.ts';

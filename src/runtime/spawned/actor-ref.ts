@@ -1,4 +1,7 @@
-/** References to spawned actors. The program and the actors use the same ones, each with a messenger of its own. */
+/**
+ * Implements `ActorRef`, the reference through which users send messages to a spawned actor. The user's program and the
+ * actors use the same implementation, each with its own `Messenger`, which does the sending.
+ */
 import { defer, distinctUntilChanged, map, type Observable } from 'rxjs';
 import { ArgumentError, number, requireArgument, text } from '../../base/argument-checks.ts';
 import { timedOutText } from '../../base/wait-messages.ts';

@@ -1,6 +1,7 @@
 /**
- * Decides when a spawned actor handles each message. Messages wait in the stash of its mailbox while its function has
- * not returned, while as many handlers are in progress as its behaviour allows, and after it has begun to stop.
+ * Decides when a spawned actor (one that a user has written) handles each message. Messages wait in the stash of its
+ * mailbox while its function has not returned, while as many handlers are in progress as its behaviour allows, and
+ * after it has begun to stop.
  */
 import { assert } from '../../base/assert.ts';
 import { isSend } from '../actor/control.ts';

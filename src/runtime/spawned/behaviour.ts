@@ -1,4 +1,7 @@
-/** Checks the behaviour that an actor's function returns, and follows the results of its handlers. */
+/**
+ * Checks the behaviour of a spawned actor, which is the object with handlers that its function returns, and converts
+ * the results of these handlers to Observables.
+ */
 import { defer, from, isObservable, mergeMap, type Observable, type ObservableInput, of } from 'rxjs';
 import {
   accepting,

@@ -1,5 +1,5 @@
 /**
- * Remembers which line of the user has caused a request, for the trace of a simulated run. Only the lab sets a
+ * Remembers which line of the user's code has caused a request, for the trace of a simulated run. Only the lab sets a
  * tracer, and only while it records a run.
  */
 import { defer, Observable } from 'rxjs';
@@ -7,7 +7,7 @@ import type { StreamContext } from '../actor/actor.ts';
 import type { Flow } from '../actor/flow.ts';
 
 export interface CallTracer {
-  /** Returns the line of the user that is on the stack. */
+  /** Returns the line of the user's code that is on the stack. */
   caller(): string | undefined;
   /** Returns the line of the `within` from which this code was started, also across an `await`. */
   current(): string | undefined;
@@ -31,7 +31,9 @@ export function traced<T>(call: () => T): T {
   return new Observable((subscriber) => within(line, () => result.subscribe(subscriber))) as T;
 }
 
-/** Runs work that a call only happens to start. */
+/**
+ * Runs shared work that the current call merely happens to start, so that its requests are not attributed to that call.
+ */
 export function untraced<T>(work: () => T): T {
   return tracer === null ? work() : tracer.within(undefined, work);
 }

@@ -1,4 +1,7 @@
-/** The `spawn` of an actor's context. The host has the table of children, supervises them, and ends them. */
+/**
+ * Implements `context.spawn`, with which a user's actor starts a child. It checks the arguments, emits the `spawn`
+ * effect and waits for the child's start. The host keeps the table of children, supervises them, and ends them.
+ */
 import { EMPTY, takeWhile } from 'rxjs';
 import {
   ArgumentError,

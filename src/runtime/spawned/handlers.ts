@@ -1,4 +1,7 @@
-/** Calls the handlers of a spawned actor with its messages, and sends their replies and streams. */
+/**
+ * Calls the `tells`, `asks` and `streams` handlers of a user's actor with its messages, and sends their replies and
+ * stream items. `Admission` decides when each message is handled.
+ */
 import { isObservable, Observable, Subscription, take, throwIfEmpty } from 'rxjs';
 import { isSend } from '../actor/control.ts';
 import type { Input, RequestId, StreamId } from '../actor/input.ts';

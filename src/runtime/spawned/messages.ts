@@ -1,6 +1,6 @@
 /**
- * The messages of spawned actors. Other spawned actors get any payload. Built-in actors get only requests that they
- * understand.
+ * Validates the messages that a spawned actor (one that a user has written) sends. Other spawned actors can get any
+ * payload, but the cluster's built-in actors get only requests that they understand.
  */
 import {
   ArgumentError,

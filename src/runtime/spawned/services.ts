@@ -1,4 +1,7 @@
-/** What higher layers add to the context of a spawned actor. */
+/**
+ * The extension point through which higher layers add services, such as access to the store, to the context of a user's
+ * actor. It exists because the runtime must not import those layers.
+ */
 import type { Observable } from 'rxjs';
 import type { StreamContext } from '../actor/actor.ts';
 import type { Effect } from '../actor/effect.ts';

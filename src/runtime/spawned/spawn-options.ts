@@ -1,4 +1,4 @@
-/** What `cluster.spawn` and the `spawn` of an actor have in common. */
+/** The options that `cluster.spawn` and an actor's `context.spawn` have in common. */
 import { type Check, exactFields, numberFrom, numberWithin, oneOf, shown } from '../../base/argument-checks.ts';
 import { restartByDefault, type Supervision } from '../actor/supervision.ts';
 

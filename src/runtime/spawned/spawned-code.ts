@@ -1,5 +1,6 @@
 /**
- * Runs the code of a spawned actor through one incarnation: calls its function, passes it its messages, and stops it.
+ * Runs the code of a spawned actor (one that a user has written) from a start to its end or restart: calls its
+ * function, passes it its messages, and stops it.
  *
  *   loading -> starting -> running -> stopping: children, `stop` hook, locks
  *

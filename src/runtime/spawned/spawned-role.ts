@@ -1,4 +1,8 @@
-/** The role of spawned actors. It connects their code to the host, and runs all of it in the actor's scope. */
+/**
+ * The role (actor/role.ts) with which hosts run spawned actors, which are the actors of users. It connects their code
+ * to the host, and runs all of it in the actor's scope (ports/actor-scopes.ts), so that its timers and errors belong to
+ * the actor.
+ */
 import { Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { ActorContext, ActorIncarnation, AnyActor, StreamContext } from '../actor/actor.ts';

@@ -1,6 +1,7 @@
 /**
- * The open asks of one host: asks of its actors, until the reply, a failure or the deadline, and asks to its actors,
- * until they respond or the asking actor is gone. Every ask has exactly one outcome.
+ * The open asks (requests that expect a reply) of one thread's host. It tracks outgoing asks until the reply, a failure
+ * or the deadline, and incoming asks until the actor replies or the asking actor is gone. Every ask has exactly one
+ * outcome. A peer is the thread at the other end, and a `Cell` is the host's state for one actor.
  */
 
 import { assert, must } from '../../../base/assert.ts';
@@ -92,7 +93,7 @@ export class AskTable {
     this.#forget(askId);
   }
 
-  /** Returns whether the ask was delivered. Otherwise it has its reply already. */
+  /** Returns whether the ask was delivered. If not, the reply or the failure has already been sent. */
   receiveAsk(peer: string, envelope: AskEnvelope, arrival: Arrival): boolean {
     const [, to, from, incarnation, askId, timeoutMs, body, retransmits = false] = envelope;
     const cell = this.#kernel.cellAt(to);

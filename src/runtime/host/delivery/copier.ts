@@ -21,7 +21,10 @@ export class Copier {
     return this.#measured(envelope, false);
   }
 
-  /** Copies a copy. Both have views of the same bytes, which do not count again. */
+  /**
+   * Copies an envelope that is already a copy. The two share their byte arrays, which therefore do not count towards
+   * the length again.
+   */
   copyAgain(envelope: Envelope): OwnedEnvelope {
     return this.#measured(envelope, true);
   }

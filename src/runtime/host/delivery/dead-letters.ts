@@ -1,4 +1,7 @@
-/** Undelivered messages: their number for each reason, and the newest ones for inspection. */
+/**
+ * The dead letters of a host, which are the messages that it could not deliver. It counts them by reason, and keeps the
+ * newest ones for inspection.
+ */
 import { RingBuffer } from '../../../base/ring-buffer.ts';
 import { deadLettersKept } from '../../actor/limits.ts';
 
@@ -46,7 +49,10 @@ export class LetterCounts {
 const none: readonly CountedLetter[] = [];
 
 export class DeadLetters {
-  /** Without replies and stream items that arrive after their receiver has given up on them, as it may at any time. */
+  /**
+   * The letters that have not been reported to the cluster yet. Late replies and stream items are left out, because a
+   * receiver may give up on them at any time.
+   */
   readonly unreported = new LetterCounts();
   readonly #counts = new Map<DeadLetterReason, number>();
   readonly #newest = new RingBuffer<DeadLetter>(deadLettersKept);

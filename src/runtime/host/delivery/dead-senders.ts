@@ -1,4 +1,7 @@
-/** The dead actors whose messages are still on their way to a host; see in-flight.ts. */
+/**
+ * Counts the messages of dead actors that are still on their way to this thread over a slow link (in-flight.ts). The
+ * host uses it to report an actor's death only after the actor's last message has arrived.
+ */
 import { must } from '../../../base/assert.ts';
 
 export class DeadSenders {

@@ -1,8 +1,8 @@
 /**
- * The threads of spawned actors, by path. Unlike the routes that come with a link, these change while a cluster runs.
- * The cluster enters the top-level actors, and hosts enter the children that do not run on their parent's thread. Each
- * real thread has a copy, and all simulated threads share one. A thread sees a change before any message that was sent
- * after it.
+ * The directory is the routing table for spawned actors, which are the actors of users: it maps their paths to their
+ * threads. Unlike the routes that come with a link, these change while a cluster runs. The cluster enters the top-level
+ * actors, and hosts enter the children that do not run on their parent's thread. Each real thread has a copy, and all
+ * simulated threads share one. A thread sees a change before any message that was sent after it.
  */
 import { parentOf } from '../../actor/address.ts';
 

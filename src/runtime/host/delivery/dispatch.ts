@@ -1,6 +1,7 @@
 /**
- * Passes each received envelope to the table that handles it. Envelopes without a receiver are counted, and their
- * credit is returned.
+ * Passes each envelope (envelope.ts) that a host has received to the part that handles its kind, such as the table of
+ * asks or of streams. Envelopes without a receiver are counted as dead letters, and their flow control credit is
+ * returned to the link.
  */
 
 import { unreachable } from '../../../base/assert.ts';

@@ -27,7 +27,7 @@ export class Drain {
     this.#markedAt = -1;
   }
 
-  /** Takes a returned marker, or the loss of its link. */
+  /** Notes that a peer has returned its marker, or that the link to it was lost. */
   replied(peer: string): void {
     this.#awaited.delete(peer);
   }

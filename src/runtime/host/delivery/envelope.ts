@@ -1,7 +1,7 @@
 /**
- * The envelopes of messages between two hosts. They are arrays instead of objects, because each message has one:
- * `[operation, ...]`. Asks and subscriptions have a number that is unique on the asking host. Replies refer to this
- * number, so they need no path.
+ * The wire format between hosts, each of which runs the actors of one thread. An envelope wraps a message with its
+ * routing data. Envelopes are arrays instead of objects, because each message has one: `[operation, ...]`. Asks and
+ * subscriptions have a number that is unique on the asking host. Replies refer to this number, so they need no path.
  */
 
 import type { ActorStatus, SendFailureCode, StreamEndReason } from '../../actor/failure.ts';
@@ -109,7 +109,7 @@ export function bodyTypeOf(envelope: Envelope): string {
 
 /**
  * Returns whether an envelope can be sent although the window is used up. Control envelopes are few, and some of them
- * refill the window. A cancellation is none, because it must not overtake its ask.
+ * refill the window. A cancellation is not a control envelope, because it must not overtake its ask.
  */
 export function isControl(envelope: Envelope): boolean {
   return envelope[0] >= operation.watch && envelope[0] !== operation.marker && !isOrderedStatus(envelope);

@@ -1,7 +1,7 @@
 /**
- * The sending half of a link to one other thread. It enforces the credit window, because the queue of the receiver's
- * port has no limit. It applies the overflow policies of waiting messages, and puts the messages of a turn into one
- * batch.
+ * The sending half of a link to one other thread, which `Transport` keeps for each peer. It enforces the credit window,
+ * because the queue of the receiver's port has no limit. It applies the overflow policies of waiting messages, and puts
+ * the messages of a turn into one batch.
  *
  * Invariant: messages in transit <= linkWindowMessages, and their bytes without the last one < linkWindowBytes.
  * So a message only waits while the window is full, and a receiver that consumes a full window always refills it.

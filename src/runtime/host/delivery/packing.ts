@@ -1,6 +1,7 @@
 /**
- * The two ways in which envelopes travel over a link: encoded to another thread, or copied within one heap. In both
- * ways, sender and receiver share no object.
+ * The two ways in which `Transport` packs messages for a link: encoded as bytes for another real thread, or copied if
+ * the receiver is in the same heap, as in simulation. In both ways, sender and receiver share no object. An envelope is
+ * a message with its routing data, and a parcel is a packed envelope.
  */
 import { ByteSlab } from '../../../base/byte-slab.ts';
 import { concatIn, newBytes } from '../../../base/bytes.ts';
@@ -13,7 +14,7 @@ import type { Parcel } from './outbound-link.ts';
 export type Batch = Uint8Array | readonly OwnedEnvelope[];
 
 export interface Packing<Packed extends Parcel = Parcel> {
-  /** The consumed messages from which a batch takes a refill of the window along. */
+  /** The number of consumed messages from which an outgoing batch also carries a refill of the peer's credit window. */
   readonly refillFrom: number;
   pack(envelope: Envelope): Packed;
   /** Packs an envelope that is kept for a while. */

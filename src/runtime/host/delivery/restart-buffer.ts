@@ -1,6 +1,6 @@
 /**
- * The messages to a path that is about to get an incarnation, and so has no mailbox yet: a crashed actor waits for its
- * restart, as with Akka's backoff supervision, or a child for its spawn. They do not count in the windows of their
+ * Buffers the messages to an actor that has no mailbox yet: a crashed actor that waits for its restart, as with Akka's
+ * backoff supervision, or a child whose spawn is on its way. These messages do not count in the credit windows of their
  * links, so they hold up no other actor of the thread.
  */
 import { mailboxBytesMax, mailboxInputsMax } from '../../actor/limits.ts';
@@ -61,7 +61,10 @@ export class RestartBuffer {
     for (const message of queue?.messages ?? []) this.released.emit(message);
   }
 
-  /** Keeps only the tells of a lost thread, because the numbers of its exchanges mean others on its next link. */
+  /**
+   * Drops the asks and subscriptions of a lost thread and keeps its tells, because the thread's next link reuses their
+   * ids.
+   */
   peerGone(peer: string): void {
     for (const queue of this.#queues.values()) {
       queue.messages = queue.messages.filter((held) => held.peer !== peer || held.envelope[0] === operation.tell);

@@ -11,7 +11,7 @@ import type { Offer } from './outbound-link.ts';
 export class Retransmission {
   readonly #kernel: Kernel;
   readonly #ends: readonly [peer: string, from: string, to: string];
-  /** Identifies the link. The numbers in the messages mean other streams on the next one. */
+  /** Identifies the link, because the ids in the messages would refer to other streams on a later link. */
   readonly #link: object | undefined;
   readonly #isAwaited: () => boolean;
   #unsent: Envelope[] = [];

@@ -1,4 +1,7 @@
-/** Describes a message for those who observe the messages of a cluster. */
+/**
+ * Builds the `messageSent` event, which describes one message between actors. A thread reports these events only while
+ * the messages of its cluster are observed.
+ */
 import type { MessageKind } from '../../actor/actor.ts';
 import type { Role } from '../../actor/role.ts';
 import type { ThreadEvent } from '../thread-event.ts';

@@ -1,6 +1,8 @@
 /**
- * The streams of one host, as publisher and as subscriber. Items have a sequence number. If a subscriber misses an
- * item, its stream ends with `gap`. If a publisher exceeds its credit, the stream ends with `overflow`.
+ * The open streams between the actors of one thread and others, both as publisher and as subscriber. Items have a
+ * sequence number. If a subscriber misses an item, its stream ends with `gap`, and if a publisher exceeds its credit,
+ * the stream ends with `overflow`. A peer is the thread at the other end, and a `Cell` is the host's state for one
+ * actor.
  */
 
 import { assert, must } from '../../../base/assert.ts';

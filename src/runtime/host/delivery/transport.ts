@@ -1,7 +1,7 @@
 /**
- * All links of one host: the paths at the other ends, the messages that wait to be sent, and the faults of links. Every
- * message of an actor goes through `send`, even to an actor of the same thread. So all messages can be observed and
- * disturbed here.
+ * The links from one thread to the others, which are its peers: the paths of the actors at the other ends, the messages
+ * that wait to be sent, and the faults of links. Every message of an actor goes through `send`, even to an actor of the
+ * same thread. So all messages can be observed and disturbed here.
  */
 import { assert, must } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
@@ -31,7 +31,7 @@ interface Delayed {
   readonly link: OutboundLink | null;
   readonly parcel: Parcel;
   readonly handling: Handling;
-  /** For a tell: what it is called as a dead letter. */
+  /** For a tell: the description to report if it becomes a dead letter. */
   readonly letter: Omit<DeadLetter, 'reason'> | null;
   /** An item of a lagging stream is still inside of its server, and dies with it. */
   readonly isLagging: boolean;

@@ -1,4 +1,7 @@
-/** Carries out the faults of single actors: pauses, slowdowns, and kills of children. */
+/**
+ * Carries out the injected faults of single actors on one thread: pauses, slowdowns, and kills of children. A slowed
+ * actor alternates between running and resting, and an actor that is starting up rests in the same way.
+ */
 
 import type { Cell } from '../cell.ts';
 import type { Kernel } from '../kernel.ts';

@@ -5,7 +5,7 @@
 import { isWithin } from '../../actor/address.ts';
 import { type DutyCycle, restMs, slowestOf } from './slow-processor.ts';
 
-/** Only children can be held by `kill`: the cluster itself keeps the actors down that it has started. */
+/** A `kill` rule applies only to children, because the cluster itself keeps its top-level actors down. */
 export type ActorFaultRule =
   | { readonly type: 'kill' | 'pause'; readonly path: string }
   | ({ readonly type: 'slow'; readonly path: string } & DutyCycle);

@@ -1,4 +1,7 @@
-/** Lists for each member the others to which fault rules cut or disturb its connection. */
+/**
+ * Summarizes the link fault rules for status reports: for each member (a machine of the cluster), it lists the others
+ * from which the member is cut off, or to which its connection is slow or lossy.
+ */
 import { memberOf } from '../../actor/address.ts';
 import type { FaultRule } from './link-faults.ts';
 

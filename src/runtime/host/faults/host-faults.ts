@@ -1,11 +1,16 @@
-/** Faults of a thread's own clock, disks, processor and actors. Faults of links are in link-faults.ts. */
+/**
+ * The types of the injected faults that affect a thread's own clock, disks, processor and actors. The cluster sends
+ * them to the host of every thread. The faults of links between threads are in link-faults.ts.
+ */
 
 import type { ClockFault } from '../host-clock.ts';
 import type { ActorFaultRule } from './actor-faults.ts';
 import type { DiskFault } from './faulty-disk.ts';
 import type { ProcessorFault } from './slow-processor.ts';
 
-/** The host responds to some requests to an actor itself, so that the actor never sees them. */
+/**
+ * A fault in which the host answers some requests to an actor with a fixed reply, so that the actor never sees them.
+ */
 export interface Refusal {
   /** The path of the actor. */
   readonly of: string;

@@ -1,6 +1,7 @@
 /**
- * Decides all faults of links between actors. A rule names two ends and one direction. The decisions use a seeded
- * Random, and the sending host carries them out. Without rules, the check is one comparison.
+ * Decides which messages between actors are dropped, delayed, duplicated or reordered. A fault rule names two ends and
+ * one direction, where an end is a member (a machine of the cluster) or an actor's path. The decisions use a seeded
+ * Random, and the sender's `Transport` carries them out. Without rules, the check is one comparison.
  */
 
 import type { Random } from '../../../base/random.ts';

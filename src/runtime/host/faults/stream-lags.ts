@@ -1,4 +1,8 @@
-/** Delays the streams that an actor serves, but not its replies. Each stream has its own lag, and keeps its order. */
+/**
+ * Carries out the fault in which the streams that an actor serves, such as the watches of an API server, lag behind
+ * while its replies stay on time. `Transport` asks this class for the delay of each outgoing message. Each stream draws
+ * its own lag between the fault's two limits, and its items keep their order.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import { type Envelope, operation } from '../delivery/envelope.ts';
@@ -10,7 +14,10 @@ const gapMs = 1e-3;
 export class StreamLags {
   faults: readonly StreamLag[] = [];
   readonly #random: Random;
-  /** `share` places the lag of a stream between the two limits. `lastMs` is when its last item leaves. */
+  /**
+   * By peer thread and subscription id. `share`, from 0 to 1, places the lag of a stream between the two limits.
+   * `lastMs` is when its last item leaves.
+   */
   readonly #streams = new Map<string, { readonly share: number; lastMs: number }>();
   #lastMs = 0;
 
@@ -18,7 +25,10 @@ export class StreamLags {
     this.#random = random;
   }
 
-  /** Returns the delay of a message that would otherwise have `usualMs`, or null if no lag concerns it. */
+  /**
+   * Returns the total delay of a message whose delay would otherwise be `usualMs`, or null if it is not part of a
+   * lagging stream.
+   */
   delayMs(from: string, peer: string, envelope: Envelope, nowMs: number, usualMs: number): number | null {
     if (this.faults.length === 0 && nowMs > this.#lastMs) {
       if (this.#streams.size > 0) this.#streams.clear();

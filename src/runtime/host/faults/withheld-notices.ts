@@ -1,6 +1,7 @@
 /**
- * What a host knows about an actor, but must not tell another actor while a fault cuts the link between the two. A host
- * notices the death of a thread without any message that the fault could drop.
+ * Holds back notices, such as that of an actor's death, while a partition separates that actor from the one to be
+ * notified. This is needed because a host learns of a thread's death directly, without any message that the partition
+ * could drop.
  */
 import type { FaultPlane } from './link-faults.ts';
 

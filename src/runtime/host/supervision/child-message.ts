@@ -1,6 +1,7 @@
 /**
- * What the host of a parent and the host of its child tell each other. They can be the same host. Link faults do not
- * affect it. `id` tells a child from the others that have had its path.
+ * The supervision messages between the thread of a parent actor and the thread of its child, which can be the same
+ * thread. Orders go to the child, and events go to the parent. Link faults do not affect them. `id` distinguishes a
+ * child from earlier ones with the same path.
  */
 import type { ThrownError } from '../../actor/thrown.ts';
 import type { ActorSpec } from '../cell.ts';

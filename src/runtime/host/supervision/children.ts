@@ -1,7 +1,8 @@
 /**
- * The parent's side of children: carries out what the actors of this host ask for the children in their tables. The
- * other side is hosted-children.ts, on this thread or on another one. If the thread of a child dies, the child starts
- * again with that thread.
+ * The parent's side of supervision: spawns, reconfigures and stops the children of this thread's actors. The child's
+ * side is hosted-children.ts, on this thread or on another one. If the thread of a child dies, the child starts again
+ * with that thread. A placement is the entry in the directory (delivery/directory.ts) that routes messages to a child
+ * on another thread.
  */
 import { assert } from '../../../base/assert.ts';
 import { assertPath, isWithin } from '../../actor/address.ts';
@@ -146,7 +147,7 @@ export class Children {
     const { lineage = [] } = parent.spec;
     const owner = this.#kernel.thread;
     this.#lastId += 1;
-    // The seed sets it apart from those of an earlier thread with this name.
+    // The seed distinguishes this id from those that an earlier thread with the same name has assigned.
     const id = `${spec.seed}.${this.#lastId}`;
     child.id = id;
     if (thread === owner) {

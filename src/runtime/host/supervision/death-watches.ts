@@ -1,7 +1,8 @@
 /**
- * Watches between actors. A watch refers to a path and continues when either side is restarted. The watcher gets
- * `terminated` when the actor or its thread dies, and `running` when an actor starts at the path again. A thread that
- * does not respond to pings is `unresponsive` until it sends something.
+ * Death watches, as in Akka: an actor watches another one to learn when it starts, ends or becomes unresponsive. A
+ * watch refers to a path and continues when either side is restarted. The watcher gets `terminated` when the actor or
+ * its thread dies, and `running` when an actor starts at the path again. A thread that does not respond to pings is
+ * `unresponsive` until it sends something.
  *
  * Links can lose messages. So this host repeats a watch until it has a reply, and the other host repeats each change
  * until it is acknowledged (remote-watchers.ts).
@@ -32,7 +33,7 @@ interface Withheld {
 }
 
 interface Interest {
-  /** Tells this watch from earlier ones of the same path. */
+  /** Distinguishes this watch from earlier ones of the same path. */
   readonly id: number;
   readonly path: string;
   readonly watchers: Set<Cell>;

@@ -1,6 +1,7 @@
 /**
- * The children that run on this thread, wherever their parents are: the other side of children.ts. A child that a
- * fault has killed remains the child of its parent, and starts again with its latest arguments when the fault ends.
+ * The child's side of supervision: manages the child actors that run on this thread, wherever their parents are. It
+ * carries out the orders of children.ts, and reports back to it. A child that a fault has killed remains the child of
+ * its parent, and starts again with its latest arguments when the fault ends.
  */
 import { describeError } from '../../actor/thrown.ts';
 import type { ActorSpec } from '../cell.ts';

@@ -1,7 +1,7 @@
 /**
- * Starts, stops and supervises the actors of a host, as described in docs/reference/actors.md. The map of actors
- * contains exactly those that have not ended. When an actor ends, all its counterparts are informed before anything
- * else reads the map.
+ * Starts, stops and supervises the actors of one thread, as described in docs/reference/actors.md. A `Cell` is the
+ * state of one incarnation, which is one run of an actor between two restarts. The map of actors contains exactly those
+ * that have not ended. When an actor ends, all its counterparts are informed before anything else reads the map.
  */
 
 import { assert, must } from '../../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * Stops actors by their paths, whether they are children or not, and whether they run, wait for their restart or are
- * held down by a fault. The host responds to a stop request itself, when the actor has ended for good.
+ * kept down by a fault. The host replies to a stop request itself, when the actor has ended for good.
  */
 import type { StopRequest } from '../../actor/control.ts';
 import { type AskEnvelope, type Envelope, operation } from '../delivery/envelope.ts';
@@ -52,7 +52,7 @@ export class Stops {
     const { kernel, children } = this.#options;
     const link = kernel.transport.inbound(peer);
     const respond = (envelope: Envelope): void => {
-      // The number of the request means another one on the next link.
+      // If the link has been replaced, the id would refer to another request, so no reply is sent.
       if (kernel.transport.inbound(peer) === link) kernel.send(peer, to, from, envelope, 'queue', isFromOwner);
     };
     const confirm = (): void => respond([operation.reply, id, null]);

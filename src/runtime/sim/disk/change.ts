@@ -1,4 +1,7 @@
-/** What a volume remembers of a system call until its effect is on the disk. */
+/**
+ * The records that a simulated file system (volume.ts) keeps of each system call until its effect is durable. A
+ * simulated power failure uses them to undo the changes that have not reached the disk.
+ */
 import type { FileInode, FolderInode, Inode } from './inode.ts';
 
 export interface Caller {

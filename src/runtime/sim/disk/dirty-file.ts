@@ -1,7 +1,8 @@
 /**
- * How the content of one file on the disk differs from the page cache. The kernel writes pages back when it likes, and
- * a disk reorders sectors, so after a crash each sector is in one of the states that it has had since the last sync,
- * independently of the others. The size is stored in the inode, and so has a history of its own.
+ * Tracks how the content of one simulated file on the disk differs from the page cache, so that `Volume` can simulate a
+ * power failure. The kernel writes pages back when it likes, and a disk reorders sectors, so after a crash each sector
+ * is in one of the states that it has had since the last sync, independently of the others. The size is stored in the
+ * inode, and so has a history of its own.
  */
 import { assert } from '../../../base/assert.ts';
 import type { DataChange } from './change.ts';

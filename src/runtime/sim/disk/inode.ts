@@ -1,6 +1,7 @@
 /**
- * Files, folders and symbolic links as processes see them, which is the state of the page cache. The functions here
- * change them without a record, so no crash undoes that. A change that can be lost goes through `Volume`.
+ * The files, folders and symbolic links of the simulated file system as processes see them, which is the state of the
+ * page cache. The functions here change them without a record, so no crash undoes that. A change that can be lost goes
+ * through `Volume`.
  */
 import { assert } from '../../../base/assert.ts';
 

@@ -1,7 +1,8 @@
 /**
- * The changes of names and attributes that are not on the disk yet. POSIX promises no order among them, and btrfs does
- * reorder them. But a file system is consistent after a crash, so a change cannot survive without those that it builds
- * on: there is no file in a folder that was never created. Each change lists such facts as keys.
+ * The journal of a simulated file system (volume.ts): the changes of names and attributes that are not on the disk yet.
+ * POSIX promises no order among them, and btrfs does reorder them. But a file system is consistent after a crash, so a
+ * change cannot survive without those that it builds on: there is no file in a folder that was never created. Each
+ * change lists such facts as keys.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Entry, MetadataChange } from './change.ts';

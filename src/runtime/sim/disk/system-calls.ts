@@ -1,4 +1,7 @@
-/** The calls with which one process changes and syncs its volumes: the time that they take, and how they fail. */
+/**
+ * Simulates the system calls with which one process changes and syncs files: the time that they take, and how they
+ * fail. The files are on a `Volume`, which is a simulated file system.
+ */
 import type { Random } from '../../../base/random.ts';
 import type { Caller, Change, DataChange, Entry, FileOperation } from './change.ts';
 import { type Attributes, type FileInode, type Inode, pageBytes, unitsOf } from './inode.ts';

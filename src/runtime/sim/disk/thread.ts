@@ -1,8 +1,8 @@
 /**
- * A thread that is blocked in system calls. JavaScript cannot wait for virtual time, so the code runs ahead: it sees
- * the effect of each call at once, and goes on. The calls then take their time here, one after another, and whatever
- * the code has sent or printed waits behind the calls that came before it. If the process dies meanwhile, the remaining
- * calls are revoked and their output is dropped. To everybody else, it has died within the call.
+ * Simulates a thread that is blocked in file system calls. JavaScript cannot wait for virtual time, so the code runs
+ * ahead: it sees the effect of each call at once, and goes on. The calls then take their time here, one after another,
+ * and whatever the code has sent or printed waits behind the calls that came before it. If the process dies meanwhile,
+ * the remaining calls are revoked and their output is dropped. To everybody else, it has died within the call.
  */
 import { assert } from '../../../base/assert.ts';
 import type { FileOperation } from './change.ts';

@@ -1,7 +1,8 @@
 /**
- * A file system that knows what has not reached its disk: the one disk model of the simulation, for the files of
- * programs and actors. A change shows in the inodes at once, and is recorded until a sync or the kernel's writeback has
- * made it durable. A power failure undoes a part of the recorded changes. docs/reference/simulated-os.md has the rules.
+ * A simulated file system that tracks which changes have not reached the disk. It is the simulation's only disk model,
+ * for the files of programs and actors. A change shows in the inodes at once, and is recorded until a sync or the
+ * kernel's writeback has made it durable. A power failure undoes a part of the recorded changes.
+ * docs/reference/simulated-os.md has the rules.
  */
 import { assert, must } from '../../../base/assert.ts';
 import type { Caller, Change, DataChange, Entry, FileOperation, MetadataChange, Recorded } from './change.ts';
