@@ -1,6 +1,7 @@
 /**
- * Passes the faults of pods to the ports of this thread. They come through the control of the thread, not as messages,
- * so they also arrive while the actors of these ports are paused or cut off.
+ * Distributes the injected network faults of pods to the I/O code on this thread that enforces them. The faults arrive
+ * through the thread's control interface instead of as actor messages, so they also take effect while the actors that
+ * own this I/O are paused or cut off.
  */
 import { noPodFaults, type PodFaults, type RealPod } from '../kubernetes/ports/pod-faults.ts';
 

@@ -1,4 +1,7 @@
-/** The features of `Cluster` on Node.js that additions implement. */
+/**
+ * The features of `Cluster` on Node.js that the optional parts in src/additions implement, such as pushing images and
+ * the dashboard. The core reaches them through this extension point, so that it does not import them.
+ */
 import { ExtensionPoint } from '../../base/extension-point.ts';
 import type { MachineServices } from '../../cluster/lifecycle/platform.ts';
 import type { OpenPods } from '../../cluster/lifecycle/running-platform.ts';

@@ -1,7 +1,7 @@
 /**
  * Prints a hint, once per process, if only clusters keep the process running: the program has no open call or
  * subscription, and no timer, socket, message port or child process of its own. It has then probably forgotten `stop`.
- * This only observes, so a program that keeps its cluster up on purpose goes on.
+ * This only observes, so a program that keeps its cluster up on purpose keeps running.
  */
 import { Socket } from 'node:net';
 import { isMainThread } from 'node:worker_threads';

@@ -1,4 +1,7 @@
-/** Loads the code of simulated actors, from the same files that worker threads run. */
+/**
+ * Loads the code of the built-in actors for a simulated cluster, from the same bundled files that worker threads run. A
+ * role is a type of actor, and `bugs` are known bugs that the lab can switch on to check that it finds them.
+ */
 
 import type { BugName, switchBugs } from '../../base/bugs.ts';
 import type { SimulatedRoles } from '../../kubernetes/simulated-ports/simulated-roles.ts';
@@ -13,7 +16,7 @@ interface SimulationBundle {
 /** Each set of bugs has a copy of the code, so that clusters with different bugs can exist at the same time. */
 const rolesByBugs = new Map<string, SimulatedRoles>();
 
-/** Gives clusters without bugs other code than that of the bundle, until the returned function is called. */
+/** Makes clusters without bugs use `roles` instead of the bundle's code, until the returned function is called. */
 export function replaceSimulatedRoles(roles: SimulatedRoles): () => void {
   rolesByBugs.set('', roles);
   return () => void rolesByBugs.delete('');

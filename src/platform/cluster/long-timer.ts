@@ -1,4 +1,4 @@
-/** A timer for any delay. Node.js fires one of more than 24.8 days at once. */
+/** A timer for delays of any length. It is needed because `setTimeout` fires at once if its delay exceeds 24.8 days. */
 import { timerDelayMs, timerMsMax } from '../../base/timer-limit.ts';
 
 type Timers = Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>;

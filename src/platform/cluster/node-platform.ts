@@ -1,4 +1,7 @@
-/** The platform of Node.js, and `Cluster` with it as the default. Large features are loaded at their first use. */
+/**
+ * Implements `Platform`, the interface through which a cluster uses its JavaScript runtime, for Node.js, and exports
+ * `Cluster` with this platform as the default. Large features are loaded at their first use.
+ */
 
 import { Cluster } from '../../cluster/cluster.ts';
 import type { Platform } from '../../cluster/lifecycle/platform.ts';

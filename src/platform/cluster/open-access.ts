@@ -1,4 +1,4 @@
-/** The address and credentials of a cluster that listens. */
+/** Builds what clients need to reach a cluster on real threads: its URL, its credentials and a kubeconfig file. */
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Opens the identity of a cluster for a start: certificates, tokens, and the ports of this machine. */
+/**
+ * Loads or creates the identity with which a cluster on threads starts: its certificates and tokens, and the ports of
+ * this machine.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +27,7 @@ const apiPort = 6_443;
 const passagePort = 10_249;
 
 export interface IdentitySource {
-  /** The folder that keeps the identity, or null. */
+  /** The folder in which the identity is saved, or null if it is not saved. */
   readonly keptIn: string | null;
   /** Absent on the machine that has started the cluster. */
   readonly invitation?: AcceptedInvitation | undefined;
@@ -89,7 +92,9 @@ async function ownIdentity(
   return { ...identity, ...reachable, ports: { ...identity.ports, ...common } };
 }
 
-/** Returns what all machines share, with a certificate for the addresses of this one. */
+/**
+ * Returns the identity of a joining machine: what all machines share, with a certificate for the addresses of this one.
+ */
 async function joinedIdentity(
   options: CheckedOptions,
   { identity, certify, runtime }: AcceptedInvitation,

@@ -1,6 +1,6 @@
 /**
  * Gives the API servers of a running cluster other settings, such as certificates, and another port. The API servers,
- * their gateways and the balancer start again. The data stay.
+ * their gateways and the balancer start again. The stored data is not affected.
  */
 import { dirname } from 'node:path';
 import { must } from '../../base/assert.ts';

@@ -1,4 +1,9 @@
-/** What a cluster on threads needs for its start: its folder, its etcd, its identity and its listeners. */
+/**
+ * The backend for clusters on real worker threads, as opposed to simulated ones. It prepares what a start needs from
+ * the machine: the data folder, the identity (certificates, tokens and ports), the threads and the listening ports.
+ * With an external etcd, it also records there which cluster owns the data (`EtcdClaim`), and locks out other processes
+ * that would run the same masters (`EtcdLock`).
+ */
 
 import { randomInt } from 'node:crypto';
 import { must } from '../../base/assert.ts';
@@ -34,13 +39,18 @@ import { WorkerFabric } from './worker-fabric.ts';
 const seedsMax = 2 ** 47;
 
 export interface MachineOptions {
-  /** Absent on the machine that starts the cluster. */
+  /** What this machine has read from the cluster that it joins. Absent on the machine that starts the cluster. */
   readonly invitation?: AcceptedInvitation;
-  /** Keeps the identity of a machine that can have others, if it has no data directory. */
+  /**
+   * Where to save the identity if there is no data directory. It is only used if other machines can join, which needs
+   * the options `bind` and `etcd`.
+   */
   readonly identityFolder?: string | null;
 }
 
-/** Opens the folder of a cluster, or of this machine's part of the cluster that has invited it. */
+/**
+ * Opens the data folder of a cluster, or of this machine's part of the cluster that it joins, and returns the backend.
+ */
 export async function openThreadBackend(options: CheckedOptions, given: MachineOptions = {}): Promise<Backend> {
   const { invitation, identityFolder = null } = given;
   const keptIn = options.dataDirectory ?? (options.bind === null || options.etcd === null ? null : identityFolder);
@@ -164,7 +174,10 @@ export function seedOf({ seed }: CheckedOptions, { starts }: DataFolder): number
   return starts === 1 ? seed : new Random(seed, 'start', starts).integer(0, seedsMax - 1);
 }
 
-/** Connects with the etcd that has the data of the cluster, if there is one. The library for this is large. */
+/**
+ * Connects to the external etcd, if the cluster has one. The module is imported late, because the gRPC library is
+ * large.
+ */
 async function openClaim({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
   if (etcd === null) return null;
   const { EtcdClaim: Claim } = await import('../data-directory/etcd-claim.ts');

@@ -1,4 +1,8 @@
-/** The fabric of real threads. Each thread is a Worker, except for the main thread, which can run actors, too. */
+/**
+ * The fabric (src/runtime/fabric/fabric.ts) for real threads: it starts, links, pauses and kills the threads that run a
+ * cluster's actors. Each thread is a Worker, except for the main thread, which can run actors too. The mesh
+ * (threads/mesh.ts) connects the threads that run the actors of users.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { defer, finalize, type Observable } from 'rxjs';
@@ -58,7 +62,7 @@ const fewNodes = 4;
 
 /**
  * The heap of a thread with many nodes has room for all their pods. With the default limit, thousands of nodes would
- * have too little, and V8 would let the garbage of a hundred grow to three times what is alive.
+ * have too little, and V8 would let the garbage of a hundred grow to three times the live heap.
  */
 const nodesBaseHeapMb = 768;
 const nodeHeapMb = 4;

@@ -1,7 +1,7 @@
 /**
  * Writes the first logs of a new cluster, before any actor starts. Then `cluster.json` records that the cluster is
- * founded, and only after that can it serve. If a process is killed during its first start, it leaves either no
- * acknowledged write, or logs that the next start uses.
+ * founded, which means bootstrapped, and only after that can it serve. If a process is killed during its first start,
+ * it leaves either no acknowledged write, or logs that the next start uses.
  */
 import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

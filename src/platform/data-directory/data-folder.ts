@@ -1,9 +1,10 @@
 /**
- * The folder with the files of a cluster: its data directory, or a temporary folder. See src/base/data-layout.ts.
+ * Opens, checks and removes the folder with the files of a cluster, which is its data directory or a temporary folder.
+ * The roster in it is the list of the cluster's masters. See src/base/data-layout.ts.
  *
- * A cluster serves only after `cluster.json` says that it is founded and each master has a log (bootstrap.ts). If the
- * first start was interrupted before that, no write was acknowledged, and the next start begins again. After the
- * founding, a log must never be missing, because a replica without its log could vote twice.
+ * A cluster serves only after `cluster.json` says that it is founded (bootstrapped) and each master has a log
+ * (bootstrap.ts). If the first start was interrupted before that, no write was acknowledged, and the next start begins
+ * again. After the founding, a log must never be missing, because a replica without its log could vote twice.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -324,7 +325,10 @@ function checkStore(path: string, { store, clusterId }: ClusterFile, etcd: DataE
   throw new ClusterOptionsError(`${path} belongs to another etcd or prefix: ${etcd.place} has ${found}`);
 }
 
-/** Writes the reserve. If the disk has too little space, writes nothing and leaves the space to other files. */
+/**
+ * Writes the reserve, a file that the next start deletes so that it finds space on a full disk. If the disk has too
+ * little space, writes nothing and leaves the space to other files.
+ */
 async function writeReserve(path: string): Promise<void> {
   await writeFile(path, randomBytes(reserveBytes), { mode: 0o600 }).catch(() => rm(path, { force: true }));
 }

@@ -1,6 +1,7 @@
 /**
- * Checks an etcd before a cluster starts on it, and records which cluster has its data there. Nothing is written if the
- * etcd cannot be used, or if it has data of another cluster.
+ * Checks an external etcd before a cluster starts on it, and claims its key prefix by writing an owner record, which
+ * says which cluster has its data there. Nothing is written if the etcd cannot be used, or if it has data of another
+ * cluster.
  */
 import { must } from '../../base/assert.ts';
 import type { CheckedEtcd } from '../../cluster/options/etcd-options.ts';

@@ -1,4 +1,4 @@
-/** The error for a data directory whose disk is full. */
+/** Turns the "no space" error of a write to a data directory into a message that tells the user what to do. */
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { fullMessage, isNoSpace } from '../io/disk/no-space.ts';
 

@@ -1,4 +1,7 @@
-/** The paths of the machine that `cluster.json` keeps shared with the nodes, because an earlier version used them. */
+/**
+ * Keeps the list of host paths that stay shared with the nodes because an earlier version of Threemaster used them. The
+ * list is stored in `cluster.json` in the data directory.
+ */
 import { existsSync } from 'node:fs';
 import type { FormerHostPaths } from '../../cluster/topology/data-folder.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Compares the logs of a data directory with each other before the masters start. Each replica checks its own folder
- * against its watermark. That is not enough if the watermarks are from another time, or if an earlier version wrote
- * none. Only then are the logs read here.
+ * against its watermark, a copy of its segment lengths that is stored outside that folder. That is not enough if the
+ * watermarks are from another time, or if an earlier version wrote none. Only then are the logs read here.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
@@ -68,7 +68,10 @@ export async function checkLogs(
   return { formerQuotaBytes: bytes, isFinal, notes: [message] };
 }
 
-/** Resolves with the masters that have a log of the cluster, although the roster has not given out their names yet. */
+/**
+ * Resolves with the masters that have a log of the cluster, although the saved list of masters has not assigned their
+ * names yet.
+ */
 export async function unlistedMasters(
   path: string,
   clusterId: string,

@@ -1,4 +1,7 @@
-/** What happens when an existing cluster has lost the file with its CA and its tokens. */
+/**
+ * Reports that an existing cluster has lost its identity file, which has its CA and its tokens, when the cluster
+ * starts.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { kubeconfigFileName } from '../../base/data-layout.ts';

@@ -1,4 +1,9 @@
-/** Identifies a process by its id and start time, because the system reuses process ids. */
+/**
+ * Identifies a process by its id and start time, because the system reuses process ids.
+ *
+ * Locks and temporary folders use this to find out whether their owner still runs. A proof is evidence that the process
+ * with a given id is still the same one.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

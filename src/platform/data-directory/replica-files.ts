@@ -1,4 +1,7 @@
-/** The files of the replicas of a cluster, for those who read or write them while the replicas do not run. */
+/**
+ * Reads and writes the log files of a cluster's store replicas directly, for the checks and the recovery that run while
+ * the replicas are stopped.
+ */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replicaFolder } from '../../base/data-layout.ts';

@@ -1,6 +1,6 @@
 /**
- * The private names of Node.js that the patches rely on. Each feature checks its names before its first use, so that a
- * version without one gets an error instead of a wrong result.
+ * The private names of Node.js that Threemaster relies on when it patches timers, sockets and modules. Each feature
+ * checks its names before its first use, so that a version without one gets an error instead of a wrong result.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import type { ChildProcess } from 'node:child_process';

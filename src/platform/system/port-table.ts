@@ -1,7 +1,8 @@
 /**
- * The ports of pods that the machine cannot give them, each with the free port that stands for it, and the listeners of
- * `worker` pods. All threads of a cluster share the memory of the table, so a port can be reached as soon as a program
- * listens at it.
+ * A table in shared memory that maps the ports of pods to real ports. When the machine cannot give a pod the port that
+ * it asks for, a free port stands in for it (nodejs/sockets/port-mapping.ts). The table also has the listeners of
+ * `worker` pods, whose programs run on worker threads. All threads of a cluster share the memory of the table, so a
+ * port can be reached as soon as a program listens at it.
  */
 
 export type Protocol = 'tcp' | 'udp';
@@ -68,7 +69,8 @@ export class PortTable {
     const key = keyOf(protocol, pod.port);
     const entry = this.#claim(key, pod.host, machinePort, owner);
     if (entry === null) return 'ENOBUFS';
-    // Another thread may be doing the same. Each looks after it has written, so at least one sees the other.
+    // Another thread may be doing the same. Each checks for a duplicate after it has written, so at least one sees the
+    // other.
     if (this.#find(key, pod.host, entry) === null) return () => this.#free(entry);
     this.#free(entry);
     return 'EADDRINUSE';

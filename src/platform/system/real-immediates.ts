@@ -1,4 +1,7 @@
-/** The part of src/waiting/real-timers.ts that only Node.js has. */
+/**
+ * The original `setImmediate`, `clearImmediate` and `nextTick`, which neither fake timers nor a simulation replace.
+ * They complement src/waiting/real-timers.ts with the functions that only Node.js has.
+ */
 import { original } from '../../waiting/real-timers.ts';
 
 export const setImmediate = original(globalThis, 'setImmediate');

@@ -1,4 +1,7 @@
-/** Time limits that a busy machine does not use up. */
+/**
+ * A timeout that does not count the time in which the process waits for a CPU, so that it does not expire only because
+ * the machine is busy.
+ */
 import { clearInterval, performance, setInterval } from '../../waiting/real-timers.ts';
 import { StarvationMeter } from './starvation-meter.ts';
 

@@ -1,4 +1,7 @@
-/** Node.js never waits for the child of a thread that has ended, so it stays a zombie until the process ends. */
+/**
+ * Ends a worker thread only after its child processes. Node.js never waits for the child of a thread that has ended, so
+ * that child would stay a zombie until the whole process ends.
+ */
 
 /** Each function ends a child of this thread, and resolves when it is gone. */
 export const childEnders = new Set<() => Promise<void>>();

@@ -1,4 +1,4 @@
-/** Which shell people type the commands into that messages suggest. */
+/** Detects the user's shell, so that the commands which error messages suggest are quoted correctly for it. */
 import { quoted, type Shell } from '../../base/shell-word.ts';
 import { system } from './system.ts';
 

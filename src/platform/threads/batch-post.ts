@@ -1,6 +1,7 @@
 /**
- * Posts batches over a port. A small one travels as a string, because a transferred buffer costs more than the copy: it
- * is allocated, detached, and freed by the garbage collector of the other thread.
+ * Posts encoded batches of actor messages to another thread over a MessagePort. A small one travels as a string,
+ * because a transferred buffer costs more than the copy: it is allocated, detached, and freed by the garbage collector
+ * of the other thread.
  */
 import { Buffer } from 'node:buffer';
 import type { MessagePort } from 'node:worker_threads';

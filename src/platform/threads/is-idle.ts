@@ -1,4 +1,7 @@
-/** Tells whether a thread is as it was before it worked for a cluster. */
+/**
+ * Checks whether a worker thread has released everything after its cluster has stopped, so that it can be reused for
+ * the next cluster (spare-workers.ts).
+ */
 import { memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -16,7 +19,7 @@ const always: ReadonlySet<string> = new Set(['MessagePort']);
 /** Resolves with true as soon as nothing keeps the thread busy, or with false if that takes too long. */
 export async function isIdle(): Promise<boolean> {
   for (let attempt = 0; attempt < attempts; attempt += 1) {
-    // Also before the first look, because the stack of the caller still refers to the cluster.
+    // Also waits before the first check, because the stack of the caller still refers to the cluster.
     await sleep(pauseMs);
     if (process.getActiveResourcesInfo().every((resource) => always.has(resource))) return isLight();
   }

@@ -1,7 +1,8 @@
 /**
- * The threads of spawned actors are all linked with each other, and each has a copy of the directory. They get links,
- * routes and commands for their actors over a port of their own, which they read before each turn. So a change applies
- * as soon as it is posted, and nobody has to wait for a thread that is paused or busy.
+ * The mesh connects the threads that run spawned actors, which are the actors of users. These threads are all linked
+ * with each other, and each has a copy of the directory, which maps actor paths to threads. They get links, routes and
+ * commands for their actors over a port of their own, which they read before each turn. So a change applies as soon as
+ * it is posted, and nobody has to wait for a thread that is paused or busy.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ActorSpec } from '../../runtime/host/cell.ts';

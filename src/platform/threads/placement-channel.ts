@@ -1,7 +1,8 @@
 /**
- * Keeps the placements of children equal in the directories of the main thread and of all threads of spawned actors. A
- * host broadcasts its changes itself, so a spawn does not wait for the main thread. A broadcast is in all queues when
- * it returns, and each thread reads its queue before a turn. So no message can overtake the route that it refers to.
+ * A placement says on which thread a child actor runs. This channel replicates the placements between the routing
+ * tables (directories) of the main thread and of all threads that run users' actors. A thread broadcasts its changes
+ * itself, so a spawn does not wait for the main thread. A broadcast is in all queues when it returns, and each thread
+ * reads its queue before a turn. So no message can overtake the route that it refers to.
  */
 import { BroadcastChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { Directory, PlacementChange } from '../../runtime/host/delivery/directory.ts';

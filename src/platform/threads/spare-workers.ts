@@ -1,6 +1,6 @@
 /**
- * Worker threads whose cluster has stopped. They have compiled and optimized their code, which is most of the work of a
- * start, so the next cluster of the process starts on them. Nothing else remains of the former cluster.
+ * A pool of worker threads whose cluster has stopped. They have compiled and optimized their code, which is most of the
+ * work of a start, so the next cluster of the process starts on them. Nothing else remains of the former cluster.
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
@@ -29,7 +29,7 @@ interface Spare extends ControlledWorker {
   readonly thread: string;
   /** Takes the worker out of the spare ones. */
   readonly remove: () => void;
-  /** Lets the time begin again after which the worker ends. */
+  /** Restarts the idle timer after which the worker ends. */
   readonly renew: () => void;
 }
 
@@ -62,7 +62,7 @@ export function releaseWorkers(): void {
   for (const spare of spares) spare.renew();
 }
 
-/** Returns a spare worker or a new one, which works for the cluster that `life` describes. */
+/** Returns a spare worker or a new one, which works for the cluster that `assignment` describes. */
 export function employWorker(shape: WorkerShape, assignment: ThreadAssignment): ControlledWorker {
   const fingerprint = fingerprintOf(shape);
   const alike = spares.filter((candidate) => candidate.fingerprint === fingerprint);
@@ -113,12 +113,12 @@ function newWorker(
   });
   const control = wrap<WorkerControl>(nodeEndpoint(worker));
   worker.once('exit', () => control[releaseProxy]());
-  // The worker's user also listens for errors. A spare one that fails is only missing.
+  // The worker's user also listens for errors. If a spare worker fails, it merely leaves the pool.
   worker.on('error', () => {});
   return { worker, control, fingerprint };
 }
 
-/** A worker has the environment variables of its first day, unless it shares them. */
+/** A worker keeps the environment variables that it was started with, unless it shares those of the process. */
 function fingerprintOf(shape: WorkerShape): string {
   return JSON.stringify([shape, sharesEnvironment ? null : process.env]);
 }

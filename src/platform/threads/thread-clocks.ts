@@ -1,4 +1,7 @@
-/** Assigns each thread of a process a number in the shared clock. */
+/**
+ * Assigns each thread of a cluster a slot in the shared `ProcessClock`, which measures the time in which the process
+ * really runs. It also stops that clock while the whole cluster is paused.
+ */
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import type { ClockShare } from './thread-control.ts';
 import { trueMs } from './thread-world.ts';
@@ -8,7 +11,7 @@ export class ThreadClocks {
   readonly #clock = new ProcessClock(this.#memory, 0);
   readonly #taken = new Set<number>();
 
-  /** Returns the number for a new thread. It must be returned with `giveBack` after the thread has ended. */
+  /** Returns the number for a new thread. It must be returned with `release` after the thread has ended. */
   take(): ClockShare {
     let thread = 0;
     while (this.#taken.has(thread)) thread += 1;
@@ -16,7 +19,7 @@ export class ThreadClocks {
     return { memory: this.#memory, thread };
   }
 
-  /** Stops the time of all threads until `goOn`. */
+  /** Stops the time of all threads until `resume`. */
   stop(): void {
     this.#clock.stop(trueMs());
   }

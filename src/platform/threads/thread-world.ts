@@ -1,4 +1,7 @@
-/** Connects the host of a real thread with its environment: clocks, event loop, timers, and links to other threads. */
+/**
+ * Implements `HostWorld` for a real thread. It gives the host, which runs the thread's actors, its clocks, timers and
+ * links to other threads, and schedules its turns on the event loop. A turn is one pass of the host's loop.
+ */
 
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
@@ -32,13 +35,17 @@ export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
   readonly state?: Int32Array;
 }
 
-/** A timer that is due this much too early is left, because a new one in each turn would cost more than one turn. */
+/**
+ * An existing timer is kept if it fires at most this much too early, because a new timer in each turn would cost more
+ * than one needless turn.
+ */
 const earlyMs = 10;
 
 /**
  * The main thread and those of spawned actors serve callers that wait for each reply, and a round of the event loop
- * would cost more than their turn. So they take turns at once, but only for this time after each round, because timers,
- * sockets and other ports must get their share. The cluster's own threads always wait, which gives larger batches.
+ * would cost more than their turn. So they take their turns eagerly, without waiting for the event loop, but only for
+ * this time after each round, because timers, sockets and other ports must get their share. The cluster's own threads
+ * always wait, which gives larger batches.
  */
 const hurryMs = 5;
 

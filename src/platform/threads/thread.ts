@@ -1,6 +1,6 @@
 /**
- * Threads, from the view of their creator. Comlink does not notice when a worker ends, so its calls would never settle.
- * Therefore each call also waits for the end of the worker.
+ * The handles with which the main thread starts, calls, pauses and kills the threads that run actors. Comlink does not
+ * notice when a worker ends, so its calls would never settle. Therefore each call also waits for the end of the worker.
  */
 
 import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:worker_threads';
@@ -142,7 +142,7 @@ export class WorkerThread implements Thread {
     this.#employed.worker.postMessage(null);
   }
 
-  /** Resolves when the thread has taken its pause, or need not take one. Until then, its sockets can respond. */
+  /** Resolves when the thread has really paused, or no longer has to. Until then, its sockets can respond. */
   async takesPause(): Promise<void> {
     while (!this.#hasEnded && Atomics.load(this.#state, 0) === threadStates.pausing)
       await Atomics.waitAsync(this.#state, 0, threadStates.pausing).value;
@@ -191,7 +191,7 @@ export class WorkerThread implements Thread {
     this.#release('killed');
   }
 
-  /** Lets the thread count as ended, although its worker remains. */
+  /** Treats the thread as ended, although its worker remains. */
   #release(reason: 'killed' | 'abandoned'): void {
     this.#employed.worker.off('error', this.#onError).off('exit', this.#onExit).unref();
     this.#endedAs = reason;

@@ -1,6 +1,6 @@
 /**
- * Runs in every worker thread: one host, whose control interface is available over Comlink. The entry points of threads
- * call `runWorker` with their roles.
+ * Runs in every worker thread: one host, which runs the thread's actors, and whose control interface is available over
+ * Comlink. The entry points of threads call `runWorker` with their roles.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

@@ -113,7 +113,7 @@ export class ProcessClock {
     this.#note(column.workMs, untilMs);
   }
 
-  /** Stops the time of all threads until `goOn`. Call it when you stop the threads yourself. */
+  /** Stops the time of all threads until `resume`. Call it when you stop the threads yourself. */
   stop(trueMs: number): void {
     Atomics.store(this.#cells, cell.stoppedAtMs, trueMs | 0 || 1);
   }

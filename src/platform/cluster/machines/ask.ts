@@ -1,4 +1,4 @@
-/** Requests of a machine that does not belong to the cluster yet. */
+/** Sends the HTTPS requests with which a machine joins a cluster, before it has any actors or an API client. */
 import type { RequestOptions } from 'node:https';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { requestJson } from '../../system/json-request.ts';

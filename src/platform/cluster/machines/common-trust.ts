@@ -1,4 +1,8 @@
-/** Keeps a machine from starting with a CA or a port that the other machines of its cluster do not have. */
+/**
+ * Checks that a starting machine of a multi-machine cluster has the same certificate authority (CA) and API port as the
+ * other machines. The owner record in the shared etcd (data-directory/etcd-claim.ts) says which cluster uses that etcd,
+ * and has the hash of its CA.
+ */
 import { type CheckedOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { ClusterIdentity } from '../../../cluster/topology/identity.ts';
 import { balancerPath } from '../../../cluster/topology/names.ts';
@@ -27,8 +31,9 @@ export function checkJoined(identity: SharedIdentity, owner: Owner): void {
 }
 
 /**
- * Checks a start with the identity `saved`, or with a new one if that is null. `others` describes the other processes
- * that run the cluster. Throws ClusterOptionsError if they could not work with this one.
+ * Checks the start of a machine that does not join another one, with the identity `saved`, or with a new one if that is
+ * null. `others` describes the other processes that run the cluster. Throws ClusterOptionsError if they could not work
+ * with this one.
  */
 export function checkFirst(
   { port, progress }: CheckedOptions,

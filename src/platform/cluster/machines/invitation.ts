@@ -1,10 +1,12 @@
 /**
- * What a machine needs to join a cluster: the etcd, and what all masters share. It is a Secret that only holders of a
- * join token can read, and it is encrypted with a key that only the token has.
+ * The join configuration is what a machine needs to join a cluster: how to reach the etcd, and the identity that all
+ * masters share. This file builds the Kubernetes objects that publish it. It is stored in a Secret that only holders of
+ * a join token can read, and it is encrypted with a key that only the token has.
  *
- * The key of the authority is not part of it. A machine that joins makes its own key, and asks for a certificate with a
- * CertificateSigningRequest. The key of the authority is in another Secret. Only the master that runs the controllers
- * reads it, when there is something to sign, so any master can take over if the first machine fails.
+ * The key of the certificate authority is not part of it. A machine that joins makes its own key, and asks for a
+ * certificate with a CertificateSigningRequest. The key of the authority is in another Secret. Only the master that
+ * runs the controllers reads it, when there is something to sign, so any master can take over if the first machine
+ * fails.
  */
 
 import { must } from '../../../base/assert.ts';
@@ -22,7 +24,7 @@ export interface Invitation {
   readonly name: string;
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
-  /** The default runtime of machines that join. Absent in invitations of earlier versions. */
+  /** The default runtime of machines that join. Absent in join configurations of earlier versions. */
   readonly runtime?: CheckedOptions['runtime'] | undefined;
   readonly identity: SharedIdentity;
 }

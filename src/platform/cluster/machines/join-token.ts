@@ -1,8 +1,8 @@
 /**
  * The token with which a machine joins a cluster: `ID.SECRET.TRUST`. The first two parts are a bootstrap token of
  * Kubernetes. The third one has the hash of the cluster's certificate authority, so that the machine recognizes the
- * cluster, and the certificate key, which decrypts the invitation. The command `join` also takes the three parts as
- * `kubeadm join` does, with `--discovery-token-ca-cert-hash` and `--certificate-key`.
+ * cluster, and the certificate key, which decrypts the join configuration (join-configuration.ts). The command `join`
+ * also takes the three parts as `kubeadm join` does, with `--discovery-token-ca-cert-hash` and `--certificate-key`.
  */
 import { createHash, randomInt, X509Certificate } from 'node:crypto';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';

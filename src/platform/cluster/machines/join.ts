@@ -1,4 +1,7 @@
-/** Clusters of several machines. Each machine has masters and nodes of its own, and all share one etcd. */
+/**
+ * Starts this machine as part of an existing cluster, and makes the tokens with which other machines join. Each machine
+ * has its own masters and nodes, and all share one etcd.
+ */
 import { fields, secret, text } from '../../../base/argument-checks.ts';
 import type { Platform, Start } from '../../../cluster/lifecycle/platform.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
@@ -24,7 +27,10 @@ export async function joinCluster(platform: Platform, options: JoinOptions): Pro
   return startCluster(platform, start.options, start.variant);
 }
 
-/** Returns how this machine joins. `identityFolder` keeps its identity if it has no data directory. */
+/**
+ * Returns the options and the backend with which this machine joins. `identityFolder` keeps its identity if it has no
+ * data directory.
+ */
 export async function joiningStart(options: JoinOptions, identityFolder: string | null = null): Promise<Start> {
   requireOption('', secret(fields({ server: text('the URL of the API'), token: text('a join token') })), options);
   const { server, token: tokenText, ...own } = options;

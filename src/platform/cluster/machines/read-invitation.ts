@@ -1,6 +1,7 @@
 /**
- * Reads the invitation from the API of a cluster, as `kubeadm join` does: first the certificate authority, which must
- * have the hash in the token, and then, over a connection that this authority vouches for, the invitation.
+ * Reads the join configuration (join-configuration.ts) from the API of a cluster, as `kubeadm join` does. It first
+ * fetches the certificate authority, which must have the hash in the token, and then the configuration, over a
+ * connection that is verified with this authority.
  */
 import { must } from '../../../base/assert.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
@@ -13,7 +14,7 @@ import { type Invitation, invitationName } from './invitation.ts';
 import { hashOfAuthority, type JoinToken } from './join-token.ts';
 import { requestCertificate } from './request-certificate.ts';
 
-/** An invitation that this machine has accepted. */
+/** A join configuration that this machine has read, with what only this machine knows. */
 export interface AcceptedInvitation extends Invitation {
   /** Resolves with a certificate for this machine. The first address is that at which the others reach it. */
   readonly certify: (addresses: readonly string[]) => Promise<KeyedCertificate>;

@@ -4,8 +4,8 @@ import { readIdentityIn, sharedOf } from '../../data-directory/identity.ts';
 import type { AcceptedInvitation } from './read-invitation.ts';
 
 /**
- * Resolves with the invitation that the machine with the identity in `folder` has accepted. Null if it has not joined a
- * cluster, or if the identity cannot be read, so that it has to join again.
+ * Resolves with the join configuration that the machine with the identity in `folder` has accepted. Null if it has not
+ * joined a cluster, or if the identity cannot be read, so that it has to join again.
  */
 export async function savedInvitation(folder: string | null): Promise<AcceptedInvitation | null> {
   const identity = folder === null ? null : await readIdentityIn(folder).catch(() => null);

@@ -1,4 +1,7 @@
-/** The authority of the cluster, for certificates that a program asks for. */
+/**
+ * Provides the cluster's certificate authority with its private key, to sign the certificates that a user's program
+ * asks for.
+ */
 
 import type { ApiClient } from '../../../cluster/api/api-client.ts';
 import type { ClusterCertificates, ClusterIdentity } from '../../../cluster/topology/identity.ts';

@@ -1,5 +1,6 @@
 /**
- * The Certificates port with real keys. Its thread starts with the first request, because most clusters never need it.
+ * Implements the Certificates port, through which an actor has certificates signed, with real keys. Its worker thread
+ * starts with the first request, because most clusters never need it.
  */
 
 import type {

@@ -1,4 +1,7 @@
-/** Texts that only holders of a key of 32 bytes can read (AES-256-GCM). */
+/**
+ * Encrypts and decrypts strings with AES-256-GCM and a key of 32 bytes. It protects the secrets that the machines of a
+ * cluster exchange when one joins.
+ */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
 const cipher = 'aes-256-gcm';
@@ -12,7 +15,7 @@ export function seal(text: string, key: Uint8Array): string {
   return Buffer.concat([nonce, sealing.getAuthTag(), sealed]).toString('base64');
 }
 
-/** Throws if the key is another one. */
+/** Throws if the key is wrong. */
 export function unseal(sealed: string, key: Uint8Array): string {
   const bytes = Buffer.from(sealed, 'base64');
   const opening = createDecipheriv(cipher, key, bytes.subarray(0, nonceBytes));

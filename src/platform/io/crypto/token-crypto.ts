@@ -1,6 +1,6 @@
 /**
- * The Crypto port, with node:crypto. It signs synchronously on the actor's own thread, because a signature takes only a
- * tenth of a millisecond.
+ * Implements the Crypto port, through which an API server signs and verifies tokens, with node:crypto. It signs
+ * synchronously on the actor's own thread, because a signature takes only a tenth of a millisecond.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import type {

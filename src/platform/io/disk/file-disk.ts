@@ -1,8 +1,9 @@
 /**
- * The Disk port on real files. Each actor has one folder, and its commands are completed in order. An append writes to
- * the page cache at once, which takes a few microseconds, and syncs on the threads of libuv. So a slow disk delays
- * acknowledgements, but not heartbeats. Appends to the same file that arrive during a sync share the next one (group
- * commit). Folders that are deleted with the process are never synced.
+ * Implements the Disk port (src/runtime/ports/disk-port.ts), through which an actor uses files, on the real file
+ * system. Each actor has one folder, and its commands are completed in order. An append writes to the page cache at
+ * once, which takes a few microseconds, and syncs on the threads of libuv. So a slow disk delays acknowledgements, but
+ * not heartbeats. Appends to the same file that arrive during a sync share the next one (group commit). Folders that
+ * are deleted with the process are never synced.
  *
  * On a full disk, writes first use the reserve (disk-reserve.ts), and then wait.
  */
@@ -42,7 +43,9 @@ const fullRetryMs = 250;
 const renewalBytes = 1024 * 1024;
 const readBytesMax = 2 ** 30;
 
-/** All files in parts have the same draft, so that one that was given up does not stay. */
+/**
+ * All files that are written in parts use the same temporary file, so that an abandoned one is overwritten by the next.
+ */
 const draftOfParts = `parts${draftSuffix}`;
 const brokenError = new Error('an earlier write failed');
 

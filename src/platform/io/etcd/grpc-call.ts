@@ -48,7 +48,7 @@ export class GrpcCall {
   #largeWrites = 0;
   /** The number of messages that may be passed on. */
   #credit = receiveWindow;
-  /** True while the call waits for its turn. */
+  /** True while the call waits to be admitted by its connection's `RequestGate`. */
   #isHeld = false;
   #deliver = (): void => {};
 

@@ -1,4 +1,7 @@
-/** The GrpcClient port on @grpc/grpc-js: one connection for each endpoint, opened on first use. */
+/**
+ * Implements the GrpcClient port, through which an actor calls an external etcd, with @grpc/grpc-js. There is one
+ * connection for each endpoint, opened on first use.
+ */
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import {

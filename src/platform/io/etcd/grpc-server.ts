@@ -1,6 +1,7 @@
 /**
- * The Grpc port on node:http2. The port passes only bytes, and the server of @grpc/grpc-js took more CPU time for a put
- * than three replicas.
+ * Implements the Grpc port (src/runtime/ports/grpc-port.ts), through which an actor serves etcd's API, directly on
+ * node:http2. It does not use the server of @grpc/grpc-js, because the port passes only bytes, and that server took
+ * more CPU time for a put than three replicas did.
  */
 
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';

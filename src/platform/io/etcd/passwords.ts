@@ -1,4 +1,7 @@
-/** The Passwords port on scrypt (RFC 7914). A hash has the form `scrypt$SALT$KEY`, both as base64url. */
+/**
+ * Implements the Passwords port, through which an actor hashes and verifies the passwords of etcd's users, with scrypt
+ * (RFC 7914). A hash has the form `scrypt$SALT$KEY`, both as base64url.
+ */
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { PasswordCommand, PasswordEvent } from '../../../kubernetes/ports/password-port.ts';

@@ -1,4 +1,7 @@
-/** The Grpc port of a master on threads: a server with mutual TLS on a socket of the machine. */
+/**
+ * Opens the gRPC server (grpc-server.ts) for etcd's API on a real socket of the machine, with mutual TLS. Masters on
+ * real threads use it, and simulated ones have another transport.
+ */
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts';

@@ -1,6 +1,6 @@
 /**
- * The Audit port. Each command opens the file anew and appends to it. So several API servers can share a file, and a
- * test can empty or remove it.
+ * Implements the Audit port, through which an API server appends events to its audit log. Each command opens the file
+ * anew and appends to it. So several API servers can share a file, and a test can empty or remove it.
  */
 import { appendFileSync } from 'node:fs';
 import type { AuditCommand, AuditEvent } from '../../../kubernetes/ports/audit-port.ts';

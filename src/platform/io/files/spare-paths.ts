@@ -1,4 +1,7 @@
-/** Paths that we choose in the folders of users. None of them is that of a file which someone else has written. */
+/**
+ * Chooses names for the files that Threemaster writes into the folders of users, so that it never overwrites a file
+ * that someone else has written.
+ */
 import { randomBytes } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
 import { format, parse } from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * The exchanges of datagrams between clients and endpoints. Each has its own link to the endpoint, until both sides
- * were silent for some time or the endpoint is removed. If an endpoint refuses the first datagrams, the next one is
- * tried.
+ * Tracks UDP flows, as conntrack does for kube-proxy. An exchange is the flow between one client and one endpoint. Each
+ * has its own link to the endpoint, until both sides were silent for some time or the endpoint is removed. If an
+ * endpoint refuses the first datagrams, the next one is tried.
  */
 
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

@@ -1,5 +1,7 @@
 /**
- * The Dialer port on an HTTP server that responds to CONNECT. Other threads find it in the port table of the cluster.
+ * Implements the Dialer port, through which real programs connect to fake pods, which run no process and have no
+ * socket. The dialer is an HTTP server that accepts CONNECT requests and passes their bytes to its actor. Other threads
+ * find its port number in the cluster's `PortTable`.
  */
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';

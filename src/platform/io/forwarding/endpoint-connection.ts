@@ -1,6 +1,7 @@
 /**
- * Connects to an endpoint: directly, through the dialer if it is a fake pod, or through the tunnel of the machine
- * that has it. Dialer and tunnel are servers of the same cluster that respond to CONNECT (RFC 9110 section 9.3.6).
+ * Opens a TCP connection to an endpoint of a Service: directly, through the dialer (dialer.ts) if it is a fake pod,
+ * which has no socket of its own, or through the tunnel of the machine that has it. Dialer and tunnel are servers of
+ * the same cluster that respond to CONNECT (RFC 9110 section 9.3.6).
  */
 import { type ClientRequest, request as plainRequest } from 'node:http';
 import { type RequestOptions, request } from 'node:https';

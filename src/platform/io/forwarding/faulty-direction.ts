@@ -1,4 +1,7 @@
-/** One direction of a forwarded connection under faults. Data, end and reset pass in order, late or after a cut. */
+/**
+ * Applies injected network faults to one direction of a forwarded TCP connection (joined-sockets.ts). Its data, end and
+ * reset keep their order, but are delayed, or held back until a partition has healed.
+ */
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { Random } from '../../../base/random.ts';

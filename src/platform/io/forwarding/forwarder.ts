@@ -1,4 +1,7 @@
-/** The Forward port on sockets of this machine. */
+/**
+ * Implements the Forward port, through which the proxy actor does the work of kube-proxy. It listens at the addresses
+ * of Services on real sockets, and forwards connections and datagrams to their endpoints.
+ */
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';

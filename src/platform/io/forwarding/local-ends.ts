@@ -74,7 +74,7 @@ export class LocalEnds {
     const { waiting } = end;
     if (waiting === null) return reset(client);
     const peer = waiting.isPrivate ? peerOf(client) : 'own';
-    // That may have been the program, which will not come again.
+    // The closed connection may have been that of the program, which will not connect again.
     if (peer === 'closed') this.#close(end);
     if (peer !== 'own') return reset(client);
     end.waiting = null;

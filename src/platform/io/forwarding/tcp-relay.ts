@@ -1,4 +1,8 @@
-/** The Relay port, with node:net. */
+/**
+ * Implements the Relay port with node:net. The balancer, which is the load balancer in front of the API servers, uses
+ * it to accept TCP connections and forward each one to the backend that it chooses. The relay also applies injected
+ * pauses and partitions to these connections.
+ */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { unreachable } from '../../../base/assert.ts';

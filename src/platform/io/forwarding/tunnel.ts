@@ -1,4 +1,7 @@
-/** The Tunnel port on an HTTPS server that responds to CONNECT, and upgrades to `connect-udp` for datagrams. */
+/**
+ * Implements the Tunnel port, through which the other machines of a cluster reach the pods of this one. It is an HTTPS
+ * server that accepts CONNECT for TCP, and upgrades to `connect-udp` for datagrams.
+ */
 import { createServer, type Server, type ServerOptions } from 'node:https';
 import { isIPv4, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';

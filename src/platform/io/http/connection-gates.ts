@@ -1,4 +1,7 @@
-/** Lets the requests to an API server wait for their turn on their connection; see request-gate.ts. */
+/**
+ * Limits the concurrent requests of each connection to an API server. Further requests wait in the connection's
+ * `RequestGate` (src/runtime/actor/request-gate.ts).
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import type { EventEmitter } from 'node:stream';
@@ -17,7 +20,7 @@ export class ConnectionGates {
     return this.#of(request).id;
   }
 
-  /** Calls `start` when the request has its turn, which lasts until the response closes or `leave` is called. */
+  /** Calls `start` when the request is admitted. It counts as active until the response closes or `leave` is called. */
   enter(request: Request, response: EventEmitter, bodyBytesMax: number, start: () => void): void {
     const { gate } = this.#of(request);
     // HTTP/1.1 cannot tell a client how many requests it may pipeline.
@@ -32,7 +35,10 @@ export class ConnectionGates {
     if ('stream' in request) this.#leaves.set(response, leave);
   }
 
-  /** Ends the turn of a response that has no foreseeable end. With HTTP/1.1, the next one has to wait for it anyway. */
+  /**
+   * Stops counting a response that has no foreseeable end, such as a watch. With HTTP/1.1, the next request has to wait
+   * for it anyway.
+   */
   leave(response: object): void {
     this.#leaves.get(response)?.();
   }

@@ -1,5 +1,6 @@
 /**
- * The Extensions port, with the HTTPS client of Node.js. Connections are kept for later requests to the same server.
+ * Implements the Extensions port, through which an API server sends requests to extension API servers, with the HTTPS
+ * client of Node.js. Connections are kept for later requests to the same server.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';

@@ -1,5 +1,9 @@
 /**
- * The Listener port, with node:http2 and support for HTTP/1.1. kubectl uses HTTP/2, and other clients HTTP/1.1.
+ * Implements the Listener port with node:http2. It is the HTTPS server of a gateway, the actor that takes the requests
+ * for one API server. kubectl uses HTTP/2, and other clients HTTP/1.1. An exchange is one request with its response.
+ *
+ * Besides listening at its own port, a gateway can borrow the cluster's public port from the load balancer, so that
+ * clients reach it without a relay.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -34,7 +38,7 @@ import { UpgradedConnection } from './upgraded-connection.ts';
 type Emit = (event: ListenerEvent) => void;
 type Command<Type> = Extract<ListenerCommand, { type: Type }>;
 
-/** The server at the cluster's address. */
+/** The server at the cluster's public port, while this gateway has borrowed it from the load balancer. */
 interface Borrowed extends Command<'borrow'> {
   readonly https: HttpsServer;
   isGivenBack: boolean;
@@ -171,12 +175,12 @@ class HttpsListener {
     });
   }
 
-  /** Returns whether the connection of a response is one at the address that was given back. */
+  /** Returns whether a response belongs to a connection to the borrowed port, and that port has been given back. */
   #isLeft(response: Http2ServerResponse): boolean {
     return this.#borrowed?.isGivenBack === true && response.socket?.localPort === this.#borrowed.port;
   }
 
-  /** The balancer could not move the client of such a watch to another master. */
+  /** Ends a watch on such a connection, because the balancer could not move its client to another master. */
   #endIfLeftWatch(exchange: number, response: Http2ServerResponse): void {
     if (!this.#isLeft(response) || !response.headersSent || response.writableEnded) return;
     if (parseTarget(response.req.method, response.req.url).info.verb === 'watch')

@@ -1,4 +1,7 @@
-/** One port of a gateway and its connections, with HTTP/2 and HTTP/1.1. */
+/**
+ * One HTTPS server of the Kubernetes API and its connections, with HTTP/2 and HTTP/1.1. https-listener.ts has one for
+ * each port at which it listens.
+ */
 import type { Server as HttpServer } from 'node:http';
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
 import { Server } from 'node:net';

@@ -1,4 +1,7 @@
-/** The Ingress port, with the HTTP servers of Node.js: HTTP/1.1, and with TLS also HTTP/2. */
+/**
+ * Implements the Ingress port, through which the proxy actor serves Ingresses, with the HTTP servers of Node.js:
+ * HTTP/1.1, and with TLS also HTTP/2. The actor chooses the backend for each request.
+ */
 import { createServer, IncomingMessage } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import type { Server, Socket } from 'node:net';

@@ -1,6 +1,7 @@
 /**
- * A stream for the HTTP client of Node.js that represents a connection to the port of a pod. Each piece that the client
- * writes is an event, as far as there is credit. Data from the port is read as fast as the client takes it.
+ * A stream for the HTTP client of Node.js that represents a connection to the port of a pod. Its bytes travel as
+ * messages between actors. Each piece that the client writes becomes an event for the gateway actor, as far as that has
+ * granted credit. Data from the port is read as fast as the client takes it.
  */
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';

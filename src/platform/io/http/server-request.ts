@@ -1,6 +1,7 @@
 /**
- * One request to a server of the user. The endpoints are tried in order until one accepts the connection. Either
- * `onResponse` or `failed` is called at the end. Errors have the texts of Go's HTTP client.
+ * One HTTPS request from an API server to another server, such as a webhook or an extension API server. The endpoints
+ * are tried in order until one accepts the connection. Either `onResponse` or `failed` is called at the end. Errors
+ * have the texts of Go's HTTP client.
  */
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';

@@ -1,6 +1,7 @@
 /**
- * Makes a TLS server as silent as a paused process. The system still accepts connections, but their handshakes wait,
- * and so does everything that Node.js would send by itself, such as the acknowledgement of an HTTP/2 ping.
+ * Makes a TLS server as silent as a paused process, for injected pauses and partitions. The system still accepts
+ * connections, but their handshakes wait, and so does everything that Node.js would send by itself, such as the
+ * acknowledgement of an HTTP/2 ping.
  */
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket } from 'node:tls';

@@ -1,4 +1,7 @@
-/** The Webhooks port, with the HTTPS client of Node.js. Connections are kept for later requests to the same server. */
+/**
+ * Implements the Webhooks port, through which an API server calls webhooks, with the HTTPS client of Node.js.
+ * Connections are kept for later requests to the same server.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';
 import { deadlineMessage, type WebhookCommand, type WebhookEvent } from '../../../kubernetes/ports/webhooks-port.ts';

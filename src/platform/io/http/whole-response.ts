@@ -1,4 +1,6 @@
-/** Reads the whole body of a response. */
+/**
+ * Reads the whole body of an HTTP response up to a size limit, for the clients of webhooks and extension API servers.
+ */
 import type { IncomingMessage } from 'node:http';
 
 /** Calls one of the two functions. `failed` can be called more than once. */

@@ -1,4 +1,4 @@
-/** Limits of the name server's port. */
+/** Limits of the cluster's DNS server (name-server.ts). A question is one DNS query. */
 
 /**
  * The maximum size of a UDP response: for clients that ask for nothing else (RFC 1035), and for clients that ask for

@@ -1,4 +1,6 @@
-/** Resolves names with the hosts file and the name servers of this machine. */
+/**
+ * Resolves the DNS names that do not belong to the cluster, with the hosts file and the name servers of this machine.
+ */
 import type { SoaRecord } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync, statSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The NameServer port on sockets of this machine. */
+/**
+ * Implements the NameServer port, through which the DNS actor serves queries, on real UDP and TCP sockets. The actor
+ * answers the names of the cluster, and tells the port to forward the others to the machine's own resolver.
+ */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

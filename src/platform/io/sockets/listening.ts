@@ -1,4 +1,4 @@
-/** Functions for all types of TCP servers. */
+/** Helpers for starting and closing TCP servers, which the HTTP, gRPC and forwarding servers share. */
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from '../../system/real-immediates.ts';
 

@@ -1,4 +1,7 @@
-/** The port of a TCP server that can wait until another server of this process has closed it. */
+/**
+ * Makes a TCP server listen at a port, and can retry until another server of this process has released that port. The
+ * load balancer needs this when it takes its port back from an API server's gateway.
+ */
 import type { Server } from 'node:net';
 import { backoffMs } from '../../../base/backoff.ts';
 import type { Listening } from './listening.ts';

@@ -1,4 +1,6 @@
-/** Compiles one file of the user, and resolves its imports. */
+/**
+ * Compiles one TypeScript or JavaScript file of the user for our module loader (compile.ts), and resolves its imports.
+ */
 
 import { relative } from 'node:path';
 import type { TransformFailure } from 'esbuild';

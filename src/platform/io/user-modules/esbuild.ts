@@ -9,7 +9,9 @@ export type Transforming<Result> = Generator<readonly [string, TransformOptions]
 
 let loaded: typeof import('esbuild') | undefined;
 
-/** The process of esbuild outlives the simulation that happens to start it. */
+/**
+ * Runs outside of any actor's scope, because the process of esbuild outlives the simulation that happens to start it.
+ */
 export function transformAsync<Result>(work: Transforming<Result>): Promise<Result> {
   return unscoped(() => runAsync(work));
 }

@@ -1,4 +1,7 @@
-/** Tells `defineActor` which instance of a file is running its top-level code. */
+/**
+ * Tracks which instance of a user's file is running its top-level code, so that `defineActor` can register its
+ * definition there. A file has several instances, because it is evaluated again for each start of an actor.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { currentEvaluationKey, type Evaluation } from '../../../runtime/ports/modules-port.ts';
 

@@ -1,4 +1,7 @@
-/** One instance of one file of the user. */
+/**
+ * One instance of a user's file: one evaluation of its compiled code, with its own module-level variables. Each start
+ * of an actor gets new instances, which a `ModuleGraph` links and runs.
+ */
 import type { CompiledFile, Evaluation } from '../../../runtime/ports/modules-port.ts';
 import { evaluate, evaluateAsync } from './evaluation.ts';
 import { type FileScope, type Importer, scopeOf } from './file-scope.ts';

@@ -1,4 +1,7 @@
-/** Turns the import of modules into the event of the Modules port, on any platform. */
+/**
+ * Imports the user's modules for an actor, and reports the result as the event of the Modules port
+ * (src/runtime/ports/modules-port.ts). Node.js and browsers share this code.
+ */
 import type { CompiledModule, ImportedModule, ModulesEvent } from '../../../runtime/ports/modules-port.ts';
 
 /** Imports modules in order. Never rejects. */

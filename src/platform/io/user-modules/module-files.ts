@@ -1,4 +1,7 @@
-/** The files of a compiled module on one thread. All its instances share them. */
+/**
+ * Holds the compiled files of a user's module on one thread, and compiles further ones on demand. All instances of the
+ * module (module-graph.ts) share this code, but not their variables.
+ */
 import { runInThisContext } from 'node:vm';
 import type { CompiledFile, Link, ModuleScript } from '../../../runtime/ports/modules-port.ts';
 import { resolveEntry } from './compile.ts';

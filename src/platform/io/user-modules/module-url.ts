@@ -1,4 +1,8 @@
-/** A `data:` URL with JavaScript counts as a file of the user in the working directory, so it has instances, too. */
+/**
+ * Returns the path and the source text for the URL of a user's module.
+ *
+ * A `data:` URL with JavaScript counts as a file of the user in the working directory, so it has instances, too.
+ */
 import { resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { fileURLToPath } from 'node:url';

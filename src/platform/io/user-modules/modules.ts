@@ -1,4 +1,7 @@
-/** The Modules port of Node.js. */
+/**
+ * Implements the Modules port, through which an actor imports the user's code, for Node.js. Each import creates new
+ * instances of the user's files.
+ */
 import type { Address } from '../../../runtime/actor/address.ts';
 import type { Port } from '../../../runtime/actor/port.ts';
 import type { CompiledModule, ModulesArgs, ModulesEvent } from '../../../runtime/ports/modules-port.ts';

@@ -1,4 +1,7 @@
-/** The timers that the files of one incarnation get in place of the global ones, so that they end with it. */
+/**
+ * The timer functions that the user's files get in place of the global ones, so that an actor's timers end when it
+ * stops or restarts.
+ */
 import { createRequire } from 'node:module';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';

@@ -1,4 +1,7 @@
-/** Tells the calls of `sharedPackages` from all others. Such a package outlives a thread, so its timers must, too. */
+/**
+ * Tells whether the current call comes from one of the user's `sharedPackages`, which are loaded once instead of once
+ * per simulation. Such a package outlives a simulated thread, so its timers must outlive it too.
+ */
 import { isAbsolute } from 'node:path';
 import { currentSimulation } from '../../nodejs/scopes/scope.ts';
 import { captureStack, framesOf } from '../../system/stack-frames.ts';

@@ -1,4 +1,7 @@
-/** Virtual time stands still while code runs, so a loop that waits for the clock would never end. */
+/**
+ * A clock for simulated code that advances when it is read in a tight loop. Virtual time stands still while code runs,
+ * so a loop that waits for the clock would otherwise never end.
+ */
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 
 /** Ordinary code reads the clock less often at one moment, and sees exact times. */

@@ -1,4 +1,8 @@
-/** The pending delays of some timers. They can move to another scheduler, and keep their due times. */
+/**
+ * Keeps the pending delays behind the timers of simulated code, for simulated-scopes.ts. Each delay is scheduled in
+ * virtual time through an `after` function. That function can be replaced while the due times stay, which lets the
+ * timers of a package move to the thread's clock when the actor that started them ends.
+ */
 import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
 import { pendingWork } from './real-work.ts';
 import type { TimerOwner } from './simulated-timer.ts';
@@ -9,11 +13,11 @@ interface Delay {
   readonly dueMs: number;
   readonly run: () => void;
   cancel?: () => void;
-  /** The real timer that stands in while a module loads. */
+  /** A real timer for the same delay. It only exists while the actor's module is loading. */
   real?: NodeJS.Timeout;
 }
 
-/** Sums of times are rounded. */
+/** Allows for floating-point errors in sums of times. */
 const toleranceMs = 1e-3;
 
 export class Delays {
@@ -23,7 +27,7 @@ export class Delays {
   #isLoading = true;
   #isClosed = false;
 
-  /** Without `after`, the delays wait for `moveTo`. */
+  /** If `after` is null, no delay is scheduled until `moveTo` provides a scheduler. */
   constructor(nowMs: () => number, after: After | null) {
     this.#nowMs = nowMs;
     this.#after = after;
@@ -38,7 +42,10 @@ export class Delays {
     return () => this.#remove(delay);
   };
 
-  /** A simulation stands still while a module loads, so until this call the delays also run in real time. */
+  /**
+   * Must be called when the module has loaded. Virtual time stands still while a module loads, so until this call the
+   * delays also run in real time. Otherwise top-level code that awaits a timer would never continue.
+   */
   loaded(): void {
     this.#isLoading = false;
     for (const { real } of this.#pending) clearTimeout(real);
@@ -72,7 +79,10 @@ export class Delays {
     });
   }
 
-  /** The time that compiling takes does not count, because it differs from run to run. */
+  /**
+   * Starts the real timer. It starts again while real work such as compiling is pending, because that time differs from
+   * run to run.
+   */
   #standIn(delay: Delay, delayMs: number): void {
     delay.real = setTimeout(() => (pendingWork() ? this.#standIn(delay, delayMs) : this.#end(delay)), delayMs);
   }

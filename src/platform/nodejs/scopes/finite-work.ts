@@ -1,6 +1,7 @@
 /**
- * Takes over the work that Node.js does on other threads: crypto, zlib and WebAssembly. Where possible it does so at
- * the native object, which all functions and streams of a module share.
+ * Makes the work that Node.js does on other threads deterministic in a simulation: crypto, zlib and WebAssembly. Such
+ * work ends by itself, so virtual time waits for it (real-work.ts). Where possible the patch is at the native object,
+ * which all functions and streams of a module share.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';

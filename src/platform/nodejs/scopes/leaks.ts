@@ -1,6 +1,7 @@
 /**
- * Notices each asynchronous resource that simulated code creates. Those that are known to be harmless or finite are
- * listed here, and all others are reported, including those of native add-ons and of later versions of Node.js.
+ * Detects leaks out of a simulation: real timers, files, sockets and other asynchronous resources that simulated code
+ * creates, and that can keep a seed from repeating its run. Those that are known to be harmless or finite are listed
+ * here, and all others are reported, including those of native add-ons and of later versions of Node.js.
  */
 import { AsyncResource, createHook, executionAsyncResource, type HookCallbacks } from 'node:async_hooks';
 import { Socket as DatagramSocket } from 'node:dgram';

@@ -1,6 +1,8 @@
 /**
  * Tracks the work that takes real time and ends by itself, such as loading a module or hashing a password. Virtual time
  * stands still for it, so that the speed of the machine has no effect on a run.
+ *
+ * A result is free if it takes no virtual time.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { setImmediate } from '../../system/real-immediates.ts';

@@ -1,4 +1,7 @@
-/** Patches whose effect depends on the scope of their caller. */
+/**
+ * Helpers for patching functions of Node.js so that they behave differently for simulated code. A patch looks at the
+ * scope of its caller (scope.ts), and all other callers get the original behaviour.
+ */
 
 import { type Restore, redefine, replace } from '../patch.ts';
 import { currentSimulation, type Simulated, scopes } from './scope.ts';

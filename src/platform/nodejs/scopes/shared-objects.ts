@@ -1,8 +1,8 @@
 /**
- * Keeps what a container changes in a class or a prototype from outliving it. Those objects cannot be copied, because
- * Node.js creates their instances. So they are compared before and after the code that is likely to change them: the
- * loading of a file, and code that has just taken a class from a built-in module. Later changes are undone after
- * the run.
+ * Simulated containers share one JavaScript heap. This file keeps the changes that one of them makes to a built-in
+ * class or prototype from outliving it. Those objects cannot be copied, because Node.js creates their instances. So
+ * they are compared before and after the code that is likely to change them: the loading of a file, and code that has
+ * just taken a class from a built-in module. Later changes are undone after the run.
  */
 import dns from 'node:dns';
 import { EventEmitter } from 'node:events';

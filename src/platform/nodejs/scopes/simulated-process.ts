@@ -1,4 +1,7 @@
-/** What belongs to one simulated thread or container, and ends with it. */
+/**
+ * The state of one simulated process, which is a simulated thread or container: its globals, environment and `process`
+ * listeners. It ends with that process.
+ */
 import { EventEmitter } from 'node:events';
 
 /** The event for each entry of its performance timeline. */

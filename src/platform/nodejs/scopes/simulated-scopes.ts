@@ -1,4 +1,7 @@
-/** The scopes of the actors of one simulation. */
+/**
+ * Implements actor scopes (scope.ts) for a simulation. The code of a user's actor runs in its scope, which gives it
+ * virtual timers and clocks and seeded random numbers, and routes its uncaught errors to the actor.
+ */
 import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { ThreadLife } from '../../../runtime/actor/actor.ts';

@@ -1,4 +1,7 @@
-/** Gives code in a simulation the timers and clocks of its scope. */
+/**
+ * Patches the timers and clocks of Node.js, so that simulated code gets virtual time from its scope (scope.ts). All
+ * other code gets the real ones.
+ */
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';

@@ -8,7 +8,7 @@ export interface TimerOwner {
   readonly after: (delayMs: number, run: () => void) => () => void;
   /** Runs the callback of a due timer as a task of its own, unless the owner has ended. */
   readonly dispatch: (fire: () => unknown) => void;
-  /** Lets virtual time pass until the returned function is called. Absent if others see to that. */
+  /** Lets virtual time pass until the returned function is called. Absent if something else advances the clock. */
   readonly letTimePass?: () => () => void;
   /** Keeps the owner's process alive until the returned function is called. */
   readonly hold?: (resource: string) => () => void;

@@ -1,4 +1,8 @@
-/** The scopes of the actors of a worker thread. They replace no global, and their timers are those of Node.js. */
+/**
+ * Implements actor scopes (scope.ts) for real worker threads. A scope routes uncaught errors to the user's actor that
+ * caused them, and ends its timers with it. Unlike in a simulation, no global is replaced, and the timers are those of
+ * Node.js.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import type { ActorScope, ActorScopes, ScopeOwner } from '../../../runtime/ports/actor-scopes.ts';
 import { type NativeTimer, requireInternals } from '../internals.ts';

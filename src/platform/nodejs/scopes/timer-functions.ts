@@ -1,4 +1,7 @@
-/** Builds the functions of `node:timers` and `node:timers/promises` on one way to start a timer. */
+/**
+ * Builds the functions of `node:timers` and `node:timers/promises` from a single function that starts a timer, so that
+ * simulated timers and those of actors have the full API.
+ */
 import timerPromises from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { original, setTimeout as realSetTimeout } from '../../../waiting/real-timers.ts';

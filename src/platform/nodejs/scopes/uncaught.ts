@@ -1,4 +1,7 @@
-/** Passes uncaught errors, unhandled rejections and calls of `process.exit` to the scope of their code. */
+/**
+ * Passes uncaught errors, unhandled rejections and calls of `process.exit` to the scope (scope.ts) of the code that
+ * caused them, so that they fail that actor or test instead of the whole process.
+ */
 import { type Restore, replace, restoreAll, whileUsed } from '../patch.ts';
 import { currentSimulation, ProcessExit, scopes } from './scope.ts';
 import { route } from './scoped-patch.ts';

@@ -1,4 +1,7 @@
-/** What Vitest 4 shows of itself in the thread of a test. None of it is public, so callers expect it to fail. */
+/**
+ * Gives access to the internal state of Vitest 4 in the thread of a test, so that the files of actors count in its
+ * coverage report. None of it is public API, so callers expect it to fail.
+ */
 import { readFileSync } from 'node:fs';
 
 interface WorkerState {
