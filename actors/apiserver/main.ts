@@ -1,6 +1,7 @@
 /**
- * The API server role on a real thread. Its ports give it other actors, the key that signs tokens, texts of the
- * package, webhooks, extension API servers, and the audit log.
+ * Defines the API server's role, which is its actor type, for real threads. The role pairs the actor with its ports,
+ * through which it does all its I/O: signing tokens, reading the documents of this package, calling webhooks and
+ * extension API servers, and writing the audit log.
  */
 
 import { openTokenCrypto } from '../../src/platform/io/crypto/token-crypto.ts';

@@ -1,6 +1,8 @@
 /**
- * The API server actor. It connects the handlers (flows), the cache with its feed, and the watches to the mailbox.
- * src/control-plane/apiserver contains all decisions about requests.
+ * The API server actor. It passes the messages of its mailbox to the request handlers, the watch cache and the watches,
+ * which are all in src/control-plane/apiserver and make all decisions about requests. A handler is a flow: a generator
+ * that yields what it waits for. The actor is a step machine, so `step` handles one input and returns effects, and
+ * `flush` runs after each batch of inputs.
  *
  * Order within a step: the cache takes the changes of the store, watchers receive them, then waiting flows continue. So
  * a watch that a flow plans is attached at the revision for which it was planned.

@@ -1,8 +1,10 @@
 /**
- * The balancer actor. Its address stays the same when a master dies. It checks whether each API server is ready, and
- * sends new connections to a ready one, for which they can wait a while. It resets the connections of a dead master. It
- * does not repeat requests, because clients do that. With health checks, it follows checked-masters.ts instead.
- * A single master serves the address itself until its first failure (port-loan.ts).
+ * The balancer actor, which is the TCP load balancer in front of the API servers. Its address stays the same when a
+ * master dies. It checks whether each API server is ready, and sends new connections to a ready one, for which they can
+ * wait a while. It resets the connections of a dead master, but does not retry requests, because clients do that.
+ *
+ * With health checks configured, it follows checked-masters.ts instead. If there is only one master, its gateway (the
+ * actor that serves HTTPS for it) listens at the address itself until its first failure; see port-loan.ts.
  */
 import { combineLatest, concat, EMPTY, filter, map, merge, mergeMap, of, shareReplay, switchMap } from 'rxjs';
 import type { BalancerArgs } from '../../src/cluster/actor-args/balancer.ts';

@@ -1,6 +1,7 @@
 /**
- * The masters behind a balancer with health checks. It knows of them only what these checks tell. So a
- * dead master gets connections until it has failed enough checks, and a master that is down keeps those that it has.
+ * Chooses the masters for a load balancer that is configured with health checks, as a real one is. It knows only what
+ * these checks report. So a dead master gets connections until it has failed enough checks, and a master that is marked
+ * as down keeps those that it has.
  */
 
 import { BehaviorSubject, defer, map, merge, mergeMap, type Observable, of, repeat, timer } from 'rxjs';
@@ -59,7 +60,7 @@ export class CheckedMasters {
     return of(relay(address ? { type: 'join', connection, backend, ...address } : { type: 'refuse', connection }));
   }
 
-  /** Responds to the library, whose requests need no socket. */
+  /** Tells this library's own client which master to use, because its requests are actor messages and use no socket. */
   replies$(inputs$: Observable<Input<BalancerProtocol>>): Observable<Effect> {
     return merge(
       replies(inputs$, 'route', () => of({ master: this.#backends.next() })),

@@ -1,4 +1,4 @@
-/** The balancer role on a real thread: its relay is a TCP server. */
+/** Defines the load balancer's role, which is its actor type, for real threads. It does its I/O through a TCP relay. */
 
 import { openTcpRelay } from '../../src/platform/io/forwarding/tcp-relay.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

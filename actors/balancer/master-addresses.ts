@@ -1,6 +1,7 @@
 /**
- * The addresses at which the balancer's port leads to one master, whether it is ready or not. API servers list them in
- * the endpoints of the Service `kubernetes`, but only if the balancer listens at all of them.
+ * Gives each master its own IP address, at which the load balancer forwards to just that master, whether it is ready or
+ * not. API servers list these addresses in the endpoints of the Service `kubernetes`, but only if the balancer listens
+ * at all of them.
  */
 import {
   BehaviorSubject,

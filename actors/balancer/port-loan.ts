@@ -1,5 +1,6 @@
 /**
- * Lends the cluster's port to the gateway of a single master, so that no relay stands between it and its clients.
+ * An optimization for clusters with a single master. The load balancer lends its public port to that master's gateway,
+ * which is the actor that serves HTTPS, so that no TCP relay stands between the gateway and its clients.
  *
  * Connections are refused while the port changes hands. So it is lent only once, before any client has been served, and
  * comes back for good when the gateway or its API server ends, or when the masters change.
@@ -109,7 +110,10 @@ export class PortLoan {
     );
   }
 
-  /** The relay waits for the port by itself. The reply of the gateway only ends its current pause. */
+  /**
+   * The relay retries listening by itself. The gateway's reply only makes it retry at once instead of after its
+   * backoff.
+   */
   #takeBack$(master: Master): Observable<Effect> {
     const relisten = relay({ type: 'relisten' });
     const asked$ = defer(() => this.#askBack$(master)).pipe(

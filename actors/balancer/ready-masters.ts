@@ -1,7 +1,8 @@
 /**
- * Determines the masters that receive new connections. Their gateway must listen, and their API server must report that
- * it is ready. If a master has not served requests for several seconds while another one has, its existing connections
- * are reset, too. Otherwise, its watches would deliver nothing, and their clients would not notice this.
+ * Determines the masters to which the load balancer sends new connections. Their gateway, which is the actor that
+ * serves HTTPS, must listen, and their API server must report that it is ready. If a master has not served requests for
+ * several seconds while another one has, its existing connections are reset, too. Otherwise, its watches would deliver
+ * nothing, and their clients would not notice this.
  */
 
 import {
@@ -40,7 +41,7 @@ const lostAfterMs = 4_000;
  */
 const joinTimeoutMs = 8_000;
 
-/** If there was no new connection for `idleMs`, masters are checked once in `idleBeats` intervals. */
+/** If there was no new connection for `idleMs`, the interval between two checks grows by `idleIntervalFactor`. */
 const idleMs = 10_000;
 const idleBeats = 4;
 

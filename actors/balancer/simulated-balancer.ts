@@ -1,4 +1,7 @@
-/** The balancer of a simulated cluster with the option `loadBalancer`. Its only client is the library. */
+/**
+ * The balancer of a simulated cluster with the option `loadBalancer`. It has no sockets, and only tells this library's
+ * own client which master to use.
+ */
 import { map, merge, switchMap } from 'rxjs';
 import type { SimulatedBalancerArgs } from '../../src/cluster/actor-args/balancer.ts';
 import type { BalancerProtocol } from '../../src/kubernetes/protocol/balancer.ts';

@@ -1,7 +1,8 @@
 /**
- * Maps the changes of a controller's caches to keys. If that throws, the keys of the change are unknown, so the
- * controller resyncs: it maps each cached object on its own, as after a start. The resync is a key in the queue, and is
- * retried with backoff while an object still throws.
+ * Maps the changes of a controller's informer caches to the keys that it has to reconcile, as the event handlers of a
+ * Kubernetes controller do. If that throws, the keys of the change are unknown, so the controller resyncs: it maps each
+ * cached object on its own, as after a start. The resync is a key in the queue, and is retried with backoff while an
+ * object still throws.
  */
 import type { AnyController, CacheChange } from '../../src/control-plane/controllers/controller.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';

@@ -1,5 +1,6 @@
 /**
- * The actor of one controller. It exists while its master leads. All controllers work in the same way:
+ * The actor of one Kubernetes controller. It exists while its master is the elected leader of the controllers. All
+ * controllers work in the same way:
  *
  *   changes$    The caches change. Each change concerns some keys, which are added to the queue (change-mapper.ts).
  *   dueKeys$    The delay of a key is over, and the caches show the last writes for it.

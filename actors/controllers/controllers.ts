@@ -1,6 +1,7 @@
 /**
- * The controllers of one master. While the master leads, each controller runs in its own actor. If the leadership is
- * lost, all of them end at once, together with their caches.
+ * The controller manager of one master. It takes part in the leader election, and while it leads, it runs each
+ * controller as a child actor. If the leadership is lost, all of them end at once, together with their caches. Their
+ * writes carry a fence, which is a fencing token that the store checks.
  */
 
 import { combineLatest, concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';

@@ -1,4 +1,6 @@
-/** Signs a certificate with the key of the cluster's authority. */
+/**
+ * Has a certificate signed by the cluster's certificate authority, for a controller that has returned an order for one.
+ */
 import { map, mergeMap, type Observable, of } from 'rxjs';
 import { decodeBase64 } from '../../src/base/base64.ts';
 import { utf8Text } from '../../src/base/bytes.ts';

@@ -1,6 +1,9 @@
 /**
- * The keys of one controller that wait to be reconciled. A key is due when its delay or back-off is over and the caches
- * show the last writes for it. A few keys are processed at the same time, but never the same key twice.
+ * The work queue of one controller. It wraps a `WorkQueue`, as in client-go, and adds three things: a key waits until
+ * the caches show the last writes for it (revision-barrier.ts), a key whose reconcile reads many objects is
+ * rate-limited, and the changes that caused each reconcile are recorded for traces.
+ *
+ * A key is due when all its delays are over. A few keys are processed at the same time, but never the same key twice.
  */
 import { ignoreElements, merge, type Observable, Subject, tap } from 'rxjs';
 import type { MonotonicMs } from '../../src/base/brand.ts';
@@ -64,13 +67,16 @@ export class KeyQueue {
     return this.#triggers.take(key);
   }
 
-  /** Notes how many objects the current reconcile of a key has read. */
+  /**
+   * Notes how many objects the current reconcile of a key has read. The more it has read, the later the next one can
+   * start.
+   */
   pace(key: string, objects: number): void {
     if (objects < pacedObjectsMin) this.#pacedUntil.delete(key);
     else this.#pacedUntil.set(key, this.#now().monotonicMs + objects * paceMsPerObject);
   }
 
-  /** Checks for due keys. Must be called when the caches have changed. */
+  /** Emits the keys that have become due. Must be called when the caches have changed. */
   look(): void {
     // Most events of a watch are bookmarks, which arrive when no key waits.
     if (this.#queue.length > 0 || this.#barrier.isHolding || this.#awaitsCaches) this.#handOut();

@@ -1,7 +1,8 @@
 /**
- * Performs the writes of one plan. The groups of a plan follow each other, and the writes of a group are sent together.
- * It stops after the first group with a failure. A write is retried only if it was certainly not handled, or if it is
- * a creation with an unknown outcome. The next reconcile handles all other failures, and creations that are outdated.
+ * Performs the writes of one plan, which is the list of API calls that a controller's pure `reconcile` function
+ * returns. The groups of a plan follow each other, and the writes of a group are sent together. It stops after the
+ * first group with a failure. A write is retried only if it was certainly not handled, or if it is a creation with an
+ * unknown outcome. The next reconcile handles all other failures, and creations that are outdated.
  */
 
 import { must } from '../../src/base/assert.ts';
@@ -18,7 +19,10 @@ import { isFenceRefusal } from '../../src/kubernetes/protocol/fence-refusal.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
 import { type Requirement, requirementsOf } from './revision-barrier.ts';
 
-/** The sender of the writes and its fence. Without a fence, the writes are unconditional. */
+/**
+ * The client that sends the writes, and the fencing token of its leadership. Without a fence, the writes are
+ * unconditional.
+ */
 export interface Writer {
   readonly api: ApiServerClient;
   readonly fence: Fence | null;

@@ -1,6 +1,6 @@
 /**
- * Reconciles one key after another: reads the caches, requests the data that the caches do not have, decides, and
- * writes.
+ * Runs the reconciles of one controller. For each key, it reads the caches, requests the data that the caches do not
+ * have, calls the controller's pure `reconcile` function, and performs the writes of the plan that this returns.
  */
 
 import { catchError, defer, EMPTY, forkJoin, ignoreElements, map, merge, mergeMap, type Observable, of } from 'rxjs';
@@ -151,7 +151,7 @@ export class Reconciler {
     return merge(...recorded$, end.type === 'failed' ? report$(key, failures, end.failure) : EMPTY);
   }
 
-  /** Sends an event once, without a repetition. */
+  /** Sends an event once, without retrying. */
   #record$({ object, type, reason, message }: EventRecord): Observable<never> {
     const write = this.#recorder.record({ object, type, reason, message, fieldPath: '' }, this.#context.now().wallMs);
     if (write === null) return EMPTY;

@@ -1,4 +1,7 @@
-/** Answers DNS questions from caches. The first question starts the watches and waits for their data. */
+/**
+ * Answers the queries of the cluster's DNS actor from informer caches of namespaces, Services and EndpointSlices. The
+ * first query starts the watches and waits for their data.
+ */
 import { defer, filter, map, merge, mergeMap, type Observable, shareReplay, take, tap, timer } from 'rxjs';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';

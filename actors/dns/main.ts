@@ -1,4 +1,4 @@
-/** The name server's role on a real thread: its port has sockets. */
+/** Defines the role (the actor type) of the cluster's DNS server for real threads, where it uses real sockets. */
 
 import { openNameServer } from '../../src/platform/io/names/name-server.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

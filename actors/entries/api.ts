@@ -1,4 +1,7 @@
-/** The thread of one master's API: the gateway and the API server. */
+/**
+ * The entry point of the worker thread that serves one master's API. It runs the API server, and the gateway, which is
+ * its HTTPS front end.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { apiServerRole } from '../apiserver/main.ts';

@@ -1,4 +1,7 @@
-/** The thread for programs of this machine: the balancer, and the access to Services, names and the ingress. */
+/**
+ * The entry point of the worker thread through which programs of this machine reach the cluster. It runs the load
+ * balancer of the API servers, the Service proxy, DNS, the ingress controller, and the tunnel for other machines.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { balancerRole } from '../balancer/main.ts';

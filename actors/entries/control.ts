@@ -1,4 +1,4 @@
-/** The thread of one master's controllers and scheduler. */
+/** The entry point of the worker thread that runs one master's controllers and scheduler. */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { controllerRole, controllersRole } from '../controllers/main.ts';

@@ -1,4 +1,7 @@
-/** The same as master.ts, with a connection to an etcd instead of a store. */
+/**
+ * The entry point of the worker thread that runs a whole master whose data is in an external etcd. It is the same as
+ * master.ts, with a connection to that etcd instead of a store replica.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { apiServerRole } from '../apiserver/main.ts';

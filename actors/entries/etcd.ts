@@ -1,4 +1,4 @@
-/** The thread that serves etcd's API for one master. */
+/** The entry point of the worker thread that serves etcd's API for one master. */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { etcdRole } from '../etcd/main.ts';

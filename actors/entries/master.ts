@@ -1,4 +1,7 @@
-/** The thread of one master with its store and its API, and with its controllers and scheduler if they have none. */
+/**
+ * The entry point of the worker thread that runs one master: its store replica and its API, and also its controllers
+ * and scheduler unless they have their own thread.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { apiServerRole } from '../apiserver/main.ts';

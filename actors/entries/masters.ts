@@ -1,4 +1,6 @@
-/** The thread that several masters share with the balancer. */
+/**
+ * The entry point of the worker thread that several masters share with the load balancer and the other network actors.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { apiServerRole } from '../apiserver/main.ts';

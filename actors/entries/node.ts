@@ -1,4 +1,4 @@
-/** The thread of one node: kubelet, container runtime and proxy. */
+/** The entry point of the worker thread that runs nodes, each with its kubelet, container runtime and proxy. */
 
 import { openPrograms } from '../../src/additions/containers/port/programs.ts';
 import { nodeAdditions } from '../../src/additions/node.ts';

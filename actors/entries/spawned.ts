@@ -1,4 +1,4 @@
-/** The thread of spawned actors. */
+/** The entry point of the worker threads that run spawned actors, which are the actors that users write. */
 
 import { threadExports } from '../../src/cluster/actor-api/thread-exports.ts';
 import { provideExports } from '../../src/platform/io/user-modules/packages.ts';

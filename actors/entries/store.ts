@@ -1,4 +1,6 @@
-/** The thread of one store replica. */
+/**
+ * The entry point of the worker thread that runs one replica of the store, the cluster's built-in counterpart of etcd.
+ */
 
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { storeRole } from '../store/main.ts';

@@ -1,4 +1,7 @@
-/** The store of a master whose data are in an etcd, on a real thread with a gRPC client. */
+/**
+ * Defines the role (the actor type) that replaces a master's store replica if the data is in an external etcd. It runs
+ * on a real thread with a gRPC client.
+ */
 
 import { openGrpcClient } from '../../src/platform/io/etcd/grpc-client.ts';
 import { defineRole, type Role } from '../../src/runtime/actor/role.ts';

@@ -1,6 +1,6 @@
 /**
- * The calls to the members of the etcd. All go to one member until it does not respond or has no leader, then to the
- * next one. A call is retried there only if that is harmless.
+ * Sends gRPC calls to the members of an external etcd, with failover. All calls go to one member until it does not
+ * respond or has no leader, then to the next one. A call is retried there only if that is harmless.
  */
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { FailoverList } from '../../src/base/failover-list.ts';

@@ -1,6 +1,6 @@
 /**
- * The stores of all masters. With an etcd, none of them leads, but reports and fault plans expect that one does. So the
- * first one that runs counts as the leader.
+ * Tracks the store actors of all masters in a cluster that uses an external etcd. None of them is a Raft leader, but
+ * reports and fault plans expect that one is. So the running one with the lowest id counts as the leader.
  */
 
 import type { EtcdStoreArgs } from '../../src/cluster/actor-args/etcd-store.ts';

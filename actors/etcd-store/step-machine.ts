@@ -1,7 +1,7 @@
 /**
- * The store of a master if an etcd has the data. It responds to the same messages as a replica of the cluster's own
- * store (actors/store), so API servers, controllers and elections work with both. It keeps nothing: each master uses
- * the etcd for itself.
+ * The store actor of a master whose data is in an external etcd. It responds to the same messages as a replica of the
+ * cluster's own store (actors/store), so API servers, controllers and elections work with both. It stores nothing
+ * itself, and each master has its own connection to the etcd.
  *
  * API servers follow the revision of the store by a watch of all keys. If another program writes to the same etcd, the
  * revision rises without an event for them. Then this actor writes a key of its own, which is the event that they miss.

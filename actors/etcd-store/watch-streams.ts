@@ -1,6 +1,7 @@
 /**
- * The watches of other actors as watches of the etcd. Sends events while the subscriber has credit. If the connection
- * is lost, a watch continues after the last event, at the member that then gets the calls.
+ * Serves the watches of other actors, such as API servers, with watches of an external etcd. Events are sent while the
+ * subscriber has flow control credit. If the connection is lost, a watch continues after the last event, at the member
+ * that then gets the calls.
  */
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';

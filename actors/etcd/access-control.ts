@@ -22,7 +22,7 @@ import { SharedAuthStore } from './shared-auth-store.ts';
 import type { StoreAccess } from './store-access.ts';
 import type { StoreView } from './store-view.ts';
 
-/** A client at the time of its call. */
+/** A client at the time of its call: its credentials, and the part of the store that it can see. */
 export interface Visitor extends GrpcCredentials {
   readonly atMs: WallMs;
   readonly view: StoreView;

@@ -1,4 +1,4 @@
-/** Creates the effects that send commands to the gRPC port. */
+/** Creates the effects with which the actor that serves etcd's API sends commands to its gRPC server. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcCommand } from '../../src/runtime/ports/grpc-port.ts';
 import type { EtcdFailure } from '../../src/store/etcd/failure.ts';

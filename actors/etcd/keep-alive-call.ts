@@ -1,4 +1,4 @@
-/** A stream on which a client keeps its leases alive. */
+/** Serves one `LeaseKeepAlive` stream of etcd's API, on which a client renews its leases. */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
 import { failures } from '../../src/store/etcd/failure.ts';

@@ -1,4 +1,4 @@
-/** The server of etcd's API on a real thread, with a gRPC server. */
+/** Defines the role (the actor type) that serves etcd's API on a real thread, with a gRPC server. */
 
 import { openPasswords } from '../../src/platform/io/etcd/passwords.ts';
 import { openGrpcServer } from '../../src/platform/io/etcd/tls-transport.ts';

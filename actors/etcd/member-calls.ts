@@ -1,4 +1,7 @@
-/** Changes the members of the cluster for clients. The main thread carries out the changes. */
+/**
+ * Serves the calls of etcd's API that change the members of the cluster. It checks them, and passes them to an actor on
+ * the main thread, which carries out the changes.
+ */
 
 import type { MembershipProtocol } from '../../src/kubernetes/protocol/membership.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
@@ -42,7 +45,7 @@ export class MemberCalls {
     return [asked];
   }
 
-  /** The client has left. The change goes on. */
+  /** Forgets a call whose client has disconnected. The change itself continues. */
   closed(call: number): void {
     this.#waiting.delete(call);
   }

@@ -1,4 +1,7 @@
-/** Transfers the leadership of the store to another master, and responds when that master leads. */
+/**
+ * Serves `MoveLeader` of etcd's API. It transfers the Raft leadership of the store to another master, and responds when
+ * that master leads.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';

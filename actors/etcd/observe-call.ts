@@ -1,4 +1,7 @@
-/** A stream with the leader of an election: the current leader, then each new leader or new value. */
+/**
+ * Serves one `Observe` stream of etcd's election API. It sends the current leader, and then each new leader or new
+ * value.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOf } from '../../src/store/etcd/auth/permission.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
@@ -38,7 +41,8 @@ export class ObserveCall implements StreamCall {
 
   #follow(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
     const options = { range: query.query.range, startRevision: 0 as Revision };
-    // The queue is read once at a time. If it changes in the meantime, it is read again.
+    // With a credit of one, only one read of the candidates runs at a time. If they change in the meantime, they are
+    // read again.
     const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, () => ({
       item: () => this.#look(query),
       ended: () => [finish(this.#call, failures.stopped)],

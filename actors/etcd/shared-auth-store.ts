@@ -1,4 +1,7 @@
-/** This master's copy of the users and roles, which all masters share through the store. */
+/**
+ * This master's copy of the auth store, which has the users and roles of etcd's API. All masters share it through one
+ * key in the replicated store.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import {
   type AuthStore,
@@ -13,7 +16,7 @@ import type { Revision } from '../../src/store/mvcc/key-value.ts';
 import { putOperation, rangeQuery } from '../../src/store/mvcc/transaction.ts';
 import type { StoreAccess } from './store-access.ts';
 
-/** Timer: the book is read again after the replica has ended or could not respond. */
+/** The timer after which the auth store is read again, if the replica has ended or could not respond. */
 export const bookTimer = 'book';
 const retryMs = 100;
 
@@ -21,7 +24,7 @@ export class SharedAuthStore {
   readonly #store: StoreAccess;
   /** Null until it was read. */
   #book: AuthStore | null = null;
-  /** The revision of the store in which the book was written; 0 if there is none. */
+  /** The revision of the store in which the auth store was written; 0 if there is none. */
   #writtenAt = 0 as Revision;
   readonly #waiting: ((book: AuthStore) => readonly Effect[])[] = [];
 
@@ -29,7 +32,7 @@ export class SharedAuthStore {
     this.#store = store;
   }
 
-  /** Reads the book, and again after each change. */
+  /** Reads the auth store, and again after each change. */
   follow(): Effect {
     const options = { range: singleKey(authKey), startRevision: 0 as Revision };
     const again: Effect = { type: 'timer', key: bookTimer, afterMs: retryMs };
@@ -40,19 +43,19 @@ export class SharedAuthStore {
     }));
   }
 
-  /** Passes the book to `then` as soon as it is known. */
+  /** Passes the auth store to `then` as soon as it is known. */
   use(then: (book: AuthStore) => readonly Effect[]): readonly Effect[] {
     if (this.#book !== null) return then(this.#book);
     this.#waiting.push(then);
     return [];
   }
 
-  /** Passes the book to `then` with all changes that any master has acknowledged. */
+  /** Passes the auth store to `then` with all changes that any master has acknowledged. */
   useLatest(then: (book: AuthStore | EtcdFailure) => readonly Effect[]): Effect {
     return this.#read(false, then, null);
   }
 
-  /** Changes the book. `then` gets the failure, or null. */
+  /** Changes the auth store. `then` gets the failure, or null. */
   change(
     edit: (book: AuthStore) => AuthStore | EtcdFailure,
     then: (failure: EtcdFailure | null) => readonly Effect[],

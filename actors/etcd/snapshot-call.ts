@@ -1,4 +1,6 @@
-/** A stream that sends the whole state as a database file of etcd, followed by its hash. */
+/**
+ * Serves one `Snapshot` stream of etcd's API. It sends the whole state as an etcd database file, followed by its hash.
+ */
 
 import { concatBytes } from '../../src/base/bytes.ts';
 import { createSha256 } from '../../src/base/sha256.ts';

@@ -1,6 +1,6 @@
 /**
- * The way from calls to this master's replica of the store: asks it, and knows the term in which it is, which stands in
- * the header of every reply.
+ * The connection from the actor that serves etcd's API to this master's replica of the store. It sends requests to the
+ * replica, and tracks the Raft term and the revision, which etcd puts into the header of every reply.
  */
 
 import type { EtcdArgs } from '../../src/cluster/actor-args/etcd.ts';
@@ -21,7 +21,7 @@ import { grpc } from './grpc-effects.ts';
 /** The timeout of etcd: five seconds and two elections. */
 const requestTimeoutMs = 7_000;
 
-/** Changes of leadership on their way. An election brings several at once, and the store drops those without credit. */
+/** The credit for leadership changes. An election brings several at once, and the store drops those without credit. */
 const changesMax = 100;
 
 const repeatsMax = 3;

@@ -1,4 +1,7 @@
-/** The store as one call of the API sees it. All requests for a pod pass the rules of pod-view.ts here. */
+/**
+ * The store as one call of etcd's API sees it. If the client is a pod, its requests are restricted here by the rules of
+ * pod-view.ts.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamReader, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';
 import { replyMargin, smallReplyBytes } from '../../src/runtime/actor/limits.ts';

@@ -1,4 +1,7 @@
-/** An open stream between a client and this server. */
+/**
+ * The interface for the handlers of streaming calls in etcd's API, such as watches. streams.ts creates one for each
+ * open stream.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Need } from '../../src/store/etcd/auth/permission.ts';
 import type { EtcdFailure } from '../../src/store/etcd/failure.ts';

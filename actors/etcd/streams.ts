@@ -1,6 +1,7 @@
 /**
- * The open streams of clients. Some clients ask to be disconnected when this master knows no leader for a while, so
- * that they can continue at another one. Without that they would wait for events that cannot reach this master.
+ * The open gRPC streams of the clients of etcd's API. Some clients ask to be disconnected when this master knows no
+ * leader for a while, so that they can continue at another one. Without that they would wait for events that cannot
+ * reach this master.
  */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';

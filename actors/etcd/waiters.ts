@@ -1,4 +1,7 @@
-/** Calls that wait until a lock is free, or until their candidate leads. */
+/**
+ * Serves the `Lock` and `Campaign` calls of etcd's API, which wait until a lock is free, or until their candidate
+ * leads. Each contender writes a key, and waits until all older keys with the same prefix are deleted.
+ */
 import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type Contest, relayed } from '../../src/store/etcd/concurrency.ts';
@@ -83,7 +86,7 @@ export class Waiters {
     return this.#end(contender, contender.contest.won(own, contender.lease, contender.store.header(revision)));
   }
 
-  /** Waits until the key before the contender's key is deleted, and then looks again. */
+  /** Waits until the key before the contender's key is deleted, and then checks its position again. */
   #watch(contender: Contender, own: Fence, { key }: KeyValue, revision: Revision): Effect {
     const options = { range: singleKey(key), startRevision: (revision + 1) as Revision, noPut: true };
     const subscribe = contender.store.watch({ options, progressMs: 0 }, 2, () => ({

@@ -1,6 +1,7 @@
 /**
- * A stream with any number of watches. Each is a subscription at the replica of the store, and gets further items only
- * as fast as the client reads. Another request is read when the client has taken the reply to an earlier one.
+ * Serves one `Watch` stream of etcd's API, which can carry any number of watches. Each is a subscription at the replica
+ * of the store, and gets further items only as fast as the client reads. Another request is read when the client has
+ * taken the reply to an earlier one.
  */
 
 import { must } from '../../src/base/assert.ts';
@@ -178,7 +179,8 @@ export class WatchCall implements StreamCall {
   }
 
   /**
-   * Asks the replica for its revision. The reply comes behind all events up to it, but for those that wait for credit.
+   * Asks the replica for its revision. The reply arrives after all events up to that revision, except for those that
+   * wait for credit.
    */
   #askProgress(isReply: boolean): readonly Effect[] {
     const unanswered = isReply ? [receive(this.#call)] : [];

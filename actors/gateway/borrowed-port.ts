@@ -1,4 +1,7 @@
-/** The cluster's port, while the balancer lends it to this gateway (actors/balancer/port-loan.ts). */
+/**
+ * Tracks the cluster's public TCP port while the load balancer lends it to this gateway, the HTTPS front end of an API
+ * server. A single master serves that port directly, to avoid a relay; see actors/balancer/port-loan.ts.
+ */
 import type { PortOffer } from '../../src/kubernetes/protocol/gateway.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { http } from './listener-effects.ts';

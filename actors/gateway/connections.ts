@@ -1,6 +1,7 @@
 /**
- * Upgraded connections for exec, attach and ports. Each connection has a client, a wire (src/kubernetes/http), and one
- * or more sessions with the API server.
+ * The gateway's upgraded HTTP connections for exec, attach and port forwarding. Each connection has a client, a wire,
+ * which implements its framing protocol (src/kubernetes/http), and one or more sessions, which are streams from the API
+ * server. The listener is the gateway's HTTPS server, and an exchange is the number of one HTTP request.
  *
  * Flow control works in both directions. A session receives credit for more output when its bytes have been written to
  * the client. Messages of the client are read only while little input waits for the program.

@@ -1,4 +1,7 @@
-/** Creates the effects that send commands to the gateway's listener. */
+/**
+ * Creates the effects with which the gateway actor sends commands to its listener, which is its HTTPS server. An
+ * exchange is the number of one HTTP request.
+ */
 
 import { responseHeaders } from '../../src/control-plane/apiserver/requests/gateway/response-headers.ts';
 import type { ListenerCommand } from '../../src/kubernetes/ports/listener-port.ts';

@@ -1,4 +1,4 @@
-/** The gateway on a real thread, with an HTTPS server as its listener. */
+/** Defines the role (the actor type) of the gateway, which serves HTTPS for an API server, for real threads. */
 
 import { openHttpsListener } from '../../src/platform/io/http/https-listener.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

@@ -1,6 +1,7 @@
 /**
- * Passes HTTP requests on to the API server. Each watch and each log is a stream, and each other request is an ask.
- * They are cancelled when the client disconnects.
+ * Passes the gateway's HTTP requests on to the API server actor. Each watch and each log becomes a stream, and each
+ * other request an ask. An exchange is the number of one HTTP request. Requests are cancelled when the client
+ * disconnects.
  */
 
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';
@@ -91,7 +92,10 @@ export class Requests {
     ]);
   }
 
-  /** To repeat a list costs a third more, so the usual ones get through at once while there is room. */
+  /**
+   * Returns the size up to which the first attempt of a read gets its response. Repeating a list costs a third more, so
+   * lists of usual sizes get through at once while the budget has room.
+   */
   #firstLimit(exchange: number): number {
     if (this.#unreserved.size >= unreservedReadsMax || !this.#budget.hasRoom(exchange)) return smallReplyBytes;
     this.#unreserved.add(exchange);

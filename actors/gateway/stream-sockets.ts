@@ -1,4 +1,7 @@
-/** Sends watches and logs over WebSockets. The connection is upgraded when the API server has started to respond. */
+/**
+ * The part of the gateway actor that sends watches and logs to clients over WebSockets. The connection is upgraded when
+ * the API server has started to respond.
+ */
 
 import { ownBytes } from '../../src/base/bytes.ts';
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';

@@ -1,4 +1,7 @@
-/** Creates the parts of a kubelet from its arguments. */
+/**
+ * Creates and connects the parts of a kubelet actor (kubelet.ts) from its arguments. `Kubelet` is the pure state
+ * machine that makes the decisions, and the other parts exchange messages on its behalf.
+ */
 import { map } from 'rxjs';
 import type { KubeletArgs } from '../../src/cluster/actor-args/kubelet.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';

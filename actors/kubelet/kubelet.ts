@@ -6,7 +6,7 @@
  *              changes of containers (runtime-connection.ts), and time
  *   work$      requests to the container runtime, and writes to the API: statuses, tokens, mirror pods and events
  *              (api-writes.ts)
- *   served$    replies to the API servers: logs and sessions (relays.ts), usage and pages (responds.ts)
+ *   served$    replies to the API servers: logs and sessions (relays.ts), usage and pages (replies.ts)
  *
  * node-registration.ts maintains the Node object and its Lease. stage-player.ts runs the stages of pods without
  * containers.

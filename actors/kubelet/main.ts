@@ -1,4 +1,7 @@
-/** The two roles of a node. The kubelet needs no ports. The runtime can have a port that runs real programs. */
+/**
+ * Defines the roles (the actor types) of the kubelet and the container runtime. The kubelet does no I/O of its own. The
+ * runtime can have a port through which it runs real programs.
+ */
 
 import type { ProgramsArgs, ProgramsEvent } from '../../src/kubernetes/ports/programs-port.ts';
 import type { NodeAdditions } from '../../src/node/containers/node-additions.ts';

@@ -1,8 +1,8 @@
 /**
- * The container runtime of a node. It combines fake containers and real programs in one actor. The handler of a
- * sandbox determines which of the two runtimes runs it. Later requests go to the runtime that has the sandbox,
- * container or session. If neither has it, the fake runtime refuses the request. This actor itself responds to
- * requests about the whole node, and reports the changes of both runtimes.
+ * The container runtime of a node. It combines two runtimes in one actor: one for fake containers, which run no
+ * process, and one for real programs. The handler of a sandbox determines which of the two runtimes runs it. Later
+ * requests go to the runtime that has the sandbox, container or session. If neither has it, the fake runtime refuses
+ * the request. This actor itself responds to requests about the whole node, and reports the changes of both runtimes.
  */
 
 import type { NodeRuntimeArgs } from '../../src/cluster/actor-args/kubelet.ts';

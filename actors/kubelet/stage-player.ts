@@ -1,6 +1,6 @@
 /**
- * Runs the pods of a node that follow stages instead of running containers. The pure StagedPods decides which stages
- * are due, and flows perform them.
+ * Runs the pods of a node that follow stages instead of running containers. As in kwok, a stage is a rule that changes
+ * a matching pod after a delay. The pure StagedPods decides which stages are due, and flows perform them.
  */
 import { defer, EMPTY, merge, mergeMap, type Observable, tap } from 'rxjs';
 import { must } from '../../src/base/assert.ts';

@@ -1,6 +1,7 @@
 /**
- * Connects sockets to fake pods. Each connection is a session with the pod's container runtime, as for
- * `kubectl port-forward`, so a pod costs nothing until somebody connects to it.
+ * Connects real sockets to fake pods, which run no process and have no socket of their own. Each connection is a
+ * session with the pod's container runtime, as for `kubectl port-forward`, so a pod costs nothing until somebody
+ * connects to it.
  */
 
 import {

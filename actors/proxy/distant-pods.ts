@@ -1,4 +1,7 @@
-/** What proxies watch to reach the pods of other machines. A cluster on one machine watches nothing of this. */
+/**
+ * The watches of pods and nodes that a Service proxy needs to reach the pods of other machines. A cluster on one
+ * machine does not start them.
+ */
 import { distinctUntilChanged, filter, map, type Observable, startWith } from 'rxjs';
 import { equalJson } from '../../src/kubernetes/api/json/json.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';

@@ -1,4 +1,4 @@
-/** The nodes that a proxy knows. They are watched once while there is any subscription. */
+/** An informer of nodes that the parts of a Service proxy share. One watch runs while there is any subscription. */
 import { type Observable, share } from 'rxjs';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';

@@ -1,4 +1,7 @@
-/** Lets the routes of a proxy lag behind the pods that leave their Services. */
+/**
+ * An RxJS operator that removes the endpoints of a Service from a proxy's routes only after a random delay, as a real
+ * kube-proxy lags behind the API. It does nothing unless `removesEndpointsLate` is set.
+ */
 import { defer, filter, identity, type MonoTypeOperatorFunction, map, merge, mergeMap, of, timer } from 'rxjs';
 import type { ProxyArgs } from '../../src/cluster/actor-args/proxy.ts';
 import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';

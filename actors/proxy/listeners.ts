@@ -1,4 +1,7 @@
-/** Listens at the addresses of routes. If that fails, writes an event for the Service. */
+/**
+ * Makes a Service proxy listen at the addresses of its routes, each of which maps one address of a Service to its
+ * endpoints. If listening fails, it writes an event for the Service.
+ */
 
 import { debounceTime, filter, ignoreElements, map, merge, mergeMap, type Observable, share } from 'rxjs';
 import type { ProxyInput } from '../../src/cluster/actor-args/proxy.ts';

@@ -1,4 +1,7 @@
-/** The roles of the proxies and the ingress controller on a real thread. */
+/**
+ * Defines the roles (the actor types) of the Service proxy, the tunnel between machines and the ingress controller for
+ * real threads.
+ */
 
 import { openDialer } from '../../src/platform/io/forwarding/dialer.ts';
 import { openForwarder } from '../../src/platform/io/forwarding/forwarder.ts';

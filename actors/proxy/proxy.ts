@@ -1,6 +1,7 @@
 /**
- * The proxy of one node, or of the machine's own programs. It chooses the endpoint of a Service for each connection.
- * Programs in pods connect to the endpoint directly. For other programs, a port listens and passes bytes on.
+ * The counterpart of kube-proxy. There is one such actor for each node, and one for the machine's own programs. It
+ * chooses the endpoint of a Service for each connection. Programs in pods connect to the endpoint directly. For other
+ * programs, the proxy listens at the Service's address and forwards the bytes.
  */
 
 import { filter, map, merge, type Observable, ReplaySubject, switchMap } from 'rxjs';

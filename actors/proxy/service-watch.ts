@@ -1,4 +1,7 @@
-/** The Services that a proxy knows. They are watched while there is a subscription. */
+/**
+ * Watches Services and EndpointSlices for a proxy, and turns them into routes from Service addresses to endpoints. The
+ * watches run while there is a subscription.
+ */
 import {
   defer,
   distinctUntilChanged,
@@ -89,7 +92,7 @@ export class ServiceWatch {
     });
   }
 
-  /** Emits all health checks that the node responds, and again when one changes. */
+  /** Emits all health checks that the node has to answer, and again when one changes. */
   healthChecks$(proxy: ProxyLocation): Observable<readonly HealthCheck[]> {
     return defer(() => {
       const checks = new Map<string, HealthCheck>();

@@ -1,4 +1,7 @@
-/** Lets the other machines of the cluster reach the pods of this one. */
+/**
+ * The tunnel actor, which lets the other machines of the cluster reach the pods of this one. It only starts the server
+ * and logs its failures, because src/platform/io/forwarding/tunnel.ts forwards the connections by itself.
+ */
 
 import type { TunnelArgs } from '../../src/cluster/actor-args/proxy.ts';
 import type { TunnelCommand, TunnelEvent } from '../../src/kubernetes/ports/tunnel-port.ts';

@@ -1,6 +1,6 @@
 /**
- * Keeps an exception in the scheduler to the pod or node that caused it. A change of an informer that throws is applied
- * again with backoff, until it succeeds or the object changes again.
+ * Confines an exception in the scheduler to the pod or node that caused it. A change of an informer that throws is
+ * applied again with backoff, until it succeeds or the object changes again.
  */
 import { ignoreElements, merge, type Observable, Subject, tap } from 'rxjs';
 import { type KubeObject, uidOf } from '../../src/kubernetes/api/object-meta.ts';

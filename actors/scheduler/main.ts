@@ -1,4 +1,7 @@
-/** The scheduler role. It has a port that loads modules with the user's plugins. */
+/**
+ * Defines the scheduler's role (its actor type) for real threads. Its only port loads the modules with the user's
+ * plugins.
+ */
 
 import { openModules } from '../../src/platform/io/user-modules/modules.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

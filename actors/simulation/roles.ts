@@ -1,4 +1,8 @@
-/** The actors of simulated clusters, with simulated ports. They run on the thread of the user's program. */
+/**
+ * Defines the roles (the actor types) that each type of thread can run in a simulated cluster. The actors are the same
+ * as on real threads, but their ports, through which they do I/O, are simulated. They all run on the thread of the
+ * user's program.
+ */
 
 import { must, unreachable } from '../../src/base/assert.ts';
 import { openNoAudit } from '../../src/kubernetes/ports/audit-port.ts';

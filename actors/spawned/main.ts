@@ -1,4 +1,7 @@
-/** The role of spawned actors on a worker thread, which loads their modules. */
+/**
+ * Defines the role (the actor type) with which a worker thread loads and runs spawned actors, which are the actors that
+ * users write.
+ */
 
 import { openClusterAccess } from '../../src/cluster/actor-api/cluster-access.ts';
 import { openModules } from '../../src/platform/io/user-modules/modules.ts';

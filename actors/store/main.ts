@@ -1,4 +1,4 @@
-/** The store role on a real thread. Its disk is a folder. */
+/** Defines the role (the actor type) of a store replica for real threads, where its log is in a folder on disk. */
 
 import { openFileDisk } from '../../src/platform/io/disk/file-disk.ts';
 import { defineRole } from '../../src/runtime/actor/role.ts';

@@ -1,7 +1,7 @@
 /**
- * Reads a replica's folder before the replica starts: the segments, then the snapshot that they name. Only then are
- * files changed. This is one flow that sends commands to the disk port one after another. src/store/replica interprets
- * the contents.
+ * Reads a store replica's folder before the replica starts: the segments of its write-ahead log, then the snapshot that
+ * they name. Only then are files changed. This is one flow that sends commands to the disk port one after another.
+ * src/store/replica interprets the contents.
  */
 
 import { assert, must } from '../../src/base/assert.ts';

@@ -1,7 +1,7 @@
 /**
- * The store actor. It connects one Replica to its mailbox, its disk and its clock. It reads its folder first. Inputs
- * that arrive during this time wait. The inputs of one turn are one batch for the replica: `flush` takes its effects
- * once.
+ * The store actor, which runs one replica of the cluster's Raft-based key-value store. It connects the pure `Replica`
+ * to its mailbox, its disk and its clock. It first replays its log, and inputs that arrive during this time wait.
+ * `step` handles one input, and `flush` runs after each batch of inputs and takes the replica's effects once.
  */
 
 import { assert, must } from '../../src/base/assert.ts';

@@ -1,6 +1,7 @@
 /**
- * The watches of one replica as streams. Sends events while the subscriber has credit, and progress items if there are
- * no events. If there has been no leader for a while, the watches that require one end.
+ * Serves the watches of one store replica as streams to other actors. It sends events while the subscriber has flow
+ * control credit, and progress items if there are no events. If there has been no leader for a while, the watches that
+ * require one end.
  */
 
 import type { MonotonicMs } from '../../src/base/brand.ts';

@@ -1,4 +1,4 @@
-/** The bundle of `threemaster/browser`. */
+/** The entry point of the bundle `threemaster/browser`, which runs simulated clusters in a browser. */
 import { Cluster } from '../../../src/browser.ts';
 import { webPlatform } from '../../../src/platform/web/web-platform.ts';
 import { simulatedRoles } from '../simulation.ts';

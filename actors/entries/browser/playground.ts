@@ -1,4 +1,4 @@
-/** The Web Worker of the playground. */
+/** The entry point of the Web Worker in which the playground page runs its simulated cluster. */
 import { expose, proxy } from 'comlink';
 import type { PlaygroundWorker } from '../../../src/additions/pages/playground/core/remote.ts';
 import { Playground } from '../../../src/additions/pages/playground/playground.ts';
