@@ -8,7 +8,7 @@
  * a watch that a flow plans is attached at the revision for which it was planned.
  */
 
-import { untilBeat } from '../../src/base/beats.ts';
+import { alignedDelayMs } from '../../src/base/aligned-timers.ts';
 import { hasShortcut } from '../../src/base/shortcuts.ts';
 import { admitFaultPlan } from '../../src/cluster/faults/core/plan-objects/admission.ts';
 import { Cacher, contactTimer } from '../../src/control-plane/apiserver/background/cacher.ts';
@@ -32,7 +32,7 @@ import type { DocumentEvent } from '../../src/kubernetes/ports/document-port.ts'
 import { type ExtensionEvent, isStreamEvent } from '../../src/kubernetes/ports/extensions-port.ts';
 import type { WebhookEvent } from '../../src/kubernetes/ports/webhooks-port.ts';
 import type { ApiServerProtocol } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import { FlowRunner } from '../../src/runtime/actor/flow-runner.ts';
@@ -75,7 +75,7 @@ export const apiServerMachine: StepMachine<ApiServerSettings, ApiServerState, Ap
   flush,
 };
 
-function init(settings: ApiServerSettings, context: ActorContext): ApiServerState {
+function init(settings: ApiServerSettings, context: IncarnationContext): ApiServerState {
   const { monotonicMs, wallMs, random } = context;
   const environment = makeEnvironment(settings, random, { monotonicMs, wallMs }, admitFaultPlan);
   context.exposed?.set(environment, 'apiserver');
@@ -123,7 +123,7 @@ function step(state: ApiServerState, input: ApiServerInput): readonly Effect[] {
     case 'timer':
       return timer(state, input);
     case 'io':
-      return heard(state, input);
+      return onPortEvent(state, input);
     case 'stop':
       state.isDraining = true;
       return [...hub.endAll(), { type: 'timer', key: 'drain', afterMs: drainMs }];
@@ -173,7 +173,7 @@ function flush(state: ApiServerState, stamp: ClockReading): readonly Effect[] {
   ];
 }
 
-function heard(state: ApiServerState, input: ApiServerInput & { readonly type: 'io' }): readonly Effect[] {
+function onPortEvent(state: ApiServerState, input: ApiServerInput & { readonly type: 'io' }): readonly Effect[] {
   if (input.port === 'audit') {
     return [{ type: 'log', level: 'error', message: 'audit events are lost', fields: { cause: input.event.message } }];
   }
@@ -245,7 +245,7 @@ function timer(state: ApiServerState, input: ApiServerInput & { readonly type: '
     case 'bookmark':
       hub.bookmark(environment.cache.revision);
       return [
-        { type: 'timer', key: 'bookmark', afterMs: untilBeat(bookmarkMs, input.monotonicMs) },
+        { type: 'timer', key: 'bookmark', afterMs: alignedDelayMs(bookmarkMs, input.monotonicMs) },
         ...requests.giveSigns(),
       ];
     default:

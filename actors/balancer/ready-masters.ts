@@ -21,7 +21,7 @@ import {
   tap,
   timer,
 } from 'rxjs';
-import { untilBeat } from '../../src/base/beats.ts';
+import { alignedDelayMs } from '../../src/base/aligned-timers.ts';
 import type { Master } from '../../src/cluster/actor-args/balancer.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { RelayCommand } from '../../src/kubernetes/ports/relay-port.ts';
@@ -43,7 +43,7 @@ const joinTimeoutMs = 8_000;
 
 /** If there was no new connection for `idleMs`, the interval between two checks grows by `idleIntervalFactor`. */
 const idleMs = 10_000;
-const idleBeats = 4;
+const idleIntervalFactor = 4;
 
 /** A master that is shutting down gets new connections only if no other one can serve them. */
 const lastResort: BackendState = { isAtLeader: false, hasStore: false };
@@ -129,14 +129,14 @@ export class ReadyMasters {
           else this.#setReady({ name, ...address }, readiness.isShuttingDown ? lastResort : readiness);
           if (readiness?.isReady === true && readiness.hasStore) this.#servedAtMs.set(name, this.#nowMs());
         }),
-        switchMap(() => this.#rest$(name)),
+        switchMap(() => this.#untilNextCheck$(name)),
         repeat(),
       );
     return address$.pipe(
       switchMap((address) => {
         if (address !== null && !('failure' in address)) return probed$(address);
         this.#setNotReady(name);
-        return this.#rest$(name);
+        return this.#untilNextCheck$(name);
       }),
       repeat(),
     );
@@ -164,7 +164,7 @@ export class ReadyMasters {
   }
 
   /** Resets the connections of a lost master. Completes when it is time for the next check. */
-  #rest$(name: string): Observable<Effect> {
+  #untilNextCheck$(name: string): Observable<Effect> {
     return concat(this.#isLost(name) ? of(this.#giveUp(name)) : EMPTY, this.#pause$(name));
   }
 
@@ -172,22 +172,22 @@ export class ReadyMasters {
   #pause$(name: string): Observable<never> {
     const isReady = this.#names$.value.includes(name);
     const isIdle = this.#nowMs() - this.#joinedAtMs > idleMs;
-    const beatMs = this.#probeMs * (isIdle ? idleBeats : 1);
-    const pauseMs = isReady ? untilBeat(beatMs, this.#nowMs(), beatMs) : this.#probeMs / 10;
+    const intervalMs = this.#probeMs * (isIdle ? idleIntervalFactor : 1);
+    const pauseMs = isReady ? alignedDelayMs(intervalMs, this.#nowMs(), intervalMs) : this.#probeMs / 10;
     return timer(pauseMs, this.#context.scheduler).pipe(ignoreElements());
   }
 
   #setReady(backend: Parameters<Backends['setReady']>[0], state: BackendState): void {
     this.#backends.setReady(backend, state);
-    this.#tell();
+    this.#publishNames();
   }
 
   #setNotReady(name: string): void {
     this.#backends.setNotReady(name);
-    this.#tell();
+    this.#publishNames();
   }
 
-  #tell(): void {
+  #publishNames(): void {
     this.#names$.next(this.#backends.ready().map(({ name }) => name));
   }
 }

@@ -36,7 +36,7 @@ export class ChangeMapper {
   map(named: NamedChanges): readonly MappingFailure[] {
     const failures = this.#map(named);
     if (failures.length > 0) this.#queue.add([resyncKey], 0);
-    this.#queue.look();
+    this.#queue.dispatchDueKeys();
     return failures.slice(0, reportedFailuresMax);
   }
 

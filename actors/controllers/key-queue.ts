@@ -17,7 +17,7 @@ import type { ControllerCaches } from './caches.ts';
 import { type Requirement, RevisionBarrier } from './revision-barrier.ts';
 
 /** A key that has to be reconciled again after some time. */
-export interface Again {
+export interface Requeue {
   readonly afterMs: number;
   readonly because: WriteCause;
 }
@@ -33,7 +33,7 @@ export class KeyQueue {
   readonly #workers: number;
   /** The time before which a key with much to read is not due again. */
   readonly #pacedUntil = new Map<string, number>();
-  #isLooking = false;
+  #isDispatching = false;
   /** While a cache has no list, the alarm for the delayed keys is not set. */
   #awaitsCaches = false;
 
@@ -50,7 +50,7 @@ export class KeyQueue {
    * Emits a key when it is due and a worker is free. The subscriber must call `succeeded` or `failed` after its work.
    */
   get dueKeys$(): Observable<string> {
-    const delaysEnd$ = this.#alarm.rings$.pipe(tap(() => this.#handOut()));
+    const delaysEnd$ = this.#alarm.rings$.pipe(tap(() => this.#dispatch()));
     return merge(this.#dueKeys$, delaysEnd$.pipe(ignoreElements()));
   }
 
@@ -77,27 +77,27 @@ export class KeyQueue {
   }
 
   /** Emits the keys that have become due. Must be called when the caches have changed. */
-  look(): void {
+  dispatchDueKeys(): void {
     // Most events of a watch are bookmarks, which arrive when no key waits.
-    if (this.#queue.length > 0 || this.#barrier.isHolding || this.#awaitsCaches) this.#handOut();
+    if (this.#queue.length > 0 || this.#barrier.isHolding || this.#awaitsCaches) this.#dispatch();
   }
 
-  #handOut(): void {
+  #dispatch(): void {
     // If a key is finished within the step that started it, the running loop continues with the next key.
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+    if (this.#isDispatching) return;
+    this.#isDispatching = true;
     for (const key of this.#take()) this.#dueKeys$.next(key);
-    this.#isLooking = false;
+    this.#isDispatching = false;
   }
 
   /** Ends the work on a key. `requirements`: the changes that the caches must show before the key is due again. */
-  succeeded(key: string, requirements: readonly Requirement[], again?: Again): void {
+  succeeded(key: string, requirements: readonly Requirement[], again?: Requeue): void {
     this.#queue.forget(key);
     if (again !== undefined) {
       this.#triggers.waits(key, again.because);
       this.#queue.addAfter(key, again.afterMs, this.#now().monotonicMs);
     }
-    this.#giveBack(key, requirements);
+    this.#finishKey(key, requirements);
   }
 
   /**
@@ -107,14 +107,14 @@ export class KeyQueue {
     this.#triggers.failed(key, because, message);
     this.#queue.addAfterFailure(key, this.#now().monotonicMs);
     const failures = this.#queue.failuresOf(key);
-    this.#giveBack(key, requirements);
+    this.#finishKey(key, requirements);
     return failures;
   }
 
-  #giveBack(key: string, requirements: readonly Requirement[]): void {
+  #finishKey(key: string, requirements: readonly Requirement[]): void {
     this.#barrier.hold(key, requirements, this.#now().monotonicMs);
     this.#queue.done(key);
-    this.#handOut();
+    this.#dispatch();
   }
 
   *#take(): Generator<string> {

@@ -38,11 +38,11 @@ interface Planned {
 
 type Attempt = Planned | { readonly type: 'threw'; readonly error: unknown };
 
-type Learnt = Pick<ReconcileContext, 'responses' | 'certificate'>;
+type Fetched = Pick<ReconcileContext, 'responses' | 'certificate'>;
 
 /** If a key has failed this number of times in a row, a line is logged, and again each time the number doubles. */
 const failuresToReport = 8;
-const nothingLearnt$ = of<Learnt>({ responses: [], certificate: null });
+const nothingFetched$ = of<Fetched>({ responses: [], certificate: null });
 const nothingToWrite$ = of<PlanEnd>({ type: 'done', requirements: [] });
 const nothingObserved$ = nothingToWrite$.pipe(map((end): Attempt => ({ type: 'planned', plan: nothingToDo, end })));
 
@@ -92,8 +92,8 @@ export class Reconciler {
     queue.pace(key, observed === null ? 0 : caches.reads.objects);
     if (observed === null) return nothingObserved$;
     const failure = this.#failures.get(key) ?? null;
-    return this.#learn$(observed).pipe(
-      map((learnt) => controller.reconcile(observed, { random, failure, memory: this.#memory, ...now(), ...learnt })),
+    return this.#fetch$(observed).pipe(
+      map((fetched) => controller.reconcile(observed, { random, failure, memory: this.#memory, ...now(), ...fetched })),
       mergeMap((plan) =>
         this.#carryOut$(plan, because).pipe(
           map((end): Attempt => {
@@ -112,12 +112,12 @@ export class Reconciler {
     return reported$;
   }
 
-  #learn$(observed: unknown): Observable<Learnt> {
+  #fetch$(observed: unknown): Observable<Fetched> {
     const { controller, client } = this.#parts;
     const { now, run$ } = this.#context;
     const reads = controller.reads?.(observed, { memory: this.#memory, ...now() }) ?? [];
     const order = controller.orders?.(observed, now().wallMs) ?? null;
-    if (reads.length === 0 && order === null) return nothingLearnt$;
+    if (reads.length === 0 && order === null) return nothingFetched$;
     return forkJoin({
       responses: reads.length === 0 ? of([]) : run$(() => client.callAll(reads)),
       certificate: order === null ? of(null) : issue$(order, client, this.#context),

@@ -10,7 +10,7 @@ import type { MonotonicMs } from '../../src/base/brand.ts';
 import type { EtcdStoreArgs } from '../../src/cluster/actor-args/etcd-store.ts';
 import { readStoredValue } from '../../src/kubernetes/kinds/decoding/foreign-value.ts';
 import { builtInSchemas } from '../../src/kubernetes/kinds/decoding/schema.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
 import type { GrpcClientEvent } from '../../src/runtime/ports/grpc-client-port.ts';
@@ -30,7 +30,7 @@ import { reopenTimer, WatchStreams } from './watch-streams.ts';
 
 interface EtcdStoreState {
   args: EtcdStoreArgs;
-  readonly context: ActorContext;
+  readonly context: IncarnationContext;
   readonly space: KeySpace;
   readonly incoming: Incoming;
   readonly members: Members;
@@ -40,7 +40,7 @@ interface EtcdStoreState {
   /** The latest revision in a reply of the etcd. */
   revision: Revision;
   /** Why the masters cannot rely on their caches any more, or null. */
-  relapse: string | null;
+  rollback: string | null;
   /** The term of the etcd; null if no member responds. */
   term: StoreLeadership['term'] | null;
   leadership: StoreLeadership;
@@ -69,8 +69,8 @@ const catchUpTimer = 'catch up';
 /** How long an event may be on its way before it counts as missing. */
 const catchUpMs = 50;
 const catchUpKey = '/threemaster/revision';
-const lookTimer = 'look';
-const lookMs = 1_000;
+const pollTimer = 'look';
+const pollMs = 1_000;
 /** A reply must arrive before the asking actor gives up. */
 const replyShare = 0.9;
 const leaseMax = Number.MAX_SAFE_INTEGER - 1;
@@ -80,7 +80,7 @@ export const etcdStoreMachine: StepMachine<EtcdStoreArgs, EtcdStoreState, StoreP
   step,
 };
 
-function init(args: EtcdStoreArgs, context: ActorContext): EtcdStoreState {
+function init(args: EtcdStoreArgs, context: IncarnationContext): EtcdStoreState {
   const space = new KeySpace(args.prefix);
   const unreadable: string[] = [];
   const incoming = new Incoming(space, (key, value) => {
@@ -101,7 +101,7 @@ function init(args: EtcdStoreArgs, context: ActorContext): EtcdStoreState {
     watches,
     retention: new Retention(args.retentionMs),
     revision: firstRevision,
-    relapse: null,
+    rollback: null,
     term: null,
     leadership: { role: 'follower', term: 0 as StoreLeadership['term'], leader: noReplica },
     followers: new Map(),
@@ -115,7 +115,7 @@ function step(state: EtcdStoreState, input: EtcdStoreInput): readonly Effect[] {
   const { monotonicMs: nowMs } = input;
   switch (input.type) {
     case 'started':
-      return [...state.peers.replace(state.args), ...look(state, nowMs)];
+      return [...state.peers.replace(state.args), ...poll(state, nowMs)];
     case 'ask': {
       const { request, body, timeoutMs } = input;
       return ask(state, body.request, timeoutMs, nowMs, (reply) => [{ type: 'reply', request, body: reply }]);
@@ -135,13 +135,13 @@ function step(state: EtcdStoreState, input: EtcdStoreInput): readonly Effect[] {
     case 'io':
       return [...members.take(input.event, nowMs), ...followRevision(state), ...tellUnreadable(state)];
     case 'timer':
-      return wake(state, input.key, nowMs);
+      return onTimer(state, input.key, nowMs);
     case 'reconfigured':
       state.args = input.args;
       return state.peers.replace(state.args);
     case 'watched':
       state.peers.observe(input.path, input.status);
-      return lead(state);
+      return updateLeadership(state);
     case 'stop':
       return [{ type: 'stop' }];
     default:
@@ -149,9 +149,9 @@ function step(state: EtcdStoreState, input: EtcdStoreInput): readonly Effect[] {
   }
 }
 
-function wake(state: EtcdStoreState, key: string, nowMs: MonotonicMs): readonly Effect[] {
+function onTimer(state: EtcdStoreState, key: string, nowMs: MonotonicMs): readonly Effect[] {
   if (key === reopenTimer) return state.watches.reopen();
-  if (key === lookTimer) return look(state, nowMs);
+  if (key === pollTimer) return poll(state, nowMs);
   const { behindAt, watches } = state;
   state.behindAt = null;
   // While events arrive, the missing ones are only late.
@@ -199,13 +199,13 @@ function ask(
   const known = state.revision;
   return members.ask(call, endMs, nowMs, (reply) => {
     if (reply.type === 'status') {
-      const { relapse: trouble } = state;
+      const { rollback: trouble } = state;
       state.revision = Math.max(state.revision, reply.status.revision) as Revision;
       return onReply(trouble === null ? reply : { type: 'status', status: { ...reply.status, trouble } });
     }
     const revision = 'revision' in reply ? reply.revision : state.revision;
     if (revision > state.revision) state.revision = revision;
-    return [...(isLinearizable(request) ? findRelapse(state, known, revision) : []), ...onReply(reply)];
+    return [...(isLinearizable(request) ? detectRollback(state, known, revision) : []), ...onReply(reply)];
   });
 }
 
@@ -217,18 +217,18 @@ function isLinearizable(request: StoreRequest): boolean {
  * Notices that somebody has restored an older snapshot of the etcd. Its watches are then silent until it reaches the
  * former revision again, and the masters would go on with objects that do not exist any more.
  */
-function findRelapse(state: EtcdStoreState, known: Revision, found: Revision): readonly Effect[] {
-  if (found >= known || state.relapse !== null) return [];
-  state.relapse = `the etcd has gone back from revision ${known} to ${found}, as after the restore of an older snapshot; stop the cluster and start it again`;
-  return [{ type: 'log', level: 'error', message: state.relapse, fields: {} }];
+function detectRollback(state: EtcdStoreState, known: Revision, found: Revision): readonly Effect[] {
+  if (found >= known || state.rollback !== null) return [];
+  state.rollback = `the etcd has gone back from revision ${known} to ${found}, as after the restore of an older snapshot; stop the cluster and start it again`;
+  return [{ type: 'log', level: 'error', message: state.rollback, fields: {} }];
 }
 
 /** Finds out whether the etcd has a leader, and compacts its history from time to time, as kube-apiserver does. */
-function look(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
+function poll(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
   const { args, watches, retention } = state;
-  const effects = ask(state, { type: 'status' }, lookMs, nowMs, (reply) => {
+  const effects = ask(state, { type: 'status' }, pollMs, nowMs, (reply) => {
     state.term = reply.type === 'status' ? reply.status.term : null;
-    return lead(state);
+    return updateLeadership(state);
   });
   const revision = retention.due(nowMs, state.revision);
   const compaction: readonly Effect[] =
@@ -239,12 +239,12 @@ function look(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
     ...effects,
     ...compaction,
     ...watches.tellProgress(nowMs),
-    { type: 'timer', key: lookTimer, afterMs: lookMs },
+    { type: 'timer', key: pollTimer, afterMs: pollMs },
   ];
 }
 
 /** Tells the subscribers to leadership if it has changed. */
-function lead(state: EtcdStoreState): readonly Effect[] {
+function updateLeadership(state: EtcdStoreState): readonly Effect[] {
   const { args, peers, term, leadership: before } = state;
   const leader = term === null ? noReplica : peers.leader;
   const role = leader === args.id ? 'leader' : 'follower';

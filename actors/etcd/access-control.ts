@@ -23,7 +23,7 @@ import type { StoreAccess } from './store-access.ts';
 import type { StoreView } from './store-view.ts';
 
 /** A client at the time of its call: its credentials, and the part of the store that it can see. */
-export interface Visitor extends GrpcCredentials {
+export interface Caller extends GrpcCredentials {
   readonly atMs: WallMs;
   readonly view: StoreView;
 }
@@ -42,7 +42,7 @@ export const authMethods: readonly string[] = [
 ];
 
 export class AccessControl {
-  readonly book: SharedAuthStore;
+  readonly authStore: SharedAuthStore;
   readonly #store: StoreAccess;
   /** Signs tokens. All masters have the same one. */
   readonly #secret: string;
@@ -52,20 +52,20 @@ export class AccessControl {
   constructor(store: StoreAccess, secret: string) {
     this.#store = store;
     this.#secret = secret;
-    this.book = new SharedAuthStore(store);
+    this.authStore = new SharedAuthStore(store);
   }
 
   /** Calls `then` with null if the client may do all this, otherwise with the refusal. */
-  check(visitor: Visitor, needs: readonly Need[], then: Verdict): readonly Effect[] {
-    return this.book.use((book) => {
-      if (!book.isEnabled || needs.length === 0) return then(null);
-      return this.#judge(book, visitor, needs, (refusal) => {
+  check(caller: Caller, needs: readonly Need[], then: Verdict): readonly Effect[] {
+    return this.authStore.use((authStore) => {
+      if (!authStore.isEnabled || needs.length === 0) return then(null);
+      return this.#judge(authStore, caller, needs, (refusal) => {
         if (refusal === null) return then(null);
         // Another master may have just given the permission.
         return [
-          this.book.useLatest((latest) => {
+          this.authStore.useLatest((latest) => {
             if ('code' in latest) return then(latest);
-            return latest.isEnabled ? this.#judge(latest, visitor, needs, then) : then(null);
+            return latest.isEnabled ? this.#judge(latest, caller, needs, then) : then(null);
           }),
         ];
       });
@@ -73,17 +73,17 @@ export class AccessControl {
   }
 
   /** Responds to a call of the service Auth. */
-  called({ call, method, bytes }: CalledEvent, visitor: Visitor): readonly Effect[] {
-    if (method === authenticateMethod) return this.#authenticate(call, bytes, visitor);
+  called({ call, method, bytes }: CalledEvent, caller: Caller): readonly Effect[] {
+    if (method === authenticateMethod) return this.#authenticate(call, bytes, caller);
     return [
-      this.book.useLatest((book) => {
-        if ('code' in book) return [finish(call, book)];
-        const reader = book.isEnabled ? this.#userOf(book, visitor) : null;
+      this.authStore.useLatest((authStore) => {
+        if ('code' in authStore) return [finish(call, authStore)];
+        const reader = authStore.isEnabled ? this.#userOf(authStore, caller) : null;
         if (reader !== null && typeof reader !== 'string') return [finish(call, reader)];
         try {
           const query = bookRequests[method];
-          if (query !== undefined) return [finish(call, query(bytes, book, reader, this.#header()))];
-          if (!mayManage(book, reader)) return [finish(call, failures.permissionDenied)];
+          if (query !== undefined) return [finish(call, query(bytes, authStore, reader, this.#header()))];
+          if (!mayManage(authStore, reader)) return [finish(call, failures.permissionDenied)];
           return this.#change(call, bookChanges[method]?.(bytes));
         } catch {
           return [finish(call, failures.malformed)];
@@ -98,12 +98,14 @@ export class AccessControl {
     return onReply?.(event) ?? [];
   }
 
-  #judge(book: AuthStore, visitor: Visitor, needs: readonly Need[], then: Verdict): readonly Effect[] {
-    const name = this.#userOf(book, visitor);
+  #judge(authStore: AuthStore, caller: Caller, needs: readonly Need[], then: Verdict): readonly Effect[] {
+    const name = this.#userOf(authStore, caller);
     if (typeof name !== 'string') return then(name);
-    const leases = isRoot(userOf(book, name)) ? [] : needs.flatMap((need) => (need.type === 'lease' ? need.lease : []));
-    return this.#withKeys(visitor.view, [...new Set(leases)], new Map(), (keys) => {
-      const isAllowed = isPermitted(book, name, needs, (lease) => keys.get(lease) ?? []);
+    const leases = isRoot(userOf(authStore, name))
+      ? []
+      : needs.flatMap((need) => (need.type === 'lease' ? need.lease : []));
+    return this.#withKeys(caller.view, [...new Set(leases)], new Map(), (keys) => {
+      const isAllowed = isPermitted(authStore, name, needs, (lease) => keys.get(lease) ?? []);
       return then(isAllowed ? null : failures.permissionDenied);
     });
   }
@@ -123,26 +125,26 @@ export class AccessControl {
   }
 
   /** Returns the name of the user, or why there is none. As in etcd, a token counts before a certificate. */
-  #userOf(book: AuthStore, { token, commonName, atMs }: Visitor): string | EtcdFailure {
-    if (token !== null) return userOfToken(book, token, atMs, this.#secret) ?? failures.invalidToken;
+  #userOf(authStore: AuthStore, { token, commonName, atMs }: Caller): string | EtcdFailure {
+    if (token !== null) return userOfToken(authStore, token, atMs, this.#secret) ?? failures.invalidToken;
     return commonName ?? failures.userEmpty;
   }
 
-  #authenticate(call: number, bytes: Uint8Array, { atMs }: Visitor): readonly Effect[] {
+  #authenticate(call: number, bytes: Uint8Array, { atMs }: Caller): readonly Effect[] {
     const request = tryDecode(authenticateRequest, bytes);
     if (request === null) return [finish(call, failures.malformed)];
     const { name, password } = request;
     return [
-      this.book.useLatest((book) => {
-        if ('code' in book) return [finish(call, book)];
-        if (!book.isEnabled) return [finish(call, failures.authNotEnabled)];
-        const hash = userOf(book, name)?.password ?? null;
+      this.authStore.useLatest((authStore) => {
+        if ('code' in authStore) return [finish(call, authStore)];
+        if (!authStore.isEnabled) return [finish(call, failures.authNotEnabled)];
+        const hash = userOf(authStore, name)?.password ?? null;
         if (hash === null) return [finish(call, failures.authFailed)];
         const verify = { type: 'verify', password, hash } as const;
         return this.#ask(verify, (event) => {
           const isRight = event.type === 'verified' && event.isRight;
           if (!isRight) return [finish(call, failures.authFailed)];
-          const token = tokenOf(book, name, atMs, this.#secret);
+          const token = tokenOf(authStore, name, atMs, this.#secret);
           return [finish(call, authenticateResponse.encode({ header: this.#header(), token }))];
         });
       }),
@@ -153,8 +155,8 @@ export class AccessControl {
     if (change === undefined) return [finish(call, failures.malformed)];
     const { password, apply } = change;
     const carryOut = (hash: string | null): readonly Effect[] => [
-      this.book.change(
-        (book) => apply(book, hash),
+      this.authStore.change(
+        (authStore) => apply(authStore, hash),
         (failure) => [finish(call, failure ?? plainResponse.encode({ header: this.#header() }))],
       ),
     ];

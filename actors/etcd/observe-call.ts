@@ -44,7 +44,7 @@ export class ObserveCall implements StreamCall {
     // With a credit of one, only one read of the candidates runs at a time. If they change in the meantime, they are
     // read again.
     const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, () => ({
-      item: () => this.#look(query),
+      item: () => this.#readLeader(query),
       ended: () => [finish(this.#call, failures.stopped)],
     }));
     this.#subscription = subscribe.id;
@@ -67,8 +67,8 @@ export class ObserveCall implements StreamCall {
     return this.#store.unwatch(this.#subscription);
   }
 
-  #look(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
-    return this.#store.askInTurn(query, (reply) => {
+  #readLeader(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
+    return this.#store.askWithinBudget(query, (reply) => {
       if (reply.type !== 'range') return [finish(this.#call, reply.type === 'failure' ? reply : failures.stopped)];
       const leader = oldestOf(reply.keyValues);
       if (leader === undefined || leader.modRevision === this.#reportedRevision) return this.written();

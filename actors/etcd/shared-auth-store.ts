@@ -17,16 +17,16 @@ import { putOperation, rangeQuery } from '../../src/store/mvcc/transaction.ts';
 import type { StoreAccess } from './store-access.ts';
 
 /** The timer after which the auth store is read again, if the replica has ended or could not respond. */
-export const bookTimer = 'book';
+export const authStoreTimer = 'book';
 const retryMs = 100;
 
 export class SharedAuthStore {
   readonly #store: StoreAccess;
   /** Null until it was read. */
-  #book: AuthStore | null = null;
+  #authStore: AuthStore | null = null;
   /** The revision of the store in which the auth store was written; 0 if there is none. */
   #writtenAt = 0 as Revision;
-  readonly #waiting: ((book: AuthStore) => readonly Effect[])[] = [];
+  readonly #waiting: ((authStore: AuthStore) => readonly Effect[])[] = [];
 
   constructor(store: StoreAccess) {
     this.#store = store;
@@ -35,7 +35,7 @@ export class SharedAuthStore {
   /** Reads the auth store, and again after each change. */
   follow(): Effect {
     const options = { range: singleKey(authKey), startRevision: 0 as Revision };
-    const again: Effect = { type: 'timer', key: bookTimer, afterMs: retryMs };
+    const again: Effect = { type: 'timer', key: authStoreTimer, afterMs: retryMs };
     return this.#store.subscribe('watch', { options, progressMs: 0 }, 1, (id) => ({
       // The replica itself has the change, so it needs no leader to respond.
       item: () => [this.#read(true, () => [{ type: 'credit', id, messages: 1 }], again)],
@@ -44,28 +44,28 @@ export class SharedAuthStore {
   }
 
   /** Passes the auth store to `then` as soon as it is known. */
-  use(then: (book: AuthStore) => readonly Effect[]): readonly Effect[] {
-    if (this.#book !== null) return then(this.#book);
+  use(then: (authStore: AuthStore) => readonly Effect[]): readonly Effect[] {
+    if (this.#authStore !== null) return then(this.#authStore);
     this.#waiting.push(then);
     return [];
   }
 
   /** Passes the auth store to `then` with all changes that any master has acknowledged. */
-  useLatest(then: (book: AuthStore | EtcdFailure) => readonly Effect[]): Effect {
+  useLatest(then: (authStore: AuthStore | EtcdFailure) => readonly Effect[]): Effect {
     return this.#read(false, then, null);
   }
 
   /** Changes the auth store. `then` gets the failure, or null. */
   change(
-    edit: (book: AuthStore) => AuthStore | EtcdFailure,
+    edit: (authStore: AuthStore) => AuthStore | EtcdFailure,
     then: (failure: EtcdFailure | null) => readonly Effect[],
   ): Effect {
-    return this.useLatest((book) => {
-      if ('code' in book) return then(book);
-      const edited = edit(book);
+    return this.useLatest((authStore) => {
+      if ('code' in authStore) return then(authStore);
+      const edited = edit(authStore);
       if ('code' in edited) return then(edited);
-      if (edited === book) return then(null);
-      const value = encodeAuthStore({ ...edited, revision: book.revision + 1 });
+      if (edited === authStore) return then(null);
+      const value = encodeAuthStore({ ...edited, revision: authStore.revision + 1 });
       const isUnchanged = {
         type: 'modRevision',
         range: singleKey(authKey),
@@ -86,7 +86,7 @@ export class SharedAuthStore {
 
   #read(
     serializable: boolean,
-    then: (book: AuthStore | EtcdFailure) => readonly Effect[],
+    then: (authStore: AuthStore | EtcdFailure) => readonly Effect[],
     otherwise: Effect | null,
   ): Effect {
     const query = rangeQuery(singleKey(authKey));
@@ -96,13 +96,13 @@ export class SharedAuthStore {
         return then(reply.type === 'failure' ? reply : failures.stopped);
       }
       const [found] = reply.keyValues;
-      const isNew = this.#book === null || (found?.modRevision ?? 0) > this.#writtenAt;
+      const isNew = this.#authStore === null || (found?.modRevision ?? 0) > this.#writtenAt;
       if (isNew) {
-        this.#book = found === undefined ? emptyAuthStore : decodeAuthStore(found.value);
+        this.#authStore = found === undefined ? emptyAuthStore : decodeAuthStore(found.value);
         this.#writtenAt = found?.modRevision ?? (0 as Revision);
       }
-      const book = this.#book ?? emptyAuthStore;
-      return [...this.#waiting.splice(0).flatMap((use) => use(book)), ...then(book)];
+      const authStore = this.#authStore ?? emptyAuthStore;
+      return [...this.#waiting.splice(0).flatMap((use) => use(authStore)), ...then(authStore)];
     });
   }
 }

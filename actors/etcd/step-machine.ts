@@ -26,11 +26,11 @@ import type { StoreCall } from '../../src/store/etcd/store-call.ts';
 import { prefixRange } from '../../src/store/mvcc/key-range.ts';
 import { type LeaseId, noLease } from '../../src/store/mvcc/key-value.ts';
 import { requestBytesMax } from '../../src/store/replica/limits.ts';
-import { AccessControl, authMethods, type Visitor } from './access-control.ts';
+import { AccessControl, authMethods, type Caller } from './access-control.ts';
 import { finish, grpc } from './grpc-effects.ts';
 import { MemberCalls } from './member-calls.ts';
 import { LeaderMoves, moveLeaderMethod, transferTimer } from './move-leader.ts';
-import { bookTimer } from './shared-auth-store.ts';
+import { authStoreTimer } from './shared-auth-store.ts';
 import { snapshotMethod } from './snapshot-call.ts';
 import { StoreAccess } from './store-access.ts';
 import { StoreView } from './store-view.ts';
@@ -99,20 +99,20 @@ function init(args: EtcdArgs): EtcdState {
 function step(state: EtcdState, input: EtcdInput): readonly Effect[] {
   switch (input.type) {
     case 'started':
-      return [follow(state), state.access.book.follow(), listen(state), { type: 'watch', path: state.args.store }];
+      return [follow(state), state.access.authStore.follow(), listen(state), { type: 'watch', path: state.args.store }];
     case 'watched':
       if (input.status !== 'unresponsive') state.isStoreDown = input.status === 'terminated';
       return followStore(state);
     case 'io':
       if (input.port === 'passwords') return state.access.passwordEvent(input.event);
-      return happened(state, input.event, input.wallMs);
+      return onGrpcEvent(state, input.event, input.wallMs);
     case 'reply':
     case 'askFailed':
     case 'item':
     case 'ended':
       return state.store.exchanges.take(input);
     case 'timer':
-      return wake(state, input.key);
+      return onTimer(state, input.key);
     case 'ask':
       if (state.address !== null) return [{ type: 'reply', request: input.request, body: state.address }];
       state.waiting.push(input.request);
@@ -136,10 +136,10 @@ function step(state: EtcdState, input: EtcdInput): readonly Effect[] {
 }
 
 /** Handles a timer. */
-function wake(state: EtcdState, key: string): readonly Effect[] {
+function onTimer(state: EtcdState, key: string): readonly Effect[] {
   if (key === leaderlessTimer) return state.streams.leaderless();
   if (key === budgetTimer) return state.store.budget.check();
-  if (key === bookTimer) return [state.access.book.follow()];
+  if (key === authStoreTimer) return [state.access.authStore.follow()];
   return key === transferTimer ? state.moves.timedOut() : [follow(state)];
 }
 
@@ -170,21 +170,21 @@ function listen({ port, args: { host, certificate, key, authority } }: EtcdState
   });
 }
 
-function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Effect[] {
+function onGrpcEvent(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Effect[] {
   switch (event.type) {
     case 'listening':
       state.port = event.port;
       if (state.listener === 'opening') state.listener = 'open';
-      return [...settle(state, { host: event.host, port: event.port }), ...followStore(state)];
+      return [...publishAddress(state, { host: event.host, port: event.port }), ...followStore(state)];
     case 'failed':
       return listenElsewhere(state, event.message);
     case 'called':
       state.store.budget.opened(event.call, event.connection);
-      return called(state, event, visitorOf(state, event, atMs));
+      return called(state, event, callerOf(state, event, atMs));
     case 'opened':
       state.store.budget.opened(event.call, event.connection);
       if (state.store.isLearner && event.method !== snapshotMethod) return [finish(event.call, failures.notForLearner)];
-      return state.streams.opened(event, visitorOf(state, event, atMs));
+      return state.streams.opened(event, callerOf(state, event, atMs));
     case 'requested':
       return servePage(state.store, event.request, readPage(event.method, event.target, state.store.isLearner));
     case 'received':
@@ -209,11 +209,11 @@ function happened(state: EtcdState, event: GrpcEvent, atMs: WallMs): readonly Ef
   }
 }
 
-function visitorOf(
+function callerOf(
   { store }: EtcdState,
   { call, credentials }: Pick<CalledEvent, 'call' | 'credentials'>,
   atMs: WallMs,
-): Visitor {
+): Caller {
   return { atMs, view: new StoreView(store, call, credentials), ...credentials };
 }
 
@@ -227,21 +227,21 @@ function listenElsewhere(state: EtcdState, error: string): readonly Effect[] {
   const { port } = state;
   if (port === 0) {
     const message = "etcd's API cannot be served";
-    return [{ type: 'log', level: 'error', message, fields: { error } }, ...settle(state, { failure: error })];
+    return [{ type: 'log', level: 'error', message, fields: { error } }, ...publishAddress(state, { failure: error })];
   }
   state.port = 0;
   const message = "the port of etcd's API is taken: it is served at another one";
   return [{ type: 'log', level: 'warn', message, fields: { port, error } }, listen(state)];
 }
 
-function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonly Effect[] {
+function called(state: EtcdState, event: CalledEvent, caller: Caller): readonly Effect[] {
   const { call, method, bytes } = event;
-  const forbidden = visitor.view.refusalOf(method);
+  const forbidden = caller.view.refusalOf(method);
   if (forbidden !== null) return [finish(call, forbidden)];
   if (!isMessage(bytes)) return [finish(call, failures.malformed)];
   if (state.store.isLearner && !isForLearners(method, bytes)) return [finish(call, failures.notForLearner)];
   if (event.requiresLeader && state.store.leader === null) return [finish(call, failures.noLeader)];
-  if (authMethods.includes(method)) return state.access.called(event, visitor);
+  if (authMethods.includes(method)) return state.access.called(event, caller);
   const read = ownMethods.includes(method) ? null : readCall(method, bytes);
   const end = (response: Uint8Array | EtcdFailure): readonly Effect[] => [
     ...(response instanceof Uint8Array ? state.store.budget.sending(call, response.length) : []),
@@ -250,13 +250,13 @@ function called(state: EtcdState, event: CalledEvent, visitor: Visitor): readonl
   if (read !== null && 'code' in read) return end(read);
   const needs = [...needsOfMethod(method), ...(read === null ? [] : needsOfCall(read))];
   state.checked.add(call);
-  return state.access.check(visitor, needs, (refusal) => {
+  return state.access.check(caller, needs, (refusal) => {
     if (!state.checked.delete(call)) return [];
     if (refusal !== null) return end(refusal);
     if (method === moveLeaderMethod) return state.moves.called(call, bytes);
     if (read === null) return state.members.called(call, method, bytes);
-    if ('join' in read) return state.contenders.called(call, read, visitor.view);
-    return visitor.view.carryOut(read, end);
+    if ('join' in read) return state.contenders.called(call, read, caller.view);
+    return caller.view.carryOut(read, end);
   });
 }
 
@@ -269,7 +269,7 @@ function needsOfCall(read: StoreCall | Contest): readonly Need[] {
 }
 
 /** Responds to all requests for the address. */
-function settle(state: EtcdState, address: GatewayAddress | ListenFailure): readonly Effect[] {
+function publishAddress(state: EtcdState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));
 }

@@ -24,7 +24,7 @@ const requestTimeoutMs = 7_000;
 /** The credit for leadership changes. An election brings several at once, and the store drops those without credit. */
 const changesMax = 100;
 
-const repeatsMax = 3;
+const retriesMax = 3;
 
 type Streams = StoreProtocol['streams'];
 
@@ -56,7 +56,7 @@ export class StoreAccess {
     return this.#revision;
   }
 
-  hearOf(revision: Revision): void {
+  noteRevision(revision: Revision): void {
     if (revision > this.#revision) this.#revision = revision;
   }
 
@@ -110,15 +110,15 @@ export class StoreAccess {
   ask(
     request: StoreRequest,
     onReply: (reply: StoreReply | EtcdFailure) => readonly Effect[],
-    repeatsLeft = repeatsMax,
+    retriesLeft = retriesMax,
   ): Effect {
     return this.exchanges.ask(askRequest(this.#store, 'request', request, requestTimeoutMs), (outcome) => {
       if (outcome.type === 'failed') return onReply(noReplyFailure(outcome.failure.code));
       const { reply } = outcome;
-      if ('revision' in reply) this.hearOf(reply.revision);
+      if ('revision' in reply) this.noteRevision(reply.revision);
       if (reply.type !== 'failed') return onReply(reply);
       const isLost = reply.error.code === 'proposalDropped' && reply.error.definite;
-      if (isLost && repeatsLeft > 0) return [this.ask(request, onReply, repeatsLeft - 1)];
+      if (isLost && retriesLeft > 0) return [this.ask(request, onReply, retriesLeft - 1)];
       const { code, replyBytes } = reply.error;
       return onReply(replyBytes === undefined ? failureOf(code) : { replyBytes, ...failureOf(code) });
     });

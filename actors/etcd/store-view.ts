@@ -41,7 +41,7 @@ export class StoreView {
 
   /** Returns the header of a reply at a revision, by default at the latest one that this server knows. */
   header(revision: Revision = this.#store.revision): ResponseHeader {
-    this.#store.hearOf(revision);
+    this.#store.noteRevision(revision);
     return headerOf(this.#store.identity, revision);
   }
 
@@ -54,21 +54,21 @@ export class StoreView {
    * Like `ask`, for a request whose reply goes to the client. The store refuses it without effect if the reply is
    * large, and it is sent again when the budget has room. The caller releases that room.
    */
-  askInTurn(request: StoreRequest, onReply: OnReply, replyBytesMax = smallReplyBytes): readonly Effect[] {
+  askWithinBudget(request: StoreRequest, onReply: OnReply, replyBytesMax = smallReplyBytes): readonly Effect[] {
     if (request.type !== 'range' && request.type !== 'transaction') return this.ask(request, onReply);
     return this.ask({ replyBytesMax, ...request }, (reply) => {
       if (reply.type !== 'failure' || reply.replyBytes === undefined) return onReply(reply);
       const bytes = Math.ceil(reply.replyBytes * replyMargin);
       return [
         ...this.budget.releaseAll(this.#call),
-        ...this.budget.reserve(this.#call, bytes, () => this.askInTurn(request, onReply, bytes)),
+        ...this.budget.reserve(this.#call, bytes, () => this.askWithinBudget(request, onReply, bytes)),
       ];
     });
   }
 
   /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
   carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): readonly Effect[] {
-    return this.askInTurn(call.request, (reply) => {
+    return this.askWithinBudget(call.request, (reply) => {
       if (reply.type === 'failure') return onReply(call.rescue?.(reply, this.header()) ?? reply);
       const response = call.toResponse(reply, this.#store.identity);
       return 'request' in response ? this.carryOut(response, onReply) : onReply(response);

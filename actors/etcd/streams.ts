@@ -6,7 +6,7 @@
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { GrpcEvent } from '../../src/runtime/ports/grpc-port.ts';
 import { type EtcdFailure, failures } from '../../src/store/etcd/failure.ts';
-import type { AccessControl, Visitor } from './access-control.ts';
+import type { AccessControl, Caller } from './access-control.ts';
 import { finish } from './grpc-effects.ts';
 import { KeepAliveCall } from './keep-alive-call.ts';
 import { ObserveCall } from './observe-call.ts';
@@ -48,15 +48,15 @@ export class Streams {
     this.#access = access;
   }
 
-  opened({ call, method, requiresLeader }: OpenedEvent, visitor: Visitor): readonly Effect[] {
-    const refusal = visitor.view.refusalOf(method);
+  opened({ call, method, requiresLeader }: OpenedEvent, caller: Caller): readonly Effect[] {
+    const refusal = caller.view.refusalOf(method);
     if (refusal !== null) return [finish(call, refusal)];
     if (requiresLeader && this.#leader === 'lost') return [finish(call, failures.noLeader)];
     const make = makers[method];
     if (make === undefined) return [];
     const check: StreamCheck = (needs, then) =>
-      this.#access.check(visitor, needs, (refusal) => (this.#open.has(call) ? then(refusal) : []));
-    this.#open.set(call, make(call, visitor.view, check, this.#store));
+      this.#access.check(caller, needs, (refusal) => (this.#open.has(call) ? then(refusal) : []));
+    this.#open.set(call, make(call, caller.view, check, this.#store));
     if (requiresLeader) this.#dependent.add(call);
     return [];
   }

@@ -65,12 +65,12 @@ export class Waiters {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'transaction') return this.#end(contender, failureIn(reply));
       const { fence, isAlone } = must(readQueueEntry(reply.results), 'a contender has joined the queue');
-      return isAlone ? this.#win(contender, fence, reply.revision) : this.#look(contender, fence);
+      return isAlone ? this.#win(contender, fence, reply.revision) : this.#checkPosition(contender, fence);
     });
   }
 
   /** Finds the key ahead. The replica has applied the contender's key, because it has replied to the request for it. */
-  #look(contender: Contender, own: Fence): readonly Effect[] {
+  #checkPosition(contender: Contender, own: Fence): readonly Effect[] {
     return contender.store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'range') return this.#end(contender, failureIn(reply));
@@ -90,7 +90,8 @@ export class Waiters {
   #watch(contender: Contender, own: Fence, { key }: KeyValue, revision: Revision): Effect {
     const options = { range: singleKey(key), startRevision: (revision + 1) as Revision, noPut: true };
     const subscribe = contender.store.watch({ options, progressMs: 0 }, 2, () => ({
-      item: (item) => (item.type === 'watching' ? [] : [...this.#unwatch(contender), ...this.#look(contender, own)]),
+      item: (item) =>
+        item.type === 'watching' ? [] : [...this.#unwatch(contender), ...this.#checkPosition(contender, own)],
       ended: () => (this.#waiting.has(contender.call) ? this.#end(contender, failures.stopped) : []),
     }));
     contender.subscription = subscribe.id;

@@ -11,7 +11,7 @@ import type { StatusError } from '../../src/kubernetes/api/status.ts';
 import { requestEntityTooLarge, serviceUnavailable } from '../../src/kubernetes/api/status-errors.ts';
 import type { ListenerEvent } from '../../src/kubernetes/ports/listener-port.ts';
 import type { GatewayAddress, GatewayProtocol, ListenFailure } from '../../src/kubernetes/protocol/gateway.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { Exchanges } from '../../src/runtime/actor/exchanges.ts';
 import type { Input } from '../../src/runtime/actor/input.ts';
@@ -47,7 +47,7 @@ const listenRetryMs = 1_000;
 
 export const gatewayMachine: StepMachine<GatewayArgs, GatewayState, GatewayProtocol, GatewayEvents> = { init, step };
 
-function init(args: GatewayArgs, { self, random }: ActorContext): GatewayState {
+function init(args: GatewayArgs, { self, random }: IncarnationContext): GatewayState {
   const exchanges = new Exchanges();
   const budget = new ReplyBudget((exchange) => http({ type: 'abort', exchange }));
   return {
@@ -128,7 +128,7 @@ function followServer(state: GatewayState): readonly Effect[] {
  * Another program may have taken the port while the API server was down. Clients know that port, so it is tried again.
  */
 function failedToListen(state: GatewayState, failure: string): readonly Effect[] {
-  if (state.address === null || 'failure' in state.address) return responseAddress(state, { failure });
+  if (state.address === null || 'failure' in state.address) return publishAddress(state, { failure });
   if (state.listener === 'opening') state.listener = 'closed';
   return [{ type: 'timer', key: 'listen', afterMs: listenRetryMs }];
 }
@@ -142,7 +142,7 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
   switch (event.type) {
     case 'listening':
       if (state.listener === 'opening') state.listener = 'open';
-      return [...responseAddress(state, { host: event.host, port: event.port }), ...followServer(state)];
+      return [...publishAddress(state, { host: event.host, port: event.port }), ...followServer(state)];
     case 'failed':
       return [
         { type: 'log', level: 'error', message: 'the gateway cannot listen', fields: { error: event.message } },
@@ -183,7 +183,7 @@ function onListener(state: GatewayState, event: ListenerEvent): readonly Effect[
 }
 
 /** Responds to the waiting requests for the gateway's address. */
-function responseAddress(state: GatewayState, address: GatewayAddress | ListenFailure): readonly Effect[] {
+function publishAddress(state: GatewayState, address: GatewayAddress | ListenFailure): readonly Effect[] {
   state.address = address;
   return state.waiting.splice(0).map((request) => ({ type: 'reply', request, body: address }));
 }

@@ -3,7 +3,7 @@
  * its status at long intervals, and also when the status has changed.
  */
 import { exhaustMap, filter, type Observable, switchMap, tap, timer } from 'rxjs';
-import { untilBeat } from '../../src/base/beats.ts';
+import { alignedDelayMs } from '../../src/base/aligned-timers.ts';
 import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import { silently } from '../../src/kubernetes/informers/operators.ts';
 import { TaskGroup } from '../../src/kubernetes/informers/task-group.ts';
@@ -18,7 +18,7 @@ import {
 } from '../../src/node/kubelet/node/node-flows.ts';
 import { memoryByPod, summarize } from '../../src/node/kubelet/node/usage-flow.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
-import { beats$ } from '../../src/runtime/actor/beats.ts';
+import { alignedInterval$ } from '../../src/runtime/actor/aligned-interval.ts';
 import { type Flow, sleep } from '../../src/runtime/actor/flow.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
 
@@ -59,7 +59,7 @@ export class NodeRegistration {
         if (!runtime.health.isReachable) this.reportStatus();
       }),
     );
-    const refreshes$ = beats$(nodeStatusMs, scheduler, this.#firstPeriodMs(nodeStatusMs)).pipe(
+    const refreshes$ = alignedInterval$(nodeStatusMs, scheduler, this.#firstPeriodMs(nodeStatusMs)).pipe(
       tap(() => this.reportStatus()),
     );
     // A renewal that is under way fails together with its connection.
@@ -97,7 +97,7 @@ export class NodeRegistration {
     const { node } = this.#parts;
     let pauseMs = this.#firstPeriodMs(yield* renewLease(node));
     for (;;) {
-      yield* sleep(untilBeat(pauseMs, this.#context.now().monotonicMs));
+      yield* sleep(alignedDelayMs(pauseMs, this.#context.now().monotonicMs));
       pauseMs = yield* renewLease(node);
     }
   }
@@ -124,7 +124,7 @@ export class NodeRegistration {
   #memory$(): Observable<unknown> {
     const { node, kubelet, runtime } = this.#parts;
     const { run$, scheduler, now } = this.#context;
-    return beats$(node.limits.memoryIntervalMs, scheduler).pipe(
+    return alignedInterval$(node.limits.memoryIntervalMs, scheduler).pipe(
       exhaustMap(() => run$(() => summarize(runtime.path, (uid) => kubelet.find('', '', uid)?.pod))),
       tap((summary) => {
         if (summary.type === 'measured') kubelet.memoryMeasured(memoryByPod(summary), now());

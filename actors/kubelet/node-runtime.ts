@@ -21,7 +21,7 @@ import type {
   RuntimeInput,
   RuntimeResult,
 } from '../../src/node/kubelet/container-runtime.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ClockReading, StreamId } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
@@ -52,7 +52,7 @@ export function nodeRuntimeMachine(
 function init(
   { shell = noShell, openRealRuntime }: NodeAdditions,
   args: NodeRuntimeArgs | null,
-  { random, wallMs }: ActorContext,
+  { random, wallMs }: IncarnationContext,
 ): NodeRuntimeState {
   const handler = args?.handler ?? 'simulated';
   const type: ProgramType = handler === 'simulated' ? 'worker' : handler;

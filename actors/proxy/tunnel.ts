@@ -24,7 +24,7 @@ function step(args: TunnelArgs, input: Input<AnyProtocol, TunnelEvents>): readon
     case 'started':
       return [{ type: 'io', port: 'tunnel', command: { type: 'listen', ...args } satisfies TunnelCommand }];
     case 'io':
-      return happened(args, input.event);
+      return onTunnelEvent(args, input.event);
     case 'stop':
       return [{ type: 'stop' }];
     default:
@@ -32,7 +32,7 @@ function step(args: TunnelArgs, input: Input<AnyProtocol, TunnelEvents>): readon
   }
 }
 
-function happened({ host, port }: TunnelArgs, event: TunnelEvent): readonly Effect[] {
+function onTunnelEvent({ host, port }: TunnelArgs, event: TunnelEvent): readonly Effect[] {
   if (event.type === 'listening') return [];
   const fields = { host, port, error: event.message };
   return [{ type: 'log', level: 'error', message: 'other machines cannot reach the pods of this one', fields }];

@@ -52,7 +52,7 @@ export class DeviceCaches implements Devices {
   }
 
   /** Starts the watches if the pod is the first one that needs them. */
-  look(pod: Pod): void {
+  watchIfNeeded(pod: Pod): void {
     if (this.#isWanted || !mayUseDevices(pod)) return;
     this.#isWanted = true;
     this.#wanted$.next();

@@ -92,7 +92,7 @@ export function schedule$(options: SchedulingOptions, context: StreamContext): O
     tap(({ type, object }) =>
       containment.apply('Pod', object, () => {
         if (type === 'deleted') return scheduler.podDeleted(object, nowMs());
-        devices.look(object);
+        devices.watchIfNeeded(object);
         scheduler.podSet(object, nowMs());
       }),
     ),

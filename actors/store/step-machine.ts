@@ -8,7 +8,7 @@ import { assert, must } from '../../src/base/assert.ts';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { ownBytes } from '../../src/base/bytes.ts';
 import type { StoreArgs } from '../../src/cluster/actor-args/store.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ActorStatus } from '../../src/runtime/actor/failure.ts';
 import type { ClockReading, Input } from '../../src/runtime/actor/input.ts';
@@ -46,7 +46,7 @@ type StoreInput = Input<StoreProtocol, StoreEvents, StoreArgs>;
 
 export interface StoreState {
   args: StoreArgs;
-  readonly context: ActorContext;
+  readonly context: IncarnationContext;
   /** The replay, which holds the whole log. Null when the replica runs. */
   replay: Replay | null;
   pathOf: ReadonlyMap<ReplicaId, StoreRef>;
@@ -66,7 +66,7 @@ interface Running {
   readonly followers: Map<number, number>;
   /** Peers that are known to be running. */
   readonly reachable: Set<ReplicaId>;
-  hasStoodFirst: boolean;
+  hasStartedFirstElection: boolean;
   leadership: StoreLeadership;
   isLearner: boolean;
   /** The last tick that was counted. */
@@ -100,7 +100,7 @@ export const storeMachine: StepMachine<StoreArgs, StoreState, StoreProtocol, Sto
   describeTell: describePeerMessage,
 };
 
-function init(args: StoreArgs, context: ActorContext): StoreState {
+function init(args: StoreArgs, context: IncarnationContext): StoreState {
   return {
     args,
     context,
@@ -196,7 +196,7 @@ function continueReplay(state: StoreState, progress: ReplayStep, stamp: ClockRea
     retention: new Retention(args.retentionMs, args.timing),
     followers: new Map(),
     reachable: new Set(),
-    hasStoodFirst: false,
+    hasStartedFirstElection: false,
     isLearner: replica.status().membership.learners.includes(args.id),
     leadership: { role: 'follower', term: replica.status().term, leader: noReplica },
     lastTickMs: stamp.monotonicMs,
@@ -215,7 +215,7 @@ function continueReplay(state: StoreState, progress: ReplayStep, stamp: ClockRea
   const early = state.early
     .splice(0)
     .flatMap((input) => handle(state, running, { ...input, monotonicMs: stamp.monotonicMs }));
-  standFirst(args, running);
+  startFirstElection(args, running);
   return [...tellCut(args, progress.cut), ...watches, ...running.watches.noteLeader(false), ...early];
 }
 
@@ -264,7 +264,7 @@ function handle(state: StoreState, running: Running, input: StoreInput): readonl
       const peer = state.idOf.get(input.path);
       if (peer === undefined) return [];
       peerChanged(running, peer, input.status);
-      standFirst(state.args, running);
+      startFirstElection(state.args, running);
       return [];
     }
     case 'stop':
@@ -286,11 +286,11 @@ function peerChanged({ replica, reachable }: Running, peer: ReplicaId, status: A
  * Starts the first election of a new cluster. The first member starts it as soon as it can win, without waiting for an
  * election timeout.
  */
-function standFirst({ id, intent }: StoreArgs, running: Running): void {
-  if (running.hasStoodFirst || intent.type !== 'found') return;
+function startFirstElection({ id, intent }: StoreArgs, running: Running): void {
+  if (running.hasStartedFirstElection || intent.type !== 'found') return;
   const { voters } = intent.membership;
   if (id !== Math.min(...voters) || (running.reachable.size + 1) * 2 <= voters.length) return;
-  running.hasStoodFirst = true;
+  running.hasStartedFirstElection = true;
   if (running.leadership.leader === noReplica) running.replica.campaign();
 }
 

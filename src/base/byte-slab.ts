@@ -1,6 +1,6 @@
 /**
- * Cuts small arrays from large ones. An array with its own memory takes ten times as long to create. Each part keeps
- * its whole slab in memory, as a view keeps its batch.
+ * A slab allocator for the byte arrays of messages. It cuts small arrays from large ones, because an array with its own
+ * memory takes ten times as long to create. Each part keeps its whole slab in memory.
  */
 
 const slabBytes = 64 * 1024;

@@ -16,7 +16,7 @@ export const emptyBytes: Uint8Array = new Uint8Array(0);
  * Strings are encoded into this buffer first. For short ones, TextEncoder.encode takes five times as long, because it
  * creates an array that can grow.
  */
-const desk = new Uint8Array(12 * 1024);
+const scratch = new Uint8Array(12 * 1024);
 /** The maximum number of UTF-8 bytes for one UTF-16 unit. */
 const unitBytesMax = 3;
 
@@ -27,10 +27,10 @@ export function utf8(text: string): Uint8Array {
 
 /** Encodes `text` as UTF-8. A short text is written to an array from `allocate`. */
 export function utf8In(text: string, allocate: Allocate): Uint8Array {
-  if (text.length * unitBytesMax > desk.length) return encoder.encode(text);
-  const { written } = encoder.encodeInto(text, desk);
+  if (text.length * unitBytesMax > scratch.length) return encoder.encode(text);
+  const { written } = encoder.encodeInto(text, scratch);
   const bytes = allocate(written);
-  bytes.set(desk.subarray(0, written));
+  bytes.set(scratch.subarray(0, written));
   return bytes;
 }
 

@@ -58,7 +58,7 @@ export const replicaFile = /^(master-|watermark\.)\d+$/;
 /** Files or folders that we create, including the temporary ones that a killed process may have left. */
 export interface OwnEntry {
   readonly name: RegExp;
-  /** What we create in this folder. Absent if all of it is ours. */
+  /** The entries that Threemaster creates in this folder. Absent if the whole folder belongs to it. */
   readonly inside?: readonly OwnEntry[];
 }
 

@@ -1,4 +1,7 @@
-/** A place where an entry point of the package plugs additions into the core, which never imports them. */
+/**
+ * A slot through which an entry point of the package plugs an optional feature from src/additions into the core, so
+ * that the core never has to import it.
+ */
 export class ExtensionPoint<Extension> {
   #extension: Extension | undefined;
 

@@ -1,4 +1,4 @@
-/** Lists of names in messages. */
+/** Formats a possibly long list of names for an error message. */
 
 const shownMax = 20;
 

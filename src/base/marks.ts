@@ -1,6 +1,7 @@
 /**
- * Marks name the paths on which a component recovers from a fault. Fault plans can wait for them, and a search counts
- * them. A mark changes nothing in the component. docs/reference/faults.md lists them.
+ * A mark is a named point in the code at which a component recovers from a fault, such as `logTruncated`. Fault plans
+ * can wait for marks, and the fuzzer counts them as coverage. A mark changes nothing in the component.
+ * docs/reference/faults.md lists them.
  */
 
 export const marksByComponent = {

@@ -1,6 +1,6 @@
 /**
- * The platform APIs that rooms below src/ can use, because they are pure. src/tsconfig.json excludes all others
- * (timers, console, process, crypto).
+ * The platform APIs that the pure modules below src/ can use, because they do no I/O. src/tsconfig.json excludes all
+ * others (timers, console, process, crypto).
  */
 declare class TextEncoder {
   encode(input?: string): Uint8Array;

@@ -1,6 +1,7 @@
 /**
- * Random numbers from a seed. Every random choice in a core comes from a Random that is derived from the seed of the
- * cluster, so that a seed reproduces a run. Keys and tokens must not be made with it; they need the Entropy port.
+ * Seeded random numbers. Every random choice in the deterministic code comes from a Random that is derived from the
+ * seed of the cluster, so that a seed reproduces a run. It is not cryptographically secure, so keys and tokens must not
+ * be made with it.
  */
 import { assert } from './assert.ts';
 import { fnv1a } from './hash.ts';

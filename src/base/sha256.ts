@@ -1,4 +1,6 @@
-/** SHA-256 for rooms without node:crypto. */
+/**
+ * SHA-256 for the pure modules, which cannot import node:crypto because they also run in simulation and in browsers.
+ */
 import { sha256 as algorithm } from '@noble/hashes/sha2.js';
 import { equalBytes, utf8 } from './bytes.ts';
 

@@ -1,4 +1,4 @@
-/** Words in the command lines that messages and scripts contain. */
+/** Quotes words for sh and PowerShell, for the command lines that error messages and generated scripts contain. */
 
 export type Shell = 'sh' | 'powershell';
 

@@ -1,6 +1,7 @@
 /**
- * The shortcuts by which a cluster recovers from a fault sooner than Kubernetes, or hides it from clients. The profile
- * `fast` takes all of them, and `kubernetes` none. The table in docs/reference/profiles.md is made from this one.
+ * A shortcut is a deliberate difference from Kubernetes by which a cluster recovers from a fault sooner, or hides it
+ * from clients. For each one, `taken` describes our behaviour, and `real` that of Kubernetes. The profile `fast` takes
+ * all of them, and `kubernetes` none. The table in docs/reference/profiles.md is made from this one.
  */
 
 export const shortcutTable = {

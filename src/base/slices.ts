@@ -1,4 +1,7 @@
-/** Long computations that can pause, so that their thread also does other work. */
+/**
+ * Helpers for long computations that are written as generators, so that they can pause between slices of work while
+ * their thread handles messages. src/runtime/actor/sliced-work.ts runs them in an actor.
+ */
 import { lengthOfParts } from './bytes.ts';
 
 /** Yields the bytes that it has processed since it last yielded. */

@@ -191,7 +191,7 @@ export class MemberFaults {
     await pauseTargets(this.#fabric, this.#launcher, targets);
     const remote = sharedPauses(this.#launcher, target, this.#faults.children.elsewhere(target));
     if (remote.length > 0) await this.#faults.children.hold(name, remote);
-    if (this.#fabric.pausesTaken !== undefined) await this.#fabric.pausesTaken(wholeThreadsOf(targets));
+    if (this.#fabric.whenThreadsPaused !== undefined) await this.#fabric.whenThreadsPaused(wholeThreadsOf(targets));
     this.#announce('paused', name);
   }
 
@@ -296,7 +296,7 @@ export class MemberFaults {
     // A stop needs time to pass.
     this.#sources.queue.assertOpen('pause');
     this.#fabric.pauseAll();
-    if (this.#fabric.pausesTaken !== undefined) await this.#fabric.pausesTaken(this.#fabric.threads());
+    if (this.#fabric.whenThreadsPaused !== undefined) await this.#fabric.whenThreadsPaused(this.#fabric.threads());
     this.#announce('paused', wholeCluster);
   }
 

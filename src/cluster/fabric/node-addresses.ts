@@ -66,6 +66,6 @@ export class NodeAddresses {
   }
 
   #planOf(node: string): object | undefined {
-    return this.#sources.launcher.topology.actorAt(runtimeOf(node))?.plan;
+    return this.#sources.launcher.topology.actorAt(runtimeOf(node))?.actor;
   }
 }

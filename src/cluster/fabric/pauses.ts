@@ -28,7 +28,7 @@ export function sharedPauses(
   children: readonly string[],
 ): ActorFaultRule[] {
   const balancer = pathsOfTarget(target).includes(balancerPath) ? topology.actorAt(balancerPath) : undefined;
-  const lendsPort = (balancer?.plan.args('first') as Partial<BalancerArgs> | undefined)?.lendsPort === true;
+  const lendsPort = (balancer?.actor.args('first') as Partial<BalancerArgs> | undefined)?.lendsPort === true;
   return [...children, ...(lendsPort ? [balancerPath] : [])].map((path) => ({ type: 'pause', path }));
 }
 

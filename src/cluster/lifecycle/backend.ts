@@ -17,7 +17,7 @@ export interface Backend {
   /** The number of this machine in a cluster of several. */
   readonly machine: number;
   /** True if this machine joins the cluster of another one. */
-  readonly isInvited: boolean;
+  readonly isJoining: boolean;
   openFabric(bridge: Bridge, events: FabricEvents): Promise<ClusterFabric>;
   /** Takes what these masters need on a real machine. */
   claim?(roster: MemberList): Promise<MachineParts>;

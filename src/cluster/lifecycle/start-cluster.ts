@@ -151,7 +151,7 @@ async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing)
   if (folder.isExisting) await cluster.masters.resume();
   if (options.serveFaultPlans) await cluster.planObjects.start();
   // What the API serves is decided by the first machine.
-  else if (options.kubernetes && folder.isExisting && !backend.isInvited) await cluster.planObjects.withdraw();
+  else if (options.kubernetes && folder.isExisting && !backend.isJoining) await cluster.planObjects.withdraw();
   await folder.keepReserve();
   backend.onReady?.();
 }

@@ -101,7 +101,7 @@ export class Nodes {
   /** Adds the restored nodes to the topology, without starting them. */
   plan(nodesPerThread: number): void {
     this.#groupOf = groupsOf(this.#list);
-    for (const design of sharingThreads(this.designs(), nodesPerThread)) this.#sources.launcher.plan(design);
+    for (const design of sharingThreads(this.designs(), nodesPerThread)) this.#sources.launcher.addAsKilled(design);
   }
 
   /** Saves the list of nodes, if the data survive the process. */

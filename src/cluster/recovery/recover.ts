@@ -107,7 +107,7 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
     await replaceMasters(oldCluster(cluster), final, () => {
       if (identity !== null) inheritPorts(identity.ports, final);
       planned = Object.values(designMaster(final.facts.master)).flat();
-      for (const design of planned) launcher.plan(design);
+      for (const design of planned) launcher.addAsKilled(design);
     });
     return final;
   } catch (error) {

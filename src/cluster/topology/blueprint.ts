@@ -3,7 +3,7 @@
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
 import type { PublishedPort } from '../../node/network/service-routes.ts';
-import type { ActorPlan } from '../../runtime/fabric/topology.ts';
+import type { ActorDesign } from '../../runtime/fabric/topology.ts';
 import type { OperatingSystem } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
 import type { TimingProfile } from '../options/timing.ts';
@@ -51,7 +51,7 @@ export function networksOfCluster({ options, clusterId, os }: BlueprintOptions):
 }
 
 /** Returns how a component imitates a process. `share` is its start-up time, as a share of that of an API server. */
-export function processOf(timing: TimingProfile, share: number): NonNullable<ActorPlan['process']> {
+export function processOf(timing: TimingProfile, share: number): NonNullable<ActorDesign['process']> {
   const startupMs = Math.round((timing.startupMs ?? 0) * share);
   return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { usesTcp: true }) };
 }

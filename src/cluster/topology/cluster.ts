@@ -41,7 +41,7 @@ function sharing(
   designs: readonly ThreadDesign[],
 ): readonly ThreadDesign[] {
   if (mastersPerThread === 1) return designs;
-  const places = new Map<string, Pick<ThreadDesign, 'name' | 'entry' | 'mayHold'>>();
+  const places = new Map<string, Pick<ThreadDesign, 'name' | 'entry' | 'reservedPaths'>>();
   for (let first = 0; first < masters.length; first += mastersPerThread) {
     const group = masters.slice(first, first + mastersPerThread);
     // With an etcd, the masters have another bundle, which has no balancer.
@@ -50,8 +50,8 @@ function sharing(
     );
     const all = [...group, ...balancers];
     const entry = balancers.length > 0 ? 'masters' : must(group[0], 'a group has a master').entry;
-    const mayHold = all.flatMap((design) => design.mayHold ?? design.actors.map(({ path }) => path));
-    for (const { name } of all) places.set(name, { name: `masters-${first / mastersPerThread}`, entry, mayHold });
+    const reservedPaths = all.flatMap((design) => design.reservedPaths ?? design.actors.map(({ path }) => path));
+    for (const { name } of all) places.set(name, { name: `masters-${first / mastersPerThread}`, entry, reservedPaths });
   }
   return designs.map((design) => ({ ...design, ...places.get(design.name) }));
 }

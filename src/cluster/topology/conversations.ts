@@ -3,7 +3,7 @@ import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
-import { type ActorPlan, spawnedEntry } from '../../runtime/fabric/topology.ts';
+import { type ActorDesign, spawnedEntry } from '../../runtime/fabric/topology.ts';
 import { etcdMember } from '../../store/protocol/etcd-member.ts';
 import { storePath } from './names.ts';
 
@@ -32,16 +32,16 @@ export function* conversationsOf(
   const ofUser = [...spawned, ...children.filter(isOfUser)];
   const servers = plans.filter(({ role }) => ['store', 'etcdStore', 'apiserver'].includes(role));
   for (const child of children) {
-    const parent = isOfUser(child) ? undefined : table.actorAt(parentOf(child) ?? '')?.plan;
+    const parent = isOfUser(child) ? undefined : table.actorAt(parentOf(child) ?? '')?.actor;
     if (parent === undefined) continue;
     for (const peer of peersOf(parent, table))
-      if (table.actorAt(peer)?.plan.role === 'apiserver') yield* between(child, peer, false);
+      if (table.actorAt(peer)?.actor.role === 'apiserver') yield* between(child, peer, false);
     yield* between(child, parent.path, false);
   }
-  const early = new Set(first.flatMap((member) => table.actorsOf(member).map(({ plan }) => plan)));
+  const early = new Set(first.flatMap((member) => table.actorsOf(member).map(({ actor }) => actor)));
   for (const plan of [...early, ...plans.filter((each) => !early.has(each))]) {
     if (isOfUser(plan.path)) continue;
-    for (const peer of peersOf(plan, table)) yield* between(plan.path, peer, tells(plan, table.actorAt(peer)?.plan));
+    for (const peer of peersOf(plan, table)) yield* between(plan.path, peer, tells(plan, table.actorAt(peer)?.actor));
   }
   for (const path of ofUser) {
     for (const server of servers) yield* between(path, server.path, false);
@@ -56,11 +56,11 @@ function between(one: string, other: string, hasTells: boolean): readonly Conver
   ];
 }
 
-function tells({ role }: ActorPlan, peer: ActorPlan | undefined): boolean {
+function tells({ role }: ActorDesign, peer: ActorDesign | undefined): boolean {
   return role === 'store' ? peer?.role === 'store' : peer?.role === 'proxy' && role !== 'balancer';
 }
 
-function peersOf({ path, role, args }: ActorPlan, table: ThreadTable): readonly string[] {
+function peersOf({ path, role, args }: ActorDesign, table: ThreadTable): readonly string[] {
   const given = args('again') as ShortcutSettings;
   const peers = stringsIn(given).filter((text) => text !== path && table.actorAt(text) !== undefined);
   if (role === 'etcdStore') return [...peers, etcdMember];

@@ -33,10 +33,10 @@ export function findTarget(table: ThreadTable, name: string): MemberTarget | und
   const [member = '', part = ''] = name.split('/');
   const parts = new Set((threadParts[part] ?? []).map((each) => `${member}/${each}`));
   const isMeant = (path: string): boolean => path === name || memberOf(path) === name || parts.has(path);
-  const meant = table.actorsOf(member).filter(({ plan }) => isMeant(plan.path));
+  const meant = table.actorsOf(member).filter(({ actor }) => isMeant(actor.path));
   const thread = storeThread ?? meant[0]?.thread;
   if (thread === undefined) return undefined;
-  const paths = meant.filter((each) => each.thread === thread).map(({ plan }) => plan.path);
+  const paths = meant.filter((each) => each.thread === thread).map(({ actor }) => actor.path);
   return paths.length === table.countOn(thread.name)
     ? { type: 'threads', threads: [thread] }
     : { type: 'actors', thread, paths };

@@ -18,19 +18,19 @@ import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/
 import { reportLostIdentity } from '../data-directory/lost-identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
-import { commonOptions } from './machines/invitation.ts';
-import type { AcceptedInvitation } from './machines/read-invitation.ts';
+import { commonOptions } from './machines/join-configuration.ts';
+import type { AcceptedJoinConfiguration } from './machines/read-join-configuration.ts';
 import { nodeSystem } from './node-system.ts';
 
 /** The first ports to try for a cluster of several machines. */
 const apiPort = 6_443;
-const passagePort = 10_249;
+const tunnelPort = 10_249;
 
 export interface IdentitySource {
   /** The folder in which the identity is saved, or null if it is not saved. */
-  readonly keptIn: string | null;
+  readonly savedInFolder: string | null;
   /** Absent on the machine that has started the cluster. */
-  readonly invitation?: AcceptedInvitation | undefined;
+  readonly joinConfiguration?: AcceptedJoinConfiguration | undefined;
   /** The number of this machine. */
   readonly machine: number;
   /** Other machines have joined, and expect the saved ports. */
@@ -43,12 +43,12 @@ export async function openIdentity(
   folder: DataFolder,
   source: IdentitySource,
 ): Promise<ClusterIdentity> {
-  const { invitation, machine } = source;
+  const { joinConfiguration, machine } = source;
   const networks = networksOf(folder.clusterId, system.hasLoopbackNetwork);
   const address = apiServerAddress(networks.services);
-  const identity = await (invitation === undefined
+  const identity = await (joinConfiguration === undefined
     ? ownIdentity(options, folder, source, address)
-    : joinedIdentity(options, invitation, machine, address));
+    : joinedIdentity(options, joinConfiguration, machine, address));
   const nameServer = nameServerOf(networks, identity);
   const ports = {
     ...(await withoutTakenGatewayPorts(identity.ports)),
@@ -71,7 +71,7 @@ async function withoutTakenGatewayPorts(saved: ClusterIdentity['ports']): Promis
 async function ownIdentity(
   options: CheckedOptions,
   folder: DataFolder,
-  { keptIn, hasOthers }: IdentitySource,
+  { savedInFolder, hasOthers }: IdentitySource,
   address: string,
 ): Promise<ClusterIdentity> {
   const { bind, port, progress } = options;
@@ -83,7 +83,7 @@ async function ownIdentity(
   const { certificateFolder } = options.apiServer;
   const made = (): Promise<ClusterIdentity> =>
     certificateFolder === null ? makeIdentity(address) : identityWithKept(certificateFolder, address);
-  const identity = await (keptIn === null ? made() : loadIdentity(keptIn, tellMade, address));
+  const identity = await (savedInFolder === null ? made() : loadIdentity(savedInFolder, tellMade, address));
   if (bind === null) return identity;
   const { certificatesAt } = await import('../data-directory/certificates.ts');
   const reachable = await certificatesAt(identity.certificates, [bind, address]);
@@ -97,7 +97,7 @@ async function ownIdentity(
  */
 async function joinedIdentity(
   options: CheckedOptions,
-  { identity, certify, runtime }: AcceptedInvitation,
+  { identity, certify, runtime }: AcceptedJoinConfiguration,
   number: number,
   serviceAddress: string,
 ): Promise<ClusterIdentity> {
@@ -117,6 +117,6 @@ async function commonPorts(
 ): Promise<ClusterIdentity['ports']> {
   return {
     [balancerPath]: port ?? (await freePortFrom(bind, ports[balancerPath] ?? apiPort)),
-    [tunnelPath]: await freePortFrom(bind, ports[tunnelPath] ?? passagePort),
+    [tunnelPath]: await freePortFrom(bind, ports[tunnelPath] ?? tunnelPort),
   };
 }

@@ -31,7 +31,7 @@ import { fullMessage, isNoSpace } from '../io/disk/no-space.ts';
 import { machineResolver } from '../io/names/machine-resolver.ts';
 import { writeCodeCaches } from '../threads/code-cache.ts';
 import { authorityHashOf, checkFirst, checkJoined } from './machines/common-trust.ts';
-import type { AcceptedInvitation } from './machines/read-invitation.ts';
+import type { AcceptedJoinConfiguration } from './machines/read-join-configuration.ts';
 import { openAccess } from './open-access.ts';
 import { openIdentity } from './open-identity.ts';
 import { WorkerFabric } from './worker-fabric.ts';
@@ -40,7 +40,7 @@ const seedsMax = 2 ** 47;
 
 export interface MachineOptions {
   /** What this machine has read from the cluster that it joins. Absent on the machine that starts the cluster. */
-  readonly invitation?: AcceptedInvitation;
+  readonly joinConfiguration?: AcceptedJoinConfiguration;
   /**
    * Where to save the identity if there is no data directory. It is only used if other machines can join, which needs
    * the options `bind` and `etcd`.
@@ -52,18 +52,19 @@ export interface MachineOptions {
  * Opens the data folder of a cluster, or of this machine's part of the cluster that it joins, and returns the backend.
  */
 export async function openThreadBackend(options: CheckedOptions, given: MachineOptions = {}): Promise<Backend> {
-  const { invitation, identityFolder = null } = given;
-  const keptIn = options.dataDirectory ?? (options.bind === null || options.etcd === null ? null : identityFolder);
-  const claim = await openClaim(options);
-  let hold: EtcdLock | null = null;
-  const opened = await openDataFolder(options, claim);
+  const { joinConfiguration, identityFolder = null } = given;
+  const savedInFolder =
+    options.dataDirectory ?? (options.bind === null || options.etcd === null ? null : identityFolder);
+  const etcdClaim = await connectToEtcd(options);
+  let etcdLock: EtcdLock | null = null;
+  const opened = await openDataFolder(options, etcdClaim);
   const cleanUp = async (): Promise<void> => {
-    await hold?.release();
+    await etcdLock?.release();
     await opened.cleanUp();
   };
   const folder = { ...opened, cleanUp };
-  const machine = await machineNumber(options, folder, claim, invitation).catch(async (error: unknown) => {
-    claim?.close();
+  const machine = await machineNumber(options, folder, etcdClaim, joinConfiguration).catch(async (error: unknown) => {
+    etcdClaim?.close();
     await cleanUp();
     throw error;
   });
@@ -74,7 +75,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
     folder,
     seed,
     machine,
-    isInvited: invitation !== undefined,
+    isJoining: joinConfiguration !== undefined,
     async openFabric(bridge, events) {
       fabric = new WorkerFabric({
         clusterSeed: seed,
@@ -93,16 +94,21 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
           replicaFiles: replicaFilesIn(folder.path),
           blueprint: {},
         };
-      hold = await openHold(options, roster);
-      const owner = claim?.owner ?? null;
-      if (invitation === undefined && hold !== null) {
-        checkFirst(options, keptIn === null ? null : await readIdentityIn(keptIn), owner, await hold.others());
+      etcdLock = await acquireEtcdLock(options, roster);
+      const owner = etcdClaim?.owner ?? null;
+      if (joinConfiguration === undefined && etcdLock !== null) {
+        checkFirst(
+          options,
+          savedInFolder === null ? null : await readIdentityIn(savedInFolder),
+          owner,
+          await etcdLock.others(),
+        );
       }
       const hasOthers = (owner?.machines ?? 1) > 1;
-      const identity = await openIdentity(options, folder, { keptIn, invitation, machine, hasOthers });
-      await claim?.take({ ...folder, authority: authorityHashOf(identity), machine, address: options.bind });
-      claim?.close();
-      return machineParts(options, folder, identity, keptIn);
+      const identity = await openIdentity(options, folder, { savedInFolder, joinConfiguration, machine, hasOthers });
+      await etcdClaim?.take({ ...folder, authority: authorityHashOf(identity), machine, address: options.bind });
+      etcdClaim?.close();
+      return machineParts(options, folder, identity, savedInFolder);
     },
     ...(listens && {
       serve: (cluster: RunningCluster, clock: StarvationClock) => serve(cluster, folder, clock),
@@ -112,7 +118,7 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       fabric?.watchForForgottenStop();
     },
     onFailure(error) {
-      claim?.close();
+      etcdClaim?.close();
       return isNoSpace(error) ? new ClusterOptionsError(fullMessage(folder.path)) : error;
     },
   };
@@ -122,19 +128,19 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
 async function machineNumber(
   { bind }: CheckedOptions,
   { roster }: DataFolder,
-  claim: EtcdClaim | null,
-  invitation: AcceptedInvitation | undefined,
+  etcdClaim: EtcdClaim | null,
+  joinConfiguration: AcceptedJoinConfiguration | undefined,
 ): Promise<number> {
-  if (claim === null || invitation === undefined) return 0;
-  checkJoined(invitation.identity, claim.owner);
-  return invitation.machine ?? (roster === null ? claim.machineAt(bind ?? '') : machineOf(roster));
+  if (etcdClaim === null || joinConfiguration === undefined) return 0;
+  checkJoined(joinConfiguration.identity, etcdClaim.owner);
+  return joinConfiguration.machine ?? (roster === null ? etcdClaim.machineAt(bind ?? '') : machineOf(roster));
 }
 
 async function machineParts(
   { bind, serveEtcd }: CheckedOptions,
   folder: DataFolder,
   identity: ClusterIdentity,
-  keptIn: string | null,
+  savedInFolder: string | null,
 ): Promise<MachineParts> {
   const certificates = serveEtcd ? await import('../data-directory/certificates.ts') : undefined;
   const etcd = certificates && { etcdCertificates: await certificates.makeEtcdCertificates(identity.certificates) };
@@ -142,7 +148,7 @@ async function machineParts(
   return {
     identity,
     async saveIdentity() {
-      if (keptIn !== null) await saveIdentity(keptIn, identity).catch(explainFullDisk(keptIn));
+      if (savedInFolder !== null) await saveIdentity(savedInFolder, identity).catch(explainFullDisk(savedInFolder));
     },
     replicaFiles: replicaFilesIn(folder.path),
     blueprint: { machineResolver: machineResolver(), ...secret, ...etcd },
@@ -178,32 +184,32 @@ export function seedOf({ seed }: CheckedOptions, { starts }: DataFolder): number
  * Connects to the external etcd, if the cluster has one. The module is imported late, because the gRPC library is
  * large.
  */
-async function openClaim({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
+async function connectToEtcd({ etcd }: CheckedOptions): Promise<EtcdClaim | null> {
   if (etcd === null) return null;
   const { EtcdClaim: Claim } = await import('../data-directory/etcd-claim.ts');
   return new Claim(etcd);
 }
 
 /** Makes sure that no other process runs these masters on the same etcd. */
-async function openHold({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdLock | null> {
+async function acquireEtcdLock({ etcd, progress }: CheckedOptions, roster: MemberList): Promise<EtcdLock | null> {
   if (etcd === null) return null;
-  const { EtcdLock: Hold } = await import('../data-directory/etcd-lock.ts');
-  const hold = new Hold(etcd, must(roster.replicas()[0], 'a cluster has a master'));
+  const { EtcdLock: Lock } = await import('../data-directory/etcd-lock.ts');
+  const etcdLock = new Lock(etcd, must(roster.replicas()[0], 'a cluster has a master'));
   try {
-    await hold.take(progress);
+    await etcdLock.take(progress);
   } catch (error) {
-    await hold.release();
+    await etcdLock.release();
     throw error;
   }
-  return hold;
+  return etcdLock;
 }
 
 /** Opens the data directory or a temporary folder. */
-async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null): Promise<DataFolder> {
+async function openDataFolder(options: CheckedOptions, etcdClaim: EtcdClaim | null): Promise<DataFolder> {
   const { dataDirectory, name, etcd } = options;
   try {
     const place = `the prefix ${etcd?.prefix} of the etcd at ${etcd?.endpoints.join(', ')}`;
-    const elsewhere = claim === null ? null : { place, owner: await claim.examine() };
+    const elsewhere = etcdClaim === null ? null : { place, owner: await etcdClaim.examine() };
     return await (dataDirectory === null
       ? temporaryFolder(name, elsewhere)
       : persistentFolder(dataDirectory, {
@@ -212,7 +218,7 @@ async function openDataFolder(options: CheckedOptions, claim: EtcdClaim | null):
           checkLogs: (stored) => checkLogs(dataDirectory, stored, options),
         }));
   } catch (error) {
-    claim?.close();
+    etcdClaim?.close();
     throw error;
   }
 }

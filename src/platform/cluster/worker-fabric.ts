@@ -13,7 +13,7 @@ import type { ClusterFabric, ScheduledTask } from '../../cluster/fabric/cluster-
 import { noPodFaults, type PodFaults, type RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { Role } from '../../runtime/actor/role.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
-import type { FabricEvents, LinkEnd, ThreadPlan } from '../../runtime/fabric/fabric.ts';
+import type { FabricEvents, LinkEnd, ThreadSpec } from '../../runtime/fabric/fabric.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import { type HostFaults, noHostFaults } from '../../runtime/host/faults/host-faults.ts';
@@ -68,7 +68,7 @@ const nodesBaseHeapMb = 768;
 const nodeHeapMb = 4;
 const manyNodes = 64;
 
-function nodesHeapMb({ entry, members }: ThreadPlan): number | undefined {
+function nodesHeapMb({ entry, members }: ThreadSpec): number | undefined {
   return entry === 'node' && members >= manyNodes ? nodesBaseHeapMb + nodeHeapMb * members : undefined;
 }
 
@@ -126,8 +126,8 @@ export class WorkerFabric implements ClusterFabric {
     this.#unwatch = forgottenStop.watch({ unusedMs, resources: () => this.#ownResources() });
   }
 
-  async startThread(plan: ThreadPlan): Promise<void> {
-    const { name, entry, members, memoryLimitMb = nodesHeapMb(plan) } = plan;
+  async startThread(threadSpec: ThreadSpec): Promise<void> {
+    const { name, entry, members, memoryLimitMb = nodesHeapMb(threadSpec) } = threadSpec;
     const { bugs } = this.#options;
     const clock = this.#clocks.take();
     const actors = new Set<string>();
@@ -144,7 +144,7 @@ export class WorkerFabric implements ClusterFabric {
         this.#options.onEvent(name, event);
       },
       onExit: (exit) => {
-        this.#clocks.giveBack(clock);
+        this.#clocks.release(clock);
         this.#spawnedWorkers.delete(worker);
         if (exit.reason === 'abandoned') this.#abandon(name, [...actors]);
         if (this.#workers.get(name) === worker) {
@@ -164,10 +164,10 @@ export class WorkerFabric implements ClusterFabric {
     this.#workers.set(name, worker);
     if (entry === spawnedEntry) this.#spawnedWorkers.add(worker);
     this.#starting.add(worker);
-    await this.#setUp(worker, plan).finally(() => this.#starting.delete(worker));
+    await this.#setUp(worker, threadSpec).finally(() => this.#starting.delete(worker));
   }
 
-  async #setUp(worker: WorkerThread, { name, entry, expected }: ThreadPlan): Promise<void> {
+  async #setUp(worker: WorkerThread, { name, entry, expected }: ThreadSpec): Promise<void> {
     await worker.call((control) => control.setFaults(this.#rules));
     if (this.#hostFaults !== noHostFaults) await worker.call((control) => control.setHostFaults(this.#hostFaults));
     if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));
@@ -210,7 +210,7 @@ export class WorkerFabric implements ClusterFabric {
       { thread: this.#thread(left.thread), paths: left.paths },
       { thread: this.#thread(right.thread), paths: right.paths },
     );
-    if (!this.#standsStill(left.thread) && !this.#standsStill(right.thread)) {
+    if (!this.#isWorkerPaused(left.thread) && !this.#isWorkerPaused(right.thread)) {
       return withinTime(this, opened, maxWaitMs, undefined);
     }
     void opened.catch(() => {});
@@ -263,13 +263,13 @@ export class WorkerFabric implements ClusterFabric {
   resumeAll(): void {
     if (!this.#isPausedWhole) return;
     this.#isPausedWhole = false;
-    this.#clocks.goOn();
+    this.#clocks.resume();
     for (const [name, worker] of this.#workers) if (!this.#paused.has(name)) worker.resume();
   }
 
   /** The limit is in real time, because `pauseAll` stops that of the cluster. */
-  async pausesTaken(threads: readonly string[]): Promise<void> {
-    const taken = Promise.all(threads.map((name) => this.#workers.get(name)?.takesPause()));
+  async whenThreadsPaused(threads: readonly string[]): Promise<void> {
+    const taken = Promise.all(threads.map((name) => this.#workers.get(name)?.whenPaused()));
     await Promise.race([taken, lateValue(maxWaitMs, null)]);
   }
 
@@ -415,7 +415,7 @@ export class WorkerFabric implements ClusterFabric {
     ];
   }
 
-  #standsStill(name: string): boolean {
+  #isWorkerPaused(name: string): boolean {
     return this.#workers.get(name)?.isPaused ?? false;
   }
 
@@ -434,7 +434,7 @@ export class WorkerFabric implements ClusterFabric {
   /** Calls a thread. A paused one is not awaited: it handles the call first when it resumes. */
   async #command(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
     const called = this.#thread(thread).call(use);
-    if (!this.#standsStill(thread)) return called;
+    if (!this.#isWorkerPaused(thread)) return called;
     void called.catch(() => {});
   }
 

@@ -22,14 +22,14 @@ const folderForm = /^threemaster-.+-[A-Za-z0-9]{6}$/;
 
 const own = new Set<string>();
 /** Cancels `watchEnd`. Null while this process has no folders. */
-let callOff: (() => void) | null = null;
+let cancelWatch: (() => void) | null = null;
 
 /** Makes a folder for this process, and removes the folders of processes that have ended. */
 export async function makeTemporaryFolder(name: string): Promise<string> {
   await removeAbandoned();
   const path = await mkdtemp(join(tmpdir(), `threemaster-${name}-`));
   own.add(path);
-  callOff ??= watchEnd(removeOwn);
+  cancelWatch ??= watchEnd(removeOwn);
   const owner: Owner = { ...ownProcess(), space: processSpace() };
   await writeFile(join(path, ownerFile), JSON.stringify(owner));
   return path;
@@ -40,8 +40,8 @@ export async function removeTemporaryFolder(path: string): Promise<void> {
   await removeTree(path);
   own.delete(path);
   if (own.size > 0) return;
-  callOff?.();
-  callOff = null;
+  cancelWatch?.();
+  cancelWatch = null;
 }
 
 function removeOwn(): void {

@@ -63,7 +63,7 @@ export function releaseWorkers(): void {
 }
 
 /** Returns a spare worker or a new one, which works for the cluster that `assignment` describes. */
-export function employWorker(shape: WorkerShape, assignment: ThreadAssignment): ControlledWorker {
+export function acquireWorker(shape: WorkerShape, assignment: ThreadAssignment): ControlledWorker {
   const fingerprint = fingerprintOf(shape);
   const alike = spares.filter((candidate) => candidate.fingerprint === fingerprint);
   const spare = alike.find(({ thread }) => thread === assignment.thread) ?? alike[0];

@@ -24,14 +24,14 @@ export class ThreadClocks {
     this.#clock.stop(trueMs());
   }
 
-  goOn(): void {
-    this.#clock.goOn(trueMs());
+  resume(): void {
+    this.#clock.resume(trueMs());
   }
 
-  giveBack({ thread }: ClockShare): void {
+  release({ thread }: ClockShare): void {
     // The timer of the ended thread never fires. Without this call, other threads would take that for a pause of the
     // process.
-    new ProcessClock(this.#memory, thread).rests();
+    new ProcessClock(this.#memory, thread).noteIdle();
     this.#taken.delete(thread);
   }
 }

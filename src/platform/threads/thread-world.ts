@@ -47,7 +47,7 @@ const earlyMs = 10;
  * this time after each round, because timers, sockets and other ports must get their share. The cluster's own threads
  * always wait, which gives larger batches.
  */
-const hurryMs = 5;
+const eagerWindowMs = 5;
 
 /**
  * Returns the time of a clock that is equal on all threads of the process. `performance.now` counts from the start of
@@ -85,10 +85,10 @@ export class ThreadWorld implements HostWorld {
   #alarmMs = 0;
   /** The true time at which the current turn began. Node.js counts the delay of a timer from there. */
   #turnAtMs = 0;
-  /** The true time until which turns need not wait for the event loop; see `hurryMs`. */
-  #hurriesUntilMs = 0;
+  /** The true time until which turns need not wait for the event loop; see `eagerWindowMs`. */
+  #eagerUntilMs = 0;
   /** True if such a turn is about to begin. */
-  #isHurrying = false;
+  #isEagerTurnDue = false;
   #isClosed = false;
 
   constructor(options: ThreadWorldOptions) {
@@ -112,11 +112,11 @@ export class ThreadWorld implements HostWorld {
   }
 
   wake(): void {
-    if (this.#isClosed || this.#isHurrying || this.#immediate !== undefined) return;
-    if (this.#mayHurry()) {
-      this.#isHurrying = true;
+    if (this.#isClosed || this.#isEagerTurnDue || this.#immediate !== undefined) return;
+    if (this.#mayRunEagerly()) {
+      this.#isEagerTurnDue = true;
       // A tick runs after all Promise reactions, so the requests that they send are in the same turn.
-      nextTick(this.#hurriedTurn);
+      nextTick(this.#eagerTurn);
     } else {
       // An immediate runs after the event loop has polled for I/O. So all waiting messages are processed in the same
       // turn.
@@ -296,31 +296,31 @@ export class ThreadWorld implements HostWorld {
     this.host.disconnected(peer);
   }
 
-  #mayHurry(): boolean {
-    return this.#hurriesUntilMs !== 0 && this.#turnAtMs === 0 && trueMs() < this.#hurriesUntilMs;
+  #mayRunEagerly(): boolean {
+    return this.#eagerUntilMs !== 0 && this.#turnAtMs === 0 && trueMs() < this.#eagerUntilMs;
   }
 
   #receive(peer: string, batch: Uint8Array): void {
-    const isAtOnce = !this.#isHurrying && this.#immediate === undefined && this.#mayHurry();
-    this.#isHurrying ||= isAtOnce;
+    const isAtOnce = !this.#isEagerTurnDue && this.#immediate === undefined && this.#mayRunEagerly();
+    this.#isEagerTurnDue ||= isAtOnce;
     this.host.receive(peer, batch);
-    if (isAtOnce) this.#hurriedTurn();
+    if (isAtOnce) this.#eagerTurn();
   }
 
   readonly #polledTurn = (): void => {
     this.#immediate = undefined;
-    if (this.#state === undefined || this.#mesh !== undefined) this.#hurriesUntilMs = trueMs() + hurryMs;
+    if (this.#state === undefined || this.#mesh !== undefined) this.#eagerUntilMs = trueMs() + eagerWindowMs;
     this.#turn();
   };
 
-  readonly #hurriedTurn = (): void => {
-    this.#isHurrying = false;
+  readonly #eagerTurn = (): void => {
+    this.#isEagerTurnDue = false;
     if (!this.#isClosed) this.#turn();
   };
 
   #turn(): void {
-    this.#standStill();
-    this.#rest();
+    this.#blockWhilePaused();
+    this.#blockWhileThrottled();
     this.#mesh?.catchUp();
     this.#placements?.catchUp();
     this.#options.catchUpWithReports?.();
@@ -333,10 +333,10 @@ export class ThreadWorld implements HostWorld {
   }
 
   /** Blocks while the thread is paused. */
-  #standStill(): void {
+  #blockWhilePaused(): void {
     const state = this.#state;
     if (state === undefined || Atomics.load(state, 0) === threadStates.running) return;
-    this.#clock.rests();
+    this.#clock.noteIdle();
     while (isPause(Atomics.compareExchange(state, 0, threadStates.pausing, threadStates.paused))) {
       Atomics.notify(state, 0);
       Atomics.wait(state, 0, threadStates.paused);
@@ -349,14 +349,14 @@ export class ThreadWorld implements HostWorld {
    * Blocks while the slow processor of the thread rests. The time to run counts from the wake-up, because a busy
    * machine can wake the thread so late that it would miss the whole period.
    */
-  #rest(): void {
+  #blockWhileThrottled(): void {
     const state = this.#state;
     if (state === undefined || this.#slowProcessors.length === 0 || trueMs() < this.#runsUntilMs) return;
     for (let ms = restMs(this.#slowProcessors, trueMs()); ms > 0; ms = restMs(this.#slowProcessors, trueMs())) {
-      this.#clock.rests(trueMs() + ms);
+      this.#clock.noteIdle(trueMs() + ms);
       // A change of the state ends the wait early.
       const hasRested = Atomics.wait(state, 0, threadStates.running, ms) === 'timed-out';
-      this.#standStill();
+      this.#blockWhilePaused();
       if (!hasRested) continue;
       this.#runsUntilMs = trueMs() + slowestOf(this.#slowProcessors).runMs;
       return;

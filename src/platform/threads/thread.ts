@@ -13,7 +13,7 @@ import { PortTable } from '../system/port-table.ts';
 import { afterRunning } from '../system/running-time.ts';
 import type { MeshEnd } from './mesh.ts';
 import { ReportReceiver } from './report-channel.ts';
-import { type ControlledWorker, employWorker, keepWorker } from './spare-workers.ts';
+import { acquireWorker, type ControlledWorker, keepWorker } from './spare-workers.ts';
 import { type ClockShare, isPause, type ThreadControl, threadStates } from './thread-control.ts';
 import { ThreadWorld } from './thread-world.ts';
 
@@ -74,7 +74,7 @@ export class WorkerThread implements Thread {
   readonly exited: Promise<ThreadExit>;
   readonly reports: ReportReceiver;
   readonly #entry: string;
-  readonly #employed: ControlledWorker;
+  readonly #acquired: ControlledWorker;
   readonly #state: Int32Array;
   readonly #onError = (error: unknown): void => {
     this.#error = error as Error;
@@ -96,8 +96,8 @@ export class WorkerThread implements Thread {
     const reports = this.reports.senderEnd;
     const clock = options.clock ?? { memory: processClockMemory(), thread: 0 };
     const assignment = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports };
-    this.#employed = employWorker({ entry, resourceLimits }, assignment);
-    const { threadId } = this.#employed.worker;
+    this.#acquired = acquireWorker({ entry, resourceLimits }, assignment);
+    const { threadId } = this.#acquired.worker;
     let resolve = (_exit: ThreadExit): void => {};
     this.exited = new Promise((settle) => {
       resolve = settle;
@@ -112,7 +112,7 @@ export class WorkerThread implements Thread {
       for (const reject of this.#openCalls) reject(new ThreadEndedError(thread));
       options.onExit(exit);
     };
-    this.#employed.worker.on('error', this.#onError).on('exit', this.#onExit);
+    this.#acquired.worker.on('error', this.#onError).on('exit', this.#onExit);
   }
 
   get hasEnded(): boolean {
@@ -122,7 +122,7 @@ export class WorkerThread implements Thread {
   call<Result>(use: (control: ThreadControl) => Result | Promise<Result>): Promise<Result> {
     if (this.#hasEnded) return Promise.reject(new ThreadEndedError(this.name));
     return new Promise((resolve, reject) => {
-      const called = Promise.resolve(use(this.#employed.control as ThreadControl));
+      const called = Promise.resolve(use(this.#acquired.control as ThreadControl));
       this.#openCalls.add(reject);
       called.then(resolve, reject).finally(() => this.#openCalls.delete(reject));
     });
@@ -139,11 +139,11 @@ export class WorkerThread implements Thread {
   /** Pauses the thread from its next turn on, which an idle thread takes at once. Messages wait until it resumes. */
   pause(): void {
     this.#setState('pausing');
-    this.#employed.worker.postMessage(null);
+    this.#acquired.worker.postMessage(null);
   }
 
   /** Resolves when the thread has really paused, or no longer has to. Until then, its sockets can respond. */
-  async takesPause(): Promise<void> {
+  async whenPaused(): Promise<void> {
     while (!this.#hasEnded && Atomics.load(this.#state, 0) === threadStates.pausing)
       await Atomics.waitAsync(this.#state, 0, threadStates.pausing).value;
   }
@@ -167,11 +167,11 @@ export class WorkerThread implements Thread {
     this.#endedAs = 'killed';
     this.#setState('killed');
     // Comlink ignores an empty message, but it wakes the thread.
-    this.#employed.worker.postMessage(null);
-    const impatient = setTimeout(() => void this.#employed.worker.terminate(), killWaitMs);
+    this.#acquired.worker.postMessage(null);
+    const terminateTimer = setTimeout(() => void this.#acquired.worker.terminate(), killWaitMs);
     const cancel = afterRunning(terminateWaitMs, () => this.#release('abandoned'));
     await this.exited;
-    clearTimeout(impatient);
+    clearTimeout(terminateTimer);
     cancel();
   }
 
@@ -182,18 +182,18 @@ export class WorkerThread implements Thread {
   async finish(): Promise<void> {
     if (this.#hasEnded) return;
     if (this.isPaused) return this.kill();
-    const { control } = this.#employed;
+    const { control } = this.#acquired;
     const late = lateValue(finishWaitMs, false);
     const finished = this.call(() => control.finish()).catch(() => false);
     const isFinished = await Promise.race([finished, late]);
     if (this.#hasEnded) return;
-    if (!isFinished || !keepWorker(this.#employed, this.#entry, this.name)) return this.kill();
+    if (!isFinished || !keepWorker(this.#acquired, this.#entry, this.name)) return this.kill();
     this.#release('killed');
   }
 
   /** Treats the thread as ended, although its worker remains. */
   #release(reason: 'killed' | 'abandoned'): void {
-    this.#employed.worker.off('error', this.#onError).off('exit', this.#onExit).unref();
+    this.#acquired.worker.off('error', this.#onError).off('exit', this.#onExit).unref();
     this.#endedAs = reason;
     this.#onExit();
   }

@@ -194,9 +194,9 @@ export class Interactions {
         this.#perform(this.#exchanges.take(input));
         return true;
       case 'timer':
-        return this.#flowGoesOn(input);
+        return this.#resumeFlow(input);
       case 'watched':
-        return this.#incarnationChanged(input);
+        return this.#onWatched(input);
       case 'io':
         return this.#onPortReply(input.port, input.event as Partial<Numbered> | null);
       default:
@@ -211,13 +211,13 @@ export class Interactions {
     });
   }
 
-  #flowGoesOn(input: Input): boolean {
+  #resumeFlow(input: Input): boolean {
     const effects = this.#flows.handle(input);
     if (effects !== null) this.#perform(effects);
     return effects !== null;
   }
 
-  #incarnationChanged(input: Watched): boolean {
+  #onWatched(input: Watched): boolean {
     const watch = this.#watches.get(input.path);
     if (watch === undefined) return false;
     watch.last = input;

@@ -6,7 +6,7 @@
 import { Observable } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import { routeMarks } from '../../base/marks.ts';
-import type { ActorContext, ActorIncarnation, AnyActor, StreamContext } from './actor.ts';
+import type { ActorIncarnation, AnyActor, IncarnationContext, StreamContext } from './actor.ts';
 import { ActorScheduler } from './actor-scheduler.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
@@ -21,7 +21,7 @@ export class Pipeline implements ActorIncarnation {
   readonly #turnEnds = new Source<ClockReading>();
   readonly #newArgs = new Source<unknown>();
   readonly #scheduler = new ActorScheduler(() => this.#needStep());
-  readonly #links = new Interactions((effects) => this.#take(effects));
+  readonly #interactions = new Interactions((effects) => this.#take(effects));
   #args: unknown;
   #now: ClockReading;
   /** Emitted effects that were not returned yet. */
@@ -32,17 +32,17 @@ export class Pipeline implements ActorIncarnation {
   #isFeeding = false;
   /** True while a step runs or is certain to come. */
   #hasStep = true;
-  readonly #wake: ActorContext['wake'];
-  readonly #onMark: ActorContext['onMark'];
+  readonly #wake: IncarnationContext['wake'];
+  readonly #onMark: IncarnationContext['onMark'];
 
   /** Creates the streams of the actor and subscribes to them. Throws errors that occur during this. */
-  constructor(actor: AnyActor, args: unknown, context: ActorContext) {
+  constructor(actor: AnyActor, args: unknown, context: IncarnationContext) {
     this.#args = args;
     this.#wake = context.wake;
     this.#onMark = context.onMark;
     this.#now = context;
     this.#scheduler.moveTo(context.monotonicMs);
-    actor(this.#inputs, this.#surroundings(context)).subscribe({
+    actor(this.#inputs, this.#streamContext(context)).subscribe({
       next: (effects) => this.#take(effects),
       error: (error: unknown) => {
         this.#failure ??= { error };
@@ -61,7 +61,7 @@ export class Pipeline implements ActorIncarnation {
   feed(input: Input): readonly Effect[] {
     this.#enter(input);
     if (input.type === 'timer' && this.#scheduler.owns(input.key)) this.#scheduler.runDue();
-    else if (!this.#links.isUsed || !this.#links.take(input)) this.#inputs.feed(input);
+    else if (!this.#interactions.isUsed || !this.#interactions.take(input)) this.#inputs.feed(input);
     if (input.type === 'reconfigured') {
       this.#args = input.args;
       this.#newArgs.feed(input.args);
@@ -81,8 +81,8 @@ export class Pipeline implements ActorIncarnation {
     return this.#emitted.splice(0);
   }
 
-  #surroundings(context: ActorContext): StreamContext {
-    const { ask$, stream$, watch$, run$, child$, askPort$ } = this.#links;
+  #streamContext(context: IncarnationContext): StreamContext {
+    const { ask$, stream$, watch$, run$, child$, askPort$ } = this.#interactions;
     return {
       ...context,
       args: this.#args,

@@ -24,13 +24,13 @@ const checkMs = 500;
 interface Call {
   readonly id: number;
   readonly connection: number;
-  claims: Set<Claim> | null;
+  reservations: Set<Reservation> | null;
   /** For how long the client has read nothing. Only the time in which the room is scarce counts. */
   silentMs: number;
 }
 
 /** The reserved room for one reply. In the state `granted`, the server is building the reply. */
-export interface Claim {
+export interface Reservation {
   readonly number: number;
   readonly call: Call;
   readonly pool: Pool;
@@ -41,9 +41,9 @@ export interface Claim {
 
 /** The room for replies of similar sizes. */
 class Pool {
-  readonly held = new Set<Claim>();
+  readonly held = new Set<Reservation>();
   /** The waiting claims of each connection. The first connection has the next turn. */
-  readonly waiting = new Map<number, Set<Claim>>();
+  readonly waiting = new Map<number, Set<Reservation>>();
   readonly #bytesOf = new Map<number, number>();
   bytes = 0;
 
@@ -56,30 +56,30 @@ class Pool {
   }
 
   /** Returns the first claim of each connection that waits only because the pool is full. */
-  *candidates(): Generator<Claim, undefined> {
+  *candidates(): Generator<Reservation, undefined> {
     for (const [connection, [first]] of this.waiting)
       if (first !== undefined && this.hasShareLeft(connection)) yield first;
   }
 
-  enqueue(claim: Claim): void {
-    const { connection } = claim.call;
-    this.waiting.set(connection, (this.waiting.get(connection) ?? new Set<Claim>()).add(claim));
+  enqueue(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    this.waiting.set(connection, (this.waiting.get(connection) ?? new Set<Reservation>()).add(reservation));
   }
 
-  hold(claim: Claim): void {
-    const { connection } = claim.call;
-    this.remove(claim);
+  hold(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    this.remove(reservation);
     const others = this.waiting.get(connection);
     if (others !== undefined && this.waiting.delete(connection)) this.waiting.set(connection, others);
-    this.held.add(claim);
-    this.#count(connection, claim.bytes);
+    this.held.add(reservation);
+    this.#count(connection, reservation.bytes);
   }
 
-  remove(claim: Claim): void {
-    const { connection } = claim.call;
-    if (this.held.delete(claim)) this.#count(connection, -claim.bytes);
+  remove(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    if (this.held.delete(reservation)) this.#count(connection, -reservation.bytes);
     const queue = this.waiting.get(connection);
-    if (queue?.delete(claim) === true && queue.size === 0) this.waiting.delete(connection);
+    if (queue?.delete(reservation) === true && queue.size === 0) this.waiting.delete(connection);
   }
 
   #count(connection: number, change: number): void {
@@ -99,7 +99,7 @@ export class ReplyBudget {
   readonly #calls = new Map<number, Call>();
   readonly #medium = new Pool();
   readonly #large = new Pool();
-  #claims = 0;
+  #reservations = 0;
   #isChecking = false;
 
   /** `abort` returns the effect that ends a call at once and drops its unsent bytes. */
@@ -108,7 +108,7 @@ export class ReplyBudget {
   }
 
   opened(id: number, connection: number): void {
-    this.#calls.set(id, { id, connection, claims: null, silentMs: 0 });
+    this.#calls.set(id, { id, connection, reservations: null, silentMs: 0 });
   }
 
   /** Releases the room of a call whose client has read everything or is gone. */
@@ -132,14 +132,14 @@ export class ReplyBudget {
     id: number,
     bytes: number,
     granted: () => readonly Effect[],
-    keep?: (claim: Claim) => void,
+    keep?: (reservation: Reservation) => void,
   ): readonly Effect[] {
     const call = this.#calls.get(id);
     if (call === undefined) return [];
-    const claim = this.#claim(call, bytes, granted);
-    keep?.(claim);
-    claim.pool.enqueue(claim);
-    return [...this.#grant(claim.pool), ...this.#checkLater()];
+    const reservation = this.#reservation(call, bytes, granted);
+    keep?.(reservation);
+    reservation.pool.enqueue(reservation);
+    return [...this.#grant(reservation.pool), ...this.#checkLater()];
   }
 
   /**
@@ -149,11 +149,11 @@ export class ReplyBudget {
   sending(id: number, bytes: number): readonly Effect[] {
     const call = this.#calls.get(id);
     if (call === undefined) return [];
-    const [reserved] = call.claims ?? [];
+    const [reserved] = call.reservations ?? [];
     if (reserved === undefined && bytes <= smallReplyBytes) return [];
-    const claim = reserved ?? this.#claim(call, bytes, () => []);
-    if (reserved === undefined) claim.pool.hold(claim);
-    claim.state = 'sending';
+    const reservation = reserved ?? this.#reservation(call, bytes, () => []);
+    if (reserved === undefined) reservation.pool.hold(reservation);
+    reservation.state = 'sending';
     return this.#checkLater();
   }
 
@@ -169,48 +169,57 @@ export class ReplyBudget {
     if (call !== undefined) call.silentMs = 0;
   }
 
-  release(claim: Claim): readonly Effect[] {
-    drop(claim);
-    return this.#grant(claim.pool);
+  release(reservation: Reservation): readonly Effect[] {
+    drop(reservation);
+    return this.#grant(reservation.pool);
   }
 
   /** Handles `budgetTimer`: aborts the stalled replies whose room is needed. */
   check(): readonly Effect[] {
     this.#isChecking = false;
     const sending = [...this.#medium.held, ...this.#large.held].filter(({ state }) => state === 'sending');
-    for (const call of new Set(sending.map((claim) => claim.call))) call.silentMs += checkMs;
-    const effects = sending.flatMap((claim) => this.#reclaim(claim));
+    for (const call of new Set(sending.map((reservation) => reservation.call))) call.silentMs += checkMs;
+    const effects = sending.flatMap((reservation) => this.#reclaim(reservation));
     return [...effects, ...this.#grant(this.#medium), ...this.#grant(this.#large), ...this.#checkLater()];
   }
 
-  #reclaim({ call, pool, state }: Claim): readonly Effect[] {
+  #reclaim({ call, pool, state }: Reservation): readonly Effect[] {
     if (state !== 'sending' || call.silentMs < stalledReplyMs) return [];
-    const rivals = pool.isFull ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection) : [];
+    const competitors = pool.isFull
+      ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection)
+      : [];
     const isAbandoned = call.silentMs >= abandonedReplyMs && pool.waiting.has(call.connection);
-    if (rivals.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
+    if (competitors.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
     this.#calls.delete(call.id);
-    for (const claim of call.claims ?? []) drop(claim);
+    for (const reservation of call.reservations ?? []) drop(reservation);
     const message = 'a reply was aborted, because its client did not read it while other replies waited for memory';
     const effects: Effect[] = [this.#abort(call.id), { type: 'log', level: 'warn', message, fields: {} }];
-    for (const rival of rivals.sort((left, right) => right.number - left.number))
-      if (!pool.isFull && rival.state === 'waiting') effects.push(...admit(rival));
+    for (const competitor of competitors.sort((left, right) => right.number - left.number))
+      if (!pool.isFull && competitor.state === 'waiting') effects.push(...admit(competitor));
     return effects;
   }
 
-  #claim(call: Call, bytes: number, granted: Claim['granted']): Claim {
-    this.#claims += 1;
+  #reservation(call: Call, bytes: number, granted: Reservation['granted']): Reservation {
+    this.#reservations += 1;
     const pool = bytes <= mediumReplyBytes ? this.#medium : this.#large;
     // Otherwise a single huge reply with a slow reader would hold back all others.
     const counted = Math.min(bytes, unreadBytesPerConnectionMax);
-    const claim: Claim = { number: this.#claims, call, pool, bytes: counted, granted, state: 'waiting' };
-    call.claims ??= new Set();
-    call.claims.add(claim);
-    return claim;
+    const reservation: Reservation = {
+      number: this.#reservations,
+      call,
+      pool,
+      bytes: counted,
+      granted,
+      state: 'waiting',
+    };
+    call.reservations ??= new Set();
+    call.reservations.add(reservation);
+    return reservation;
   }
 
-  #releaseAll({ claims }: Call): readonly Effect[] {
-    if (claims === null) return [];
-    for (const claim of claims) drop(claim);
+  #releaseAll({ reservations }: Call): readonly Effect[] {
+    if (reservations === null) return [];
+    for (const reservation of reservations) drop(reservation);
     return [...this.#grant(this.#medium), ...this.#grant(this.#large)];
   }
 
@@ -232,16 +241,16 @@ export class ReplyBudget {
   }
 }
 
-function admit(claim: Claim): readonly Effect[] {
-  claim.pool.hold(claim);
-  claim.state = 'granted';
-  return claim.granted();
+function admit(reservation: Reservation): readonly Effect[] {
+  reservation.pool.hold(reservation);
+  reservation.state = 'granted';
+  return reservation.granted();
 }
 
-function drop(claim: Claim): void {
-  claim.pool.remove(claim);
-  claim.call.claims?.delete(claim);
-  claim.state = 'released';
+function drop(reservation: Reservation): void {
+  reservation.pool.remove(reservation);
+  reservation.call.reservations?.delete(reservation);
+  reservation.state = 'released';
 }
 
 /** Returns whether a pool is far above its limit, which only replies without a reservation can cause. */

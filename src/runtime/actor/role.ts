@@ -1,4 +1,4 @@
-import type { Actor, ActorContext, ActorIncarnation, AnyActor, StepMachine } from './actor.ts';
+import type { Actor, ActorIncarnation, AnyActor, IncarnationContext, StepMachine } from './actor.ts';
 import type { AnyEvents, InputBody, PortEvents } from './input.ts';
 import { Pipeline } from './pipeline.ts';
 import type { OpenPort } from './port.ts';
@@ -12,7 +12,7 @@ import { StepMachineIncarnation } from './step-machine.ts';
 export interface Role {
   readonly name: string;
   /** Starts an incarnation of the actor. Throws to refuse the start. */
-  readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
+  readonly start: (args: unknown, context: IncarnationContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
   /** The name by which fault rules know the server that the port `grpc` calls. */
   readonly grpcPeer?: string;

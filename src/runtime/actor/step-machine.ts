@@ -4,7 +4,7 @@
  */
 
 import { routeMarks } from '../../base/marks.ts';
-import type { ActorContext, ActorIncarnation, StepMachine } from './actor.ts';
+import type { ActorIncarnation, IncarnationContext, StepMachine } from './actor.ts';
 import type { Effect } from './effect.ts';
 import type { ClockReading, Input } from './input.ts';
 
@@ -12,9 +12,9 @@ export class StepMachineIncarnation implements ActorIncarnation {
   readonly wantsTurnEnds: boolean;
   readonly #machine: StepMachine<unknown, unknown>;
   readonly #state: unknown;
-  readonly #onMark: ActorContext['onMark'];
+  readonly #onMark: IncarnationContext['onMark'];
 
-  constructor(machine: StepMachine<unknown, unknown>, args: unknown, context: ActorContext) {
+  constructor(machine: StepMachine<unknown, unknown>, args: unknown, context: IncarnationContext) {
     this.#machine = machine;
     this.#onMark = context.onMark;
     this.#state = machine.init(args, context);

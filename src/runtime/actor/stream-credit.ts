@@ -7,7 +7,7 @@
  * has room for the item.
  */
 import type { Effect } from './effect.ts';
-import type { Claim, ReplyBudget } from './reply-budget.ts';
+import type { ReplyBudget, Reservation } from './reply-budget.ts';
 
 export class StreamCredit {
   readonly #budget: ReplyBudget;
@@ -17,7 +17,7 @@ export class StreamCredit {
   #taken = 0;
   /** The size of the announced item, until its room is requested. */
   #announced: number | null = null;
-  #claim: Claim | null = null;
+  #reservation: Reservation | null = null;
 
   constructor(budget: ReplyBudget, call: number, subscription: number) {
     this.#budget = budget;
@@ -37,7 +37,7 @@ export class StreamCredit {
 
   /** Whether the sender holds back a large item. */
   get isAwaited(): boolean {
-    return this.#announced !== null || (this.#claim !== null && this.#claim.state !== 'sending');
+    return this.#announced !== null || (this.#reservation !== null && this.#reservation.state !== 'sending');
   }
 
   announced(bytes: number): readonly Effect[] {
@@ -48,27 +48,27 @@ export class StreamCredit {
   /** Notes that an item is on its way to the client. */
   sent(): void {
     this.#sent += 1;
-    if (this.#claim?.state === 'granted') this.#claim.state = 'sending';
+    if (this.#reservation?.state === 'granted') this.#reservation.state = 'sending';
   }
 
   /** Notes that the client has taken the oldest item. */
   written(): readonly Effect[] {
     this.#taken += 1;
     this.#budget.progressed(this.#call);
-    if (this.#claim === null && this.#announced === null) return [this.#credit];
+    if (this.#reservation === null && this.#announced === null) return [this.#credit];
     return [this.#credit, ...this.#release(), ...this.#reserve()];
   }
 
   /** Gives up the item that has not arrived yet, because the subscription has ended. */
   cancel(): readonly Effect[] {
     this.#announced = null;
-    return this.#claim?.state === 'sending' ? [] : this.#release();
+    return this.#reservation?.state === 'sending' ? [] : this.#release();
   }
 
   #release(): readonly Effect[] {
-    const claim = this.#claim;
-    this.#claim = null;
-    return claim === null ? [] : this.#budget.release(claim);
+    const reservation = this.#reservation;
+    this.#reservation = null;
+    return reservation === null ? [] : this.#budget.release(reservation);
   }
 
   /** A client that has not even taken the earlier items gets no room. */
@@ -76,8 +76,8 @@ export class StreamCredit {
     const bytes = this.#announced;
     if (bytes === null || this.#sent > this.#taken) return [];
     this.#announced = null;
-    const keep = (claim: Claim): void => {
-      this.#claim = claim;
+    const keep = (reservation: Reservation): void => {
+      this.#reservation = reservation;
     };
     return this.#budget.reserve(this.#call, bytes, () => [this.#credit], keep);
   }

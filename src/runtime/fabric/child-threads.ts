@@ -9,19 +9,19 @@ import type { Launcher } from './launcher.ts';
 import type { ThreadSupervisor } from './thread-supervisor.ts';
 
 /** The time between two sweeps. A thread is removed when two sweeps in a row find it unused. */
-const lookMs = 5_000;
+const sweepIntervalMs = 5_000;
 
 export class ChildThreads {
   readonly #fabric: Fabric;
   readonly #launcher: Launcher;
   readonly #supervisor: ThreadSupervisor;
   /** For each thread, the threads of the parents that have asked for it. */
-  readonly #askers = new Map<string, readonly string[]>();
+  readonly #requesters = new Map<string, readonly string[]>();
   #unused: readonly string[] = [];
   /** Threads start one after the other, because dozens at once would starve the rest of the cluster. */
   #starts = Promise.resolve();
-  #isLookDue = false;
-  #cancelLook = (): void => {};
+  #isSweepDue = false;
+  #cancelSweep = (): void => {};
   #isClosed = false;
 
   constructor({ fabric, launcher, supervisor }: { fabric: Fabric; launcher: Launcher; supervisor: ThreadSupervisor }) {
@@ -32,13 +32,13 @@ export class ChildThreads {
 
   /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
   inherit(former: ChildThreads): void {
-    for (const [name, askers] of former.#askers) this.#askers.set(name, askers);
+    for (const [name, askers] of former.#requesters) this.#requesters.set(name, askers);
     this.#unused = former.#unused;
-    this.#isLookDue = former.#isLookDue;
+    this.#isSweepDue = former.#isSweepDue;
   }
 
   take(thread: string, event: ThreadEvent): void {
-    if (event.type === 'ended' && this.#launcher.topology.countOn(thread) === 0) this.#lookLater();
+    if (event.type === 'ended' && this.#launcher.topology.countOn(thread) === 0) this.#scheduleSweep();
     if (event.type !== 'threadNeeded') return;
     const { name } = event;
     // A simulation runs the cluster's own code only at its timers and at calls of the program.
@@ -54,24 +54,24 @@ export class ChildThreads {
   async #start(name: string, asker: string): Promise<void> {
     const { entry, home } = this.#launcher.topology.threads.get(asker) ?? {};
     if (entry === undefined || this.#isClosed) return;
-    this.#askers.set(name, [...new Set([...(this.#askers.get(name) ?? []), asker])]);
+    this.#requesters.set(name, [...new Set([...(this.#requesters.get(name) ?? []), asker])]);
     this.#unused = this.#unused.filter((each) => each !== name);
-    this.#lookLater();
+    this.#scheduleSweep();
     const design = { name, entry, home: name.startsWith(`${home}.`) ? home : undefined };
     await this.#launcher.addEmpty(design).catch(() => this.#supervisor.onCrash(name));
   }
 
   /** Removes the threads that are not needed any more. */
-  async look(): Promise<void> {
+  async sweep(): Promise<void> {
     const { topology } = this.#launcher;
     const names = [...topology.threads.keys()].filter((name) => topology.countOn(name) === 0);
-    this.#isLookDue = false;
-    if (names.length > 0) this.#lookLater();
+    this.#isSweepDue = false;
+    if (names.length > 0) this.#scheduleSweep();
     const unused = await Promise.all(names.map(async (name) => ((await this.#isUnused(name)) ? [name] : [])));
     const removed = unused.flat().filter((name) => this.#unused.includes(name) && topology.countOn(name) === 0);
     this.#unused = unused.flat().filter((name) => !removed.includes(name));
-    for (const name of this.#askers.keys())
-      if (removed.includes(name) || !topology.threads.has(name)) this.#askers.delete(name);
+    for (const name of this.#requesters.keys())
+      if (removed.includes(name) || !topology.threads.has(name)) this.#requesters.delete(name);
     for (const name of removed) this.#supervisor.forget(name);
     // A child can be on its way to a thread that was unused a moment ago.
     const isFree = (name: string): boolean => !this.#launcher.isUp(name) || this.#fabric.unlinkThread(name);
@@ -80,19 +80,19 @@ export class ChildThreads {
 
   close(): void {
     this.#isClosed = true;
-    this.#cancelLook();
+    this.#cancelSweep();
   }
 
   /** A thread that does not respond is unused only if the threads of its parents have been removed. */
   async #isUnused(name: string): Promise<boolean> {
     const report = await this.#fabric.inspect(name);
     if (report !== null) return report.actors.length + report.absent.length === 0;
-    return this.#askers.get(name)?.every((asker) => !this.#launcher.topology.threads.has(asker)) ?? false;
+    return this.#requesters.get(name)?.every((asker) => !this.#launcher.topology.threads.has(asker)) ?? false;
   }
 
-  #lookLater(): void {
-    if (this.#isLookDue || this.#isClosed) return;
-    this.#isLookDue = true;
-    this.#cancelLook = this.#fabric.after(lookMs, () => void this.look(), { type: 'lookAtChildThreads' });
+  #scheduleSweep(): void {
+    if (this.#isSweepDue || this.#isClosed) return;
+    this.#isSweepDue = true;
+    this.#cancelSweep = this.#fabric.after(sweepIntervalMs, () => void this.sweep(), { type: 'lookAtChildThreads' });
   }
 }

@@ -15,7 +15,7 @@ import type { HostReport } from '../host/host-report.ts';
 import type { ThreadEvent } from '../host/thread-event.ts';
 import type { FabricEnvironment } from './environment.ts';
 
-export interface ThreadPlan {
+export interface ThreadSpec {
   readonly name: string;
   /**
    * The type of thread. It decides which roles the actors can have: with workers through the bundled file, in
@@ -55,7 +55,7 @@ export type Clock = Pick<FabricClock, 'wallMs' | 'monotonicMs' | 'trueMs' | 'aft
 /** Starts, links and ends threads and their actors. */
 export interface FabricThreads {
   /** Resolves when the thread can start actors. Its name must not be in use. */
-  startThread(plan: ThreadPlan): Promise<void>;
+  startThread(threadSpec: ThreadSpec): Promise<void>;
   /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */
   startActors(thread: string, specs: readonly ActorSpec[]): Promise<void>;
   stopActor(thread: string, path: string): Promise<void>;
@@ -100,7 +100,7 @@ export interface FabricFaults {
    * Waits for a limited time until these paused threads have really stopped running. Absent if a pause takes effect at
    * once.
    */
-  pausesTaken?(threads: readonly string[]): Promise<void>;
+  whenThreadsPaused?(threads: readonly string[]): Promise<void>;
   /** Replaces the fault rules on all threads, including those that start later. */
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */

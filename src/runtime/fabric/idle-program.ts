@@ -38,7 +38,7 @@ export class IdleProgram {
   #subscriptions = 0;
   /** The resources that kept the program running when it last called the cluster, by type. */
   #known: ReadonlyMap<string, number> = new Map();
-  #cancelLook: (() => void) | undefined;
+  #cancelCheck: (() => void) | undefined;
   #stopTime: (() => void) | null = null;
   /** Set when time passes, until the program goes on: whether it was idle then, or had other work for too long. */
   #guess: 'idle' | 'overdue' | null = null;
@@ -70,7 +70,7 @@ export class IdleProgram {
     this.#halt();
     if (this.#subscriptions === 0 || this.#options.isCalling()) return;
     this.#known = activeResources(this.#options.environment);
-    this.#lookIn(maxWaitMs);
+    this.#scheduleCheck(maxWaitMs);
   }
 
   /** Must be called before the simulation calls the program. */
@@ -85,16 +85,16 @@ export class IdleProgram {
     if (!this.isWaiting || !this.#isWorking()) return;
     if (this.#guess === 'idle') this.#guess = null;
     this.#halt();
-    this.#lookIn(maxWaitMs);
+    this.#scheduleCheck(maxWaitMs);
   }
 
-  #lookIn(leftMs: number): void {
-    this.#cancelLook = this.#options.environment.after(quietMs, () => {
+  #scheduleCheck(leftMs: number): void {
+    this.#cancelCheck = this.#options.environment.after(quietMs, () => {
       // After a stall of the process, this timer can fire before the simulator has stopped. That must not change the
       // run.
-      if (this.#options.isSimulating()) this.#lookIn(leftMs);
+      if (this.#options.isSimulating()) this.#scheduleCheck(leftMs);
       // The timer that runs this function still counts until the function returns.
-      else if (leftMs > 0 && this.#isWorking(1)) this.#lookIn(leftMs - quietMs);
+      else if (leftMs > 0 && this.#isWorking(1)) this.#scheduleCheck(leftMs - quietMs);
       else {
         this.#guess ??= leftMs > 0 ? 'idle' : 'overdue';
         this.#stopTime = this.#options.letTimePass();
@@ -103,7 +103,7 @@ export class IdleProgram {
   }
 
   #halt(): void {
-    this.#cancelLook?.();
+    this.#cancelCheck?.();
     const stopTime = this.#stopTime;
     this.#stopTime = null;
     stopTime?.();

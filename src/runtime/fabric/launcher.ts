@@ -7,11 +7,11 @@
 import { assert, must } from '../../base/assert.ts';
 import { memberOf } from '../actor/address.ts';
 import type { ActorSpec } from '../host/cell.ts';
-import type { FabricFaults, FabricThreads, ThreadPlan } from './fabric.ts';
+import type { FabricFaults, FabricThreads, ThreadSpec } from './fabric.ts';
 import { RunningChildren } from './running-children.ts';
 import { ThreadTable } from './thread-table.ts';
 import {
-  type ActorPlan,
+  type ActorDesign,
   type AreLinked,
   actorsOf,
   linksBetween,
@@ -58,8 +58,8 @@ export class Launcher {
    * args for this cluster.
    */
   inherit(former: Launcher, designs: readonly ThreadDesign[]): void {
-    const plans = new Map(designs.flatMap(({ actors }) => actors.map((plan) => [plan.path, plan])));
-    const own = ({ path }: ActorPlan): ActorPlan => must(plans.get(path), `no design of ${path}`);
+    const actorDesigns = new Map(designs.flatMap(({ actors }) => actors.map((actor) => [actor.path, actor])));
+    const own = ({ path }: ActorDesign): ActorDesign => must(actorDesigns.get(path), `no design of ${path}`);
     const formerDesigns = [...former.#table.threads.values()];
     this.#table = new ThreadTable(formerDesigns.map((design) => ({ ...design, actors: design.actors.map(own) })));
     for (const [path, incarnation] of former.#incarnations) this.#incarnations.set(path, incarnation);
@@ -142,7 +142,7 @@ export class Launcher {
     const { fabric, ownThread, areLinked } = this.#options;
     const designs = [...this.#table.threads.values()];
     for (const design of designs) for (const path of pathsOf(design, heldBack)) this.leaveDown(path);
-    await Promise.all(designs.map((design) => fabric.startThread(planOf(design))));
+    await Promise.all(designs.map((design) => fabric.startThread(threadSpecOf(design))));
     for (const { name } of designs) this.#up.add(name);
     await Promise.all(linksBetween(designs, ownThread, areLinked).map(([left, right]) => this.#link(left, right)));
     await Promise.all(designs.map((design) => fabric.startActors(design.name, this.#specs(design, 'first'))));
@@ -184,7 +184,7 @@ export class Launcher {
     const paths = design.entry === spawnedEntry && start === 'again' ? design.actors.map(({ path }) => path) : [];
     const expected = paths.filter((path) => !this.isActorKilled(path) && !this.retired.has(path));
     this.#assertOpen(name);
-    await fabric.startThread({ expected, ...planOf(design) });
+    await fabric.startThread({ expected, ...threadSpecOf(design) });
     this.#assertOpen(name);
     this.#up.add(name);
     try {
@@ -228,7 +228,7 @@ export class Launcher {
     this.forgetDown(paths);
     if (this.#up.has(thread)) {
       const placed = paths.flatMap((path) => this.#table.actorAt(path) ?? []);
-      const actors = placed.filter((each) => each.thread === design).map(({ plan }) => plan);
+      const actors = placed.filter((each) => each.thread === design).map(({ actor }) => actor);
       return this.#options.fabric.startActors(thread, this.#specs({ actors }, start));
     }
     if (this.#downOnPurpose.has(thread)) {
@@ -238,12 +238,14 @@ export class Launcher {
   }
 
   /** Replaces actors by new ones from another topology, which has the same threads and paths. */
-  async replaceActors({ threads }: Topology, isMeant: (plan: ActorPlan) => boolean): Promise<void> {
+  async replaceActors({ threads }: Topology, isSelected: (actor: ActorDesign) => boolean): Promise<void> {
     const changed = [...threads.values()].flatMap(({ name, actors }) => {
-      const standing = this.#table.thread(name);
-      const plans = actors.filter((plan) => isMeant(plan) && this.#table.actorAt(plan.path)?.thread === standing);
-      this.#table.add({ ...standing, actors: plans });
-      return plans.length === 0 ? [] : [{ name, paths: plans.map(({ path }) => path) }];
+      const existing = this.#table.thread(name);
+      const actorDesigns = actors.filter(
+        (actor) => isSelected(actor) && this.#table.actorAt(actor.path)?.thread === existing,
+      );
+      this.#table.add({ ...existing, actors: actorDesigns });
+      return actorDesigns.length === 0 ? [] : [{ name, paths: actorDesigns.map(({ path }) => path) }];
     });
     await Promise.all(changed.map(({ name, paths }) => this.killActors(name, paths)));
     await Promise.all(changed.map(({ name, paths }) => this.startActorsAgain(name, paths, 'first')));
@@ -331,7 +333,7 @@ export class Launcher {
   }
 
   /** Adds actors to the topology as if their thread had been killed, so that they can be started later. */
-  plan(design: ThreadDesign): void {
+  addAsKilled(design: ThreadDesign): void {
     if (design.actors.length === 0) return;
     assert(!this.#up.has(design.name), 'a planned thread does not run', { thread: design.name });
     this.#table.add(design);
@@ -369,12 +371,12 @@ export class Launcher {
     await this.#reconfigure(({ path }) => paths.includes(path));
   }
 
-  async #reconfigure(isMeant: (plan: ActorPlan) => boolean): Promise<void> {
+  async #reconfigure(isSelected: (actor: ActorDesign) => boolean): Promise<void> {
     const running = [...this.#table.threads.values()].filter(({ name }) => this.#up.has(name));
     await Promise.all(
       running.flatMap(({ name, actors }) =>
         actors
-          .filter(isMeant)
+          .filter(isSelected)
           .map(({ path, args }) => this.#options.fabric.reconfigureActor(name, path, args('again')).catch(() => {})),
       ),
     );
@@ -471,8 +473,8 @@ export class Launcher {
     if (thread === this.#options.ownThread) return this.#options.ownPaths;
     const design = this.#table.thread(thread);
     if (design.entry === spawnedEntry) return [];
-    const { actors, mayHold = [] } = design;
-    return [...new Set([...actors.map(({ path }) => path), ...mayHold])];
+    const { actors, reservedPaths = [] } = design;
+    return [...new Set([...actors.map(({ path }) => path), ...reservedPaths])];
   }
 
   /** Leaves out the actors that are to stay down. */
@@ -489,7 +491,7 @@ export class Launcher {
   }
 }
 
-function planOf({ name, entry, actors }: ThreadDesign): ThreadPlan {
+function threadSpecOf({ name, entry, actors }: ThreadDesign): ThreadSpec {
   return { name, entry, members: new Set(actors.map(({ path }) => memberOf(path))).size };
 }
 

@@ -33,7 +33,7 @@ export class ThreadSupervisor {
 
   /** Restarts a thread that has crashed, or whose actor has failed too often and escalated. */
   onCrash(thread: string): void {
-    if (!this.#isKept(thread)) return;
+    if (!this.#isSupervised(thread)) return;
     this.#launcher.noteCrash(thread);
     const delayMs = this.#delayOf(thread, this.#policyOf(thread));
     if (delayMs === null) return this.#giveUp(thread);
@@ -73,7 +73,7 @@ export class ThreadSupervisor {
 
   /** Restarts a thread that has crashed, if the topology still has it. */
   startAgain(thread: string): void {
-    if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
+    if (this.#isSupervised(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
   }
 
   /** Returns whether a thread has crashed so often that it is no longer restarted. */
@@ -103,8 +103,8 @@ export class ThreadSupervisor {
    * restart limit, the limit does not apply to the thread, because the actor is retired instead.
    */
   #policyOf(thread: string): Supervision {
-    const { thread: design, plan } = this.#launcher.topology.actorAt(thread) ?? {};
-    const own = design?.entry === spawnedEntry ? plan?.supervision : undefined;
+    const { thread: design, actor } = this.#launcher.topology.actorAt(thread) ?? {};
+    const own = design?.entry === spawnedEntry ? actor?.supervision : undefined;
     if (own?.type !== 'restart') return restartByDefault;
     return own.stopsAtLimit === true ? { ...own, restartsMax: Infinity } : own;
   }
@@ -119,9 +119,9 @@ export class ThreadSupervisor {
     return decision.type === 'restart' ? decision.afterMs : null;
   }
 
-  #isKept(thread: string): boolean {
-    const isPlanned = this.#launcher.topology.threads.has(thread);
-    return isPlanned && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
+  #isSupervised(thread: string): boolean {
+    const isInTopology = this.#launcher.topology.threads.has(thread);
+    return isInTopology && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
   }
 
   close(): void {

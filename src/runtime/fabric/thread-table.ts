@@ -5,29 +5,29 @@
  */
 import { must } from '../../base/assert.ts';
 import { memberOf } from '../actor/address.ts';
-import { type ActorPlan, type AreLinked, spawnedEntry, type ThreadDesign, type Topology } from './topology.ts';
+import { type ActorDesign, type AreLinked, spawnedEntry, type ThreadDesign, type Topology } from './topology.ts';
 
 /** The actors of one thread. */
-class Crew {
-  readonly #plans = new Map<string, ActorPlan>();
-  #list: readonly ActorPlan[] | null = null;
+class ThreadActors {
+  readonly #designs = new Map<string, ActorDesign>();
+  #list: readonly ActorDesign[] | null = null;
 
   get size(): number {
-    return this.#plans.size;
+    return this.#designs.size;
   }
 
-  list(): readonly ActorPlan[] {
-    this.#list ??= [...this.#plans.values()];
+  list(): readonly ActorDesign[] {
+    this.#list ??= [...this.#designs.values()];
     return this.#list;
   }
 
-  set(plan: ActorPlan): void {
-    this.#plans.set(plan.path, plan);
+  set(actor: ActorDesign): void {
+    this.#designs.set(actor.path, actor);
     this.#list = null;
   }
 
   delete(path: string): void {
-    this.#plans.delete(path);
+    this.#designs.delete(path);
     this.#list = null;
   }
 }
@@ -52,14 +52,14 @@ class Groups {
 
 export interface PlacedActor {
   readonly thread: ThreadDesign;
-  readonly plan: ActorPlan;
+  readonly actor: ActorDesign;
 }
 
 export class ThreadTable implements Topology {
   readonly #threads = new Map<string, ThreadDesign>();
   /** The threads that are not for spawned actors. */
   readonly #builtIn = new Map<string, ThreadDesign>();
-  readonly #crews = new Map<string, Crew>();
+  readonly #actorsByThread = new Map<string, ThreadActors>();
   readonly #actors = new Map<string, PlacedActor>();
   readonly #pathsByMember = new Groups();
   readonly #threadsByMember = new Groups();
@@ -84,7 +84,7 @@ export class ThreadTable implements Topology {
 
   /** Returns the number of actors on a thread. */
   countOn(thread: string): number {
-    return this.#crews.get(thread)?.size ?? 0;
+    return this.#actorsByThread.get(thread)?.size ?? 0;
   }
 
   /** Returns the actors whose paths begin with `member`. */
@@ -118,10 +118,10 @@ export class ThreadTable implements Topology {
   /** Adds the actors of a design, with its thread if that is new. Replaces actors that have the same path. */
   add(design: ThreadDesign): void {
     const thread = this.#threads.get(design.name) ?? this.#addThread(design);
-    for (const plan of design.actors) {
-      this.#crews.get(thread.name)?.set(plan);
-      this.#actors.set(plan.path, { thread, plan });
-      this.#pathsByMember.add(memberOf(plan.path), plan.path);
+    for (const actor of design.actors) {
+      this.#actorsByThread.get(thread.name)?.set(actor);
+      this.#actors.set(actor.path, { thread, actor });
+      this.#pathsByMember.add(memberOf(actor.path), actor.path);
     }
   }
 
@@ -129,7 +129,7 @@ export class ThreadTable implements Topology {
   removeActors(thread: string, paths: readonly string[]): void {
     for (const path of paths) {
       if (this.#actors.get(path)?.thread.name !== thread) continue;
-      this.#crews.get(thread)?.delete(path);
+      this.#actorsByThread.get(thread)?.delete(path);
       this.#actors.delete(path);
       this.#pathsByMember.delete(memberOf(path), path);
     }
@@ -140,21 +140,21 @@ export class ThreadTable implements Topology {
     if (design === undefined) return;
     const paths = design.actors.map(({ path }) => path);
     this.removeActors(name, paths);
-    for (const map of [this.#threads, this.#builtIn, this.#crews]) map.delete(name);
+    for (const map of [this.#threads, this.#builtIn, this.#actorsByThread]) map.delete(name);
     this.#threadsByMember.delete(memberOf(name), name);
     if (design.home !== undefined) this.#threadsByHome.delete(design.home, name);
   }
 
   #addThread(design: ThreadDesign): ThreadDesign {
     const { name, entry, home } = design;
-    const crew = new Crew();
+    const threadActors = new ThreadActors();
     const thread: ThreadDesign = {
       ...design,
       get actors() {
-        return crew.list();
+        return threadActors.list();
       },
     };
-    this.#crews.set(name, crew);
+    this.#actorsByThread.set(name, threadActors);
     this.#threads.set(name, thread);
     if (entry !== spawnedEntry) this.#builtIn.set(name, thread);
     this.#threadsByMember.add(memberOf(name), name);

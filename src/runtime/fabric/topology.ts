@@ -10,7 +10,7 @@ import { memberOf } from '../actor/address.ts';
 import type { Supervision } from '../actor/supervision.ts';
 import type { ActorSpec } from '../host/cell.ts';
 
-export interface ActorPlan {
+export interface ActorDesign {
   readonly path: string;
   readonly role: string;
   /** Returns the args as plain data. Called at each start, because some args differ after the first start. */
@@ -28,12 +28,12 @@ export interface ActorPlan {
 export interface ThreadDesign {
   readonly name: string;
   readonly entry: string;
-  readonly actors: readonly ActorPlan[];
+  readonly actors: readonly ActorDesign[];
   /**
    * The paths of actors that can be added while the thread is running. The links of the thread include them from the
    * beginning.
    */
-  readonly mayHold?: readonly string[];
+  readonly reservedPaths?: readonly string[];
   /** For a thread of spawned actors: the member whose faults it shares. */
   readonly home?: string | undefined;
 }
@@ -70,21 +70,21 @@ export function linksBetween(
 export function threadsOf(designs: readonly ThreadDesign[]): Map<string, ThreadDesign> {
   const threads = new Map<string, ThreadDesign>();
   for (const design of designs) {
-    const standing = threads.get(design.name);
+    const existing = threads.get(design.name);
     threads.set(
       design.name,
-      standing === undefined ? design : { ...standing, actors: [...standing.actors, ...design.actors] },
+      existing === undefined ? design : { ...existing, actors: [...existing.actors, ...design.actors] },
     );
   }
   return threads;
 }
 
-const actorsByMember = new WeakMap<readonly ActorPlan[], ReadonlyMap<string, readonly ActorPlan[]>>();
+const actorsByMember = new WeakMap<readonly ActorDesign[], ReadonlyMap<string, readonly ActorDesign[]>>();
 
 /** Returns the actors of one member on a thread, which can have thousands of members. */
-export function actorsOf({ actors }: ThreadDesign, member: string): readonly ActorPlan[] {
+export function actorsOf({ actors }: ThreadDesign, member: string): readonly ActorDesign[] {
   if (!actorsByMember.has(actors)) {
-    const index = new Map<string, readonly ActorPlan[]>();
+    const index = new Map<string, readonly ActorDesign[]>();
     for (const actor of actors) index.set(memberOf(actor.path), [...(index.get(memberOf(actor.path)) ?? []), actor]);
     actorsByMember.set(actors, index);
   }

@@ -6,7 +6,7 @@
 
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
-import type { ActorContext, ActorIncarnation } from '../actor/actor.ts';
+import type { ActorIncarnation, IncarnationContext } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { LogLevel } from '../actor/effect.ts';
 import type { InputBody } from '../actor/input.ts';
@@ -69,7 +69,7 @@ export class Cell {
   spec: ActorSpec;
   readonly role: Role;
   readonly self: Address;
-  readonly context: ActorContext;
+  readonly context: IncarnationContext;
   readonly mailbox: Mailbox;
   readonly faults: FaultRecord;
   readonly ports = new Map<string, Port>();
@@ -103,7 +103,7 @@ export class Cell {
   lastArrival: InputBody['type'] = 'started';
   lastArrivalTurn = 0;
 
-  constructor(spec: ActorSpec, role: Role, context: ActorContext, faults: FaultRecord, mailbox: Mailbox) {
+  constructor(spec: ActorSpec, role: Role, context: IncarnationContext, faults: FaultRecord, mailbox: Mailbox) {
     this.mailbox = mailbox;
     this.spec = spec;
     this.role = role;

@@ -108,7 +108,7 @@ export class ProcessClock {
   }
 
   /** Notes that this thread does nothing on purpose, or has ended. If the rest has an end, it lags from then on. */
-  rests(untilMs: number | null = null): void {
+  noteIdle(untilMs: number | null = null): void {
     this.#note(column.dueMs, null);
     this.#note(column.workMs, untilMs);
   }
@@ -118,7 +118,7 @@ export class ProcessClock {
     Atomics.store(this.#cells, cell.stoppedAtMs, trueMs | 0 || 1);
   }
 
-  goOn(trueMs: number): void {
+  resume(trueMs: number): void {
     const stoppedAtMs = Atomics.load(this.#cells, cell.stoppedAtMs);
     if (stoppedAtMs === 0) return;
     Atomics.store(this.#cells, cell.ranAtMs, trueMs | 0);

@@ -11,7 +11,7 @@ import type { HostWorld } from './host-world.ts';
 export interface Runner {
   step(cell: Cell, input: InputBody): void;
   /** Returns whether an actor is throttled or still starting up. In that case, the runner queues it again later. */
-  mustRest(cell: Cell): boolean;
+  isThrottled(cell: Cell): boolean;
 }
 
 export class RunQueue {
@@ -64,7 +64,7 @@ export class RunQueue {
   /** Returns the number of handled inputs. */
   #runShare(cell: Cell, runner: Runner): number {
     cell.isRunnable = false;
-    if (runner.mustRest(cell)) return 0;
+    if (runner.isThrottled(cell)) return 0;
     const endMs = cell.mailbox.length > 1 ? this.#world.turnMs() + sliceMs : Number.POSITIVE_INFINITY;
     let handled = 0;
     while (handled < inputsPerShare && cell.status === 'running') {

@@ -34,8 +34,8 @@ export class Steps implements Runner {
     return this.#touched.length === 0;
   }
 
-  mustRest(cell: Cell): boolean {
-    return this.#injector.mustRest(cell);
+  isThrottled(cell: Cell): boolean {
+    return this.#injector.isThrottled(cell);
   }
 
   /** Lets an actor handle one input, and carries out its effects. */

@@ -70,7 +70,7 @@ export class Outside<World, Task = unknown> {
   perform(act: Act<World, Task>): void {
     assert(this.#followed === null, 'nobody else acts on a universe that follows another');
     this.#acts?.push({ moment: this.#moment, act });
-    this.#forgetTooMuch();
+    this.#stopRecordingAtLimit();
     try {
       act(this.#world, this);
     } finally {
@@ -81,7 +81,7 @@ export class Outside<World, Task = unknown> {
   /** Must be called whenever the universe is about to call code outside. */
   called(): void {
     this.#moment += 1;
-    if (this.#followed !== null) this.#actAgain();
+    if (this.#followed !== null) this.#replayCalls();
   }
 
   /** Asks code outside for a value. A repetition uses the recorded reply instead. */
@@ -143,7 +143,7 @@ export class Outside<World, Task = unknown> {
     this.#acts = [...history.acts];
     this.#replies = [...history.answers];
     this.#followed = 0;
-    this.#actAgain();
+    this.#replayCalls();
     while (this.#moment < history.moment) {
       yield;
       if (!this.step()) break;
@@ -159,10 +159,10 @@ export class Outside<World, Task = unknown> {
   #remember(reply: Reply): void {
     if (this.#acts === null) return;
     this.#replies.push(reply);
-    this.#forgetTooMuch();
+    this.#stopRecordingAtLimit();
   }
 
-  #forgetTooMuch(): void {
+  #stopRecordingAtLimit(): void {
     if (this.#acts !== null && this.#acts.length + this.#replies.length > journalActsMax) this.forget();
   }
 
@@ -171,7 +171,7 @@ export class Outside<World, Task = unknown> {
   }
 
   /** Repeats the calls of this moment. */
-  #actAgain(): void {
+  #replayCalls(): void {
     for (;;) {
       const next = this.#acts?.[this.#followed ?? 0];
       if (next === undefined || next.moment !== this.#moment) return;

@@ -5,7 +5,7 @@
  */
 import { Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
-import type { ActorContext, ActorIncarnation, AnyActor, StreamContext } from '../actor/actor.ts';
+import type { ActorIncarnation, AnyActor, IncarnationContext, StreamContext } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { ClockReading, Input } from '../actor/input.ts';
@@ -56,7 +56,7 @@ class ScopedIncarnation implements ActorIncarnation {
   readonly #pipeline: Pipeline;
   readonly #code: SpawnedCode;
 
-  constructor(args: unknown, context: ActorContext, scopes: ActorScopes, openServices: OpenServices) {
+  constructor(args: unknown, context: IncarnationContext, scopes: ActorScopes, openServices: OpenServices) {
     let made: { readonly code: SpawnedCode; readonly context: StreamContext } | undefined;
     const actor: AnyActor = (inputs$, given) =>
       new Observable((subscriber) => {

@@ -15,8 +15,8 @@ import {
   takeUntil,
   timer,
 } from 'rxjs';
+import { alignedDelayMs } from '../../base/aligned-timers.ts';
 import { backoffMs } from '../../base/backoff.ts';
-import { untilBeat } from '../../base/beats.ts';
 import { StreamEndedError } from '../../runtime/actor/failure.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import { singleKey } from '../mvcc/key-range.ts';
@@ -65,7 +65,7 @@ export function deletion$(
   const poll$ = defer(() => {
     const delayMs = backoffMs(polls, waiterPollMsMin, waiterPollMsMax);
     polls += 1;
-    return concat(pause$(untilBeat(delayMs, now().monotonicMs)), read$);
+    return concat(pause$(alignedDelayMs(delayMs, now().monotonicMs)), read$);
   });
   // A watch also ends after a compaction. The read then gives the next one a newer start.
   const watched$ = concat(watch$, read$, pause$(electionRetryMs));

@@ -19,7 +19,7 @@ import {
   take,
   timer,
 } from 'rxjs';
-import { untilBeat } from '../../base/beats.ts';
+import { alignedDelayMs } from '../../base/aligned-timers.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import type { Fence } from '../replica/recipes/election.ts';
@@ -105,7 +105,7 @@ class Renewal {
     const replica = replicas.current;
     this.#silent = replica;
     const sentMs = this.#nowMs();
-    this.#pauseMs$.next(untilBeat(this.#intervalMs, sentMs));
+    this.#pauseMs$.next(alignedDelayMs(this.#intervalMs, sentMs));
     const request = { type: 'leaseKeepAlive', id: this.#lease } as const;
     return this.#context
       .run$(() => this.#candidate.send(request, this.#safeMs))

@@ -52,7 +52,7 @@ test("a custom kind's cache is created and removed with its CRD, without reading
   const controller = garbageCollectionController([]);
   const watch = vi.spyOn(controller.dynamic, 'watches');
   const caches = new ControllerCaches(controller as unknown as AnyController, api);
-  const queue = { add: () => {}, look: () => {} } as unknown as KeyQueue;
+  const queue = { add: () => {}, dispatchDueKeys: () => {} } as unknown as KeyQueue;
   const mapper = new ChangeMapper({ ...controller, keys: () => [] } as unknown as AnyController, caches, queue);
   const { indexer } = informers.get('customresourcedefinitions');
   const define = (plural: string, isServed: boolean) => {

@@ -12,11 +12,11 @@ test('a delayed key comes back although a new cache had no list when its work en
   const due = [];
   queue.dueKeys$.subscribe((key) => due.push(key));
   queue.add(['shop'], 1);
-  queue.look();
+  queue.dispatchDueKeys();
   caches.haveSynced = false;
   queue.succeeded('shop', [], { afterMs: 10, because: queue.causeOf('shop') });
   caches.haveSynced = true;
-  queue.look();
+  queue.dispatchDueKeys();
   scheduler.flush();
   expect(due).toEqual(['shop', 'shop']);
 });

@@ -4,7 +4,7 @@ import { etcdStoreMachine } from '../../../actors/etcd-store/step-machine.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { ActorContext } from '../../../src/runtime/actor/actor.ts';
+import type { IncarnationContext } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { InputBody } from '../../../src/runtime/actor/input.ts';
 import type { GrpcClientCommand, GrpcClientEvent } from '../../../src/runtime/ports/grpc-client-port.ts';
@@ -40,7 +40,7 @@ class Conversation {
       prefix: '/registry',
       retentionMs: 300_000,
     },
-    { random: new Random(1) } as unknown as ActorContext,
+    { random: new Random(1) } as unknown as IncarnationContext,
   );
 
   feed(input: InputBody<never>): void {

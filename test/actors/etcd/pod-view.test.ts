@@ -37,14 +37,14 @@ function write(store: ServedStore, operation: Operation): void {
   expect(store.request({ type: 'transaction', transaction }).type).toBe('transaction');
 }
 
-function storeWith(book: AuthStore): ServedStore {
+function storeWith(authStore: AuthStore): ServedStore {
   const store = new ServedStore();
-  write(store, putOperation(authKey, encodeAuthStore(book)));
+  write(store, putOperation(authKey, encodeAuthStore(authStore)));
   return store;
 }
 
-function clusterStore(book: AuthStore): ServedStore {
-  const store = storeWith(book);
+function clusterStore(authStore: AuthStore): ServedStore {
+  const store = storeWith(authStore);
   store.request({ type: 'leaseGrant', id: clusterLease, ttlSeconds: 60 });
   return store;
 }
@@ -84,11 +84,11 @@ function drawRequest(random: Random, revision: number): [string, object] {
   ]);
 }
 
-describe.each(Object.entries(books))('with authentication %s', (_, book) => {
+describe.each(Object.entries(books))('with authentication %s', (_, authStore) => {
   test.each([1, 2, 3])('a pod has a store of its own, and the cluster keeps its data (seed %i)', (seed) => {
     const random = new Random(seed, 'pod view');
-    const shared = clusterStore(book);
-    const own = storeWith(book);
+    const shared = clusterStore(authStore);
+    const own = storeWith(authStore);
     const calls: { request: unknown; actual: unknown[]; expected: unknown[] }[] = [];
     for (let step = 0; step < 500; step += 1) {
       if (random.chance(0.2)) {
@@ -97,7 +97,7 @@ describe.each(Object.entries(books))('with authentication %s', (_, book) => {
         const put = putOperation(key, utf8('x'), { lease: random.pick([noLease, clusterLease]) });
         write(shared, isDeleted ? { type: 'deleteRange', range: singleKey(key), previous: false } : put);
         // Clients cannot see this key, so the write only takes a revision.
-        write(own, putOperation(authKey, encodeAuthStore(book)));
+        write(own, putOperation(authKey, encodeAuthStore(authStore)));
         // Some headers have the last revision that the server has heard of. That of `own` follows the key above.
         shared.call(admin, 'LeaseLeases');
       }
@@ -121,7 +121,7 @@ describe.each(Object.entries(books))('with authentication %s', (_, book) => {
   });
 
   test('a pod cannot administer the store', () => {
-    const store = clusterStore(book);
+    const store = clusterStore(authStore);
     const before = clusterState(store);
     const refused = Object.keys(methods).filter((name) => isRefusal(store.call(pod, name, { lease: 1 })[0]));
     expect(refused.join(' ')).toBe(

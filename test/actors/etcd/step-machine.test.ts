@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { etcdMachine } from '../../../actors/etcd/step-machine.ts';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
-import type { ActorContext } from '../../../src/runtime/actor/actor.ts';
+import type { IncarnationContext } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { InputBody } from '../../../src/runtime/actor/input.ts';
 import type { GrpcCommand, GrpcEvent } from '../../../src/runtime/ports/grpc-port.ts';
@@ -37,7 +37,7 @@ class Conversation {
   readonly answers: unknown[] = [];
   readonly failures: string[] = [];
   effects: readonly Effect[] = [];
-  readonly #state = etcdMachine.init(args, {} as ActorContext);
+  readonly #state = etcdMachine.init(args, {} as IncarnationContext);
 
   constructor(requiresLeader = false) {
     this.feed({ type: 'started' });
@@ -66,15 +66,15 @@ class Conversation {
   }
 
   /** Tells that users and roles have changed. */
-  changeBook(book: AuthStore | null): void {
+  changeBook(authStore: AuthStore | null): void {
     this.feed({ type: 'item', id: 2, body: { type: 'progress', revision: 1 } });
-    this.tellBook(book);
+    this.tellBook(authStore);
   }
 
   /** Answers the request about users and roles that was asked last. */
-  tellBook(book: AuthStore | null): void {
+  tellBook(authStore: AuthStore | null): void {
     const asked = this.effects.find((effect) => effect.type === 'ask');
-    const keyValues = book === null ? [] : [{ value: encodeAuthStore(book), modRevision: 1 }];
+    const keyValues = authStore === null ? [] : [{ value: encodeAuthStore(authStore), modRevision: 1 }];
     const body = { type: 'range', revision: 1, keyValues };
     this.feed({ type: 'reply', id: asked?.type === 'ask' ? asked.id : 0, body });
   }
@@ -276,7 +276,7 @@ test('a member that is asked to remove itself answers before it stops', () => {
 });
 
 test('if the port of an earlier start is taken, another one is used', () => {
-  const state = etcdMachine.init({ ...args, port: 4000 }, {} as ActorContext);
+  const state = etcdMachine.init({ ...args, port: 4000 }, {} as IncarnationContext);
   const stamp = { monotonicMs: 0 as MonotonicMs, wallMs: 0 as WallMs };
   const fail = (): readonly Effect[] =>
     etcdMachine.step(state, { type: 'io', port: 'grpcServer', event: { type: 'failed', message: 'taken' }, ...stamp });
@@ -294,13 +294,13 @@ test('a refusal waits for the latest users and roles', () => {
   const talk = new Conversation();
   const users = { client: { password: null, passwordRevision: 1, roles: ['reader'] } };
   const roles = { reader: [{ access: 'read', key: 'a', rangeEnd: 'b' } as const] };
-  const book = { ...emptyAuthStore, isEnabled: true, users, roles };
-  talk.changeBook(book);
+  const authStore = { ...emptyAuthStore, isEnabled: true, users, roles };
+  talk.changeBook(authStore);
   talk.item(talk.watch('a1'), watching);
   expect(talk.answers.splice(0)).toMatchObject([{ created: true, canceled: false }]);
   expect(talk.watch('b1')).toBe(0);
   expect(talk.answers).toEqual([]);
-  talk.tellBook(book);
+  talk.tellBook(authStore);
   expect(talk.answers).toMatchObject([
     { canceled: true, cancelReason: 'rpc error: code = PermissionDenied desc = etcdserver: permission denied' },
   ]);

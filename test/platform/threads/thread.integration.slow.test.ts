@@ -84,13 +84,13 @@ test('an idle thread takes each pause, and one that blocks takes none until it i
   await probe.waitFor('watched', ({ status }) => status === 'running');
   for (let round = 0; round < 200; round += 1) {
     worker.pause();
-    await worker.takesPause();
+    await worker.whenPaused();
     if (round % 2 === 1) worker.resume();
   }
   probe.perform(askWorker(1, 'block'));
   await probe.waitFor('watched', ({ status }) => status === 'unresponsive');
   worker.pause();
-  const taken = worker.takesPause().then(() => 'taken');
+  const taken = worker.whenPaused().then(() => 'taken');
   worker.pause();
   probe.perform({ type: 'ask', id: 2, to: 'w/test', body: { type: 'echo', request: null }, timeoutMs: 100 });
   expect(await Promise.race([taken, probe.waitFor('askFailed').then(() => 'blocks')])).toBe('blocks');

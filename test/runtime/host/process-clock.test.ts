@@ -49,7 +49,7 @@ test('a stall of one thread does not affect the clocks of others', () => {
   expect(turn(0, 1_250)).toBe(1_250);
   // One that was ended while it slept will never be late.
   turn(0, 1_250, 1_260);
-  clocks[0].rests();
+  clocks[0].noteIdle();
   expect(turn(1, 1_400)).toBe(1_400);
 });
 
@@ -57,7 +57,7 @@ test('a manually paused clock stops for all threads and resumes where it was', (
   turn(0, 1_000, 1_050);
   clocks[0].stop(1_000);
   expect(clocks[1].read(5_000)).toBe(1_000);
-  clocks[0].goOn(11_000);
+  clocks[0].resume(11_000);
   expect(turn(1, 11_001)).toBe(1_001);
   expect(turn(0, 11_002)).toBe(1_002);
 });
@@ -100,6 +100,6 @@ test.each([1_000, 2 ** 31 - 50])('a thread lags in a turn and when its timer is 
   expect(seenAt(402)).toBe(272);
   ends(401, 403, 500);
   expect(seenAt(404)).toBe(0);
-  own.rests();
+  own.noteIdle();
   expect(seenAt(9_000)).toBe(0);
 });

@@ -1,13 +1,13 @@
 /** An actor whose behaviour is a function of the test, and a small universe in which it runs. */
-import type { ActorContext, StepMachine } from '../../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../src/runtime/actor/input.ts';
 import { defineRole, type Role } from '../../../src/runtime/actor/role.ts';
 import { Universe } from '../../../src/runtime/sim/universe.ts';
 
 export interface Script {
-  readonly step: (input: Input, context: ActorContext) => readonly Effect[];
-  readonly init?: (context: ActorContext) => void;
+  readonly step: (input: Input, context: IncarnationContext) => readonly Effect[];
+  readonly init?: (context: IncarnationContext) => void;
 }
 
 /** A role whose actors answer with what the script at their path says. Inputs are recorded per path. */
@@ -15,10 +15,10 @@ export class ScriptedRole {
   readonly seen = new Map<string, Input[]>();
   readonly scripts = new Map<string, Script>();
   /** Called at the beginning of each incarnation. */
-  onInit: (args: unknown, context: ActorContext) => void = () => {};
+  onInit: (args: unknown, context: IncarnationContext) => void = () => {};
 
   role(): Role {
-    const machine: StepMachine<unknown, ActorContext> = {
+    const machine: StepMachine<unknown, IncarnationContext> = {
       init: (args, context) => {
         this.onInit(args, context);
         this.scripts.get(context.self.path)?.init?.(context);

@@ -16,11 +16,11 @@ test.each([0, 5, 50])('a slowed actor that is woken %i ms late runs for its time
   actorFaults.set([{ type: 'slow', path: 'actor', runMs: 10, ofMs: 200, shiftMs: 0 }]);
   const injector = new ActorFaultInjector({ kernel, actorFaults });
   const cell = { self: { path: 'actor' }, readyAtMs: 0, status: 'running', mailbox: [] };
-  expect(injector.mustRest(cell)).toBe(true);
+  expect(injector.isThrottled(cell)).toBe(true);
   kernel.stamp.monotonicMs += timers[0].ms + lateMs;
   timers[0].fire();
   kernel.stamp.monotonicMs += 9;
-  expect(injector.mustRest(cell)).toBe(false);
+  expect(injector.isThrottled(cell)).toBe(false);
   kernel.stamp.monotonicMs += 2;
-  expect(injector.mustRest(cell)).toBe(true);
+  expect(injector.isThrottled(cell)).toBe(true);
 });

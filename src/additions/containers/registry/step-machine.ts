@@ -4,7 +4,7 @@ import type { RegistryArgs } from '../../../cluster/actor-args/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../kubernetes/ports/blob-server-port.ts';
 import type { GatewayAddress, ListenFailure } from '../../../kubernetes/protocol/gateway.ts';
 import type { RegistryProtocol } from '../../../kubernetes/protocol/registry.ts';
-import type { ActorContext, StepMachine } from '../../../runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../../runtime/actor/actor.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { Input } from '../../../runtime/actor/input.ts';
 import { Registry } from '../images/registry.ts';
@@ -27,7 +27,7 @@ export const registryMachine: StepMachine<RegistryArgs, RegistryState, RegistryP
   step,
 };
 
-function init(args: RegistryArgs, { random }: ActorContext): RegistryState {
+function init(args: RegistryArgs, { random }: IncarnationContext): RegistryState {
   return { args, registry: new Registry(args, random), address: null, waiting: [] };
 }
 

@@ -3,7 +3,7 @@
  * a revision.
  */
 
-import { untilBeat } from '../../../base/beats.ts';
+import { alignedDelayMs } from '../../../base/aligned-timers.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
 import type { StreamReader } from '../../../runtime/actor/exchanges.ts';
 import type { StreamEndReason } from '../../../runtime/actor/failure.ts';
@@ -146,7 +146,11 @@ export class Cacher {
   probe(): readonly Effect[] {
     const { roundRobin, stamp } = this.#environment;
     const { monotonicMs } = stamp;
-    const next: Effect = { type: 'timer', key: 'probe', afterMs: untilBeat(storeProbeMs, monotonicMs, storeProbeMs) };
+    const next: Effect = {
+      type: 'timer',
+      key: 'probe',
+      afterMs: alignedDelayMs(storeProbeMs, monotonicMs, storeProbeMs),
+    };
     const pings = roundRobin === null ? [] : this.#runner.start(roundRobin.ping(), null, () => []).effects;
     if (this.#isProbing) return [next, ...pings];
     this.#isProbing = true;

@@ -3,7 +3,7 @@
  * those that have expired. Models kubernetes pkg/controlplane/apiserver (KEP-1965) and its apiserverleasegc.
  */
 
-import { untilBeat } from '../../../base/beats.ts';
+import { alignedDelayMs } from '../../../base/aligned-timers.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { sha256 } from '../../../base/sha256.ts';
 import { parseTimestamp, timestampMicros } from '../../../base/time.ts';
@@ -72,7 +72,7 @@ export class IdentityLease {
   }
 
   #nextRenewal(): Effect {
-    return { type: 'timer', key: renewTimer, afterMs: untilBeat(renewMs, this.#environment.stamp.monotonicMs) };
+    return { type: 'timer', key: renewTimer, afterMs: alignedDelayMs(renewMs, this.#environment.stamp.monotonicMs) };
   }
 
   *#upkeep(): Flow<void> {

@@ -5,7 +5,7 @@
  * reverts this. While all nodes are silent, none is tainted with NoExecute.
  */
 
-import { untilBeat } from '../../../base/beats.ts';
+import { alignedDelayMs } from '../../../base/aligned-timers.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import { mark } from '../../../base/marks.ts';
 import { timestampSeconds } from '../../../base/time.ts';
@@ -86,7 +86,7 @@ export function reconcileNode(observed: NodeObserved, context: NodeContext, timi
   // A kubelet that reports updates its pods itself.
   const unready = isSilent ? notReadyWrites(pods, context.wallMs) : [];
   const eviction = evict(node, pods, evictsFor, context);
-  const nextMs = Math.min(untilBeat(timing.monitorMs, context.monotonicMs), eviction.nextMs);
+  const nextMs = Math.min(alignedDelayMs(timing.monitorMs, context.monotonicMs), eviction.nextMs);
   const abandoned = isOutOfService(judged) ? pods.filter(isBeingDeleted) : [];
   const ends = abandoned.filter((pod) => !isFinished(pod)).map(failedMark);
   const removals = abandoned.map((pod) => remove(podResource, pod, { gracePeriodSeconds: 0 }));

@@ -14,10 +14,10 @@ import { balancerPath } from '../../../cluster/topology/names.ts';
 import { wallClockMs } from '../../../waiting/real-timers.ts';
 import { certificateKeyOf, sharedOf } from '../../data-directory/identity.ts';
 import { openThreadBackend } from '../thread-backend.ts';
-import { commonOptions, invitingObjects } from './invitation.ts';
+import { commonOptions, objectsForJoining } from './join-configuration.ts';
 import { formatJoinToken, hashOfAuthority, makeJoinToken, parseJoinToken } from './join-token.ts';
-import { type AcceptedInvitation, readInvitation } from './read-invitation.ts';
-import { savedInvitation } from './saved-invitation.ts';
+import { type AcceptedJoinConfiguration, readJoinConfiguration } from './read-join-configuration.ts';
+import { savedJoinConfiguration } from './saved-join-configuration.ts';
 
 const tokenMs = 24 * 60 * 60 * 1_000;
 
@@ -36,11 +36,11 @@ export async function joiningStart(options: JoinOptions, identityFolder: string 
   const { server, token: tokenText, ...own } = options;
   checkAgainstTable(own);
   const token = parseJoinToken(tokenText);
-  const found = await savedInvitation(own.dataDirectory ?? identityFolder);
+  const found = await savedJoinConfiguration(own.dataDirectory ?? identityFolder);
   const isOfCluster =
     found !== null && hashOfAuthority(found.identity.certificates.authority).equals(token.authorityHash);
   const saved = isOfCluster ? found : null;
-  const invitation = await readInvitation(server, token).then(
+  const joinConfiguration = await readJoinConfiguration(server, token).then(
     (read) => ({ ...read, machine: saved?.machine }),
     (error: unknown) => {
       // The command with which a machine has joined still works when its server is gone or its token has expired.
@@ -49,7 +49,7 @@ export async function joiningStart(options: JoinOptions, identityFolder: string 
       return saved;
     },
   );
-  return invitedStart(own, invitation, identityFolder);
+  return startFromConfiguration(own, joinConfiguration, identityFolder);
 }
 
 /** Returns how a machine that has joined starts again. Null if there is no identity of such a machine. */
@@ -57,19 +57,23 @@ export async function rejoiningStart(
   options: ClusterOptions,
   identityFolder: string | null = null,
 ): Promise<Start | null> {
-  const saved = await savedInvitation(options.dataDirectory ?? identityFolder);
+  const saved = await savedJoinConfiguration(options.dataDirectory ?? identityFolder);
   // The members of the etcd can have changed since.
-  return saved && invitedStart(options, { ...saved, etcd: options.etcd ?? saved.etcd }, identityFolder);
+  return saved && startFromConfiguration(options, { ...saved, etcd: options.etcd ?? saved.etcd }, identityFolder);
 }
 
-function invitedStart(options: ClusterOptions, invitation: AcceptedInvitation, identityFolder: string | null): Start {
-  const { name, profile, etcd, ownAddress } = invitation;
+function startFromConfiguration(
+  options: ClusterOptions,
+  joinConfiguration: AcceptedJoinConfiguration,
+  identityFolder: string | null,
+): Start {
+  const { name, profile, etcd, ownAddress } = joinConfiguration;
   const own = Object.entries(options).filter(([option]) => !clusterWideOptions.some((common) => common === option));
   const bind = options.bind ?? ownAddress;
-  const runtime = options.runtime ?? invitation.runtime;
+  const runtime = options.runtime ?? joinConfiguration.runtime;
   return {
     options: { ...Object.fromEntries(own), name, profile, etcd, bind, ...(runtime && { runtime }) },
-    variant: { openThreadBackend: (checked) => openThreadBackend(checked, { invitation, identityFolder }) },
+    variant: { openThreadBackend: (checked) => openThreadBackend(checked, { joinConfiguration, identityFolder }) },
   };
 }
 
@@ -86,9 +90,9 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   const token = makeJoinToken(authority, certificateKeyOf(identity));
   // A machine that has joined with a runtime of its own passes on that of the cluster.
   const runtime = identity.joined?.runtime ?? options.runtime;
-  const invitation = { ...commonOptions(options), runtime, identity: sharedOf(identity) };
+  const joinConfiguration = { ...commonOptions(options), runtime, identity: sharedOf(identity) };
   const url = `https://${bind}:${identity.ports[balancerPath]}`;
-  for (const object of invitingObjects(invitation, token, authorityKey, wallClockMs() + tokenMs, url)) {
+  for (const object of objectsForJoining(joinConfiguration, token, authorityKey, wallClockMs() + tokenMs, url)) {
     await api.apply(JSON.stringify(object));
   }
   return formatJoinToken(token);

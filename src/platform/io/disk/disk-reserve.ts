@@ -17,8 +17,8 @@ const logRoomBytes = 1024 * 1024;
 /** A change is reported if it is larger than this part of the last reported value. */
 const notableShare = 1 / 16;
 /** How soon the free space is checked after a write, and how often without writes: others can fill or free the disk. */
-const lookAfterMs = 1_000;
-const idleLookMs = 5_000;
+const checkAfterWriteMs = 1_000;
+const idleCheckMs = 5_000;
 
 export class DiskReserve {
   readonly #folder: string;
@@ -28,7 +28,7 @@ export class DiskReserve {
   readonly #onGone: () => void;
   #timer: NodeJS.Timeout | null = null;
   /** Whether the next check is soon. */
-  #looksSoon = false;
+  #isCheckSoon = false;
   #isHeld: boolean;
   /** The free space that was last reported. */
   #reportedBytes = Number.POSITIVE_INFINITY;
@@ -49,9 +49,9 @@ export class DiskReserve {
 
   /** Checks the free space soon. Must be called when something is written. */
   noteWrite(): void {
-    if (this.#looksSoon) return;
-    this.#looksSoon = true;
-    this.#lookAfter(lookAfterMs);
+    if (this.#isCheckSoon) return;
+    this.#isCheckSoon = true;
+    this.#scheduleCheck(checkAfterWriteMs);
   }
 
   /** Deletes the reserve, because a write found no space. Returns false if it was deleted before. */
@@ -74,20 +74,20 @@ export class DiskReserve {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #lookAfter(ms: number): void {
+  #scheduleCheck(ms: number): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = this.#isClosed ? null : setTimeout(() => void this.#look(), ms).unref();
+    this.#timer = this.#isClosed ? null : setTimeout(() => void this.#check(), ms).unref();
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     if (this.#isClosed) return;
     // Nobody relies on the files of a cluster that ends with its process.
     if (this.#isWanted && !existsSync(this.#folder)) return this.#onGone();
-    this.#looksSoon = false;
+    this.#isCheckSoon = false;
     const freeBytes = await this.#freeBytes();
     const needsReserve = this.#isWanted && !this.#isHeld && freeBytes >= reserveBytes + besideReserveBytes;
     if (needsReserve) await this.#fill();
-    if (!this.#looksSoon) this.#lookAfter(this.#isHeld || !this.#isWanted ? idleLookMs : lookAfterMs);
+    if (!this.#isCheckSoon) this.#scheduleCheck(this.#isHeld || !this.#isWanted ? idleCheckMs : checkAfterWriteMs);
     // If not even the reserve can be written, the reported space belongs to others, for example because of a quota.
     this.#report(needsReserve && !this.#isHeld ? 0 : freeBytes);
   }

@@ -49,7 +49,7 @@ interface JoinedSocket extends Socket {
 function join(socket: JoinedSocket, to: JoinedSocket): void {
   socket[other] = to;
   socket.on('data', passOn);
-  socket.on('drain', letOtherGoOn);
+  socket.on('drain', resumeOther);
   socket.on('end', passEndOn);
   socket.on('error', resetBoth);
   socket.on('close', resetOtherUnlessEnded);
@@ -76,7 +76,7 @@ function resumeIfRoom(from: JoinedSocket): void {
   if (hasRoom(from)) from.resume();
 }
 
-function letOtherGoOn(this: JoinedSocket): void {
+function resumeOther(this: JoinedSocket): void {
   resumeIfRoom(this[other]);
 }
 

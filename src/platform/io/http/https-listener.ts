@@ -141,7 +141,7 @@ class HttpsListener {
   }
 
   #serve(): HttpsServer {
-    const https = new HttpsServer(must(this.#settings, '`listen` comes first'), () => this.#goOnDraining());
+    const https = new HttpsServer(must(this.#settings, '`listen` comes first'), () => this.#continueDraining());
     https.server.on('request', (request, response) => this.#accept(request, response));
     https.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#upgrade(request, socket as Socket, head);
@@ -171,18 +171,18 @@ class HttpsListener {
     borrowed.https.retire(() => {
       borrowed.isGivenBack = true;
       this.#emit({ type: 'givenBack' });
-      for (const [exchange, response] of this.#exchanges) this.#endIfLeftWatch(exchange, response);
+      for (const [exchange, response] of this.#exchanges) this.#endWatchOnReturnedPort(exchange, response);
     });
   }
 
   /** Returns whether a response belongs to a connection to the borrowed port, and that port has been given back. */
-  #isLeft(response: Http2ServerResponse): boolean {
+  #isOnReturnedPort(response: Http2ServerResponse): boolean {
     return this.#borrowed?.isGivenBack === true && response.socket?.localPort === this.#borrowed.port;
   }
 
   /** Ends a watch on such a connection, because the balancer could not move its client to another master. */
-  #endIfLeftWatch(exchange: number, response: Http2ServerResponse): void {
-    if (!this.#isLeft(response) || !response.headersSent || response.writableEnded) return;
+  #endWatchOnReturnedPort(exchange: number, response: Http2ServerResponse): void {
+    if (!this.#isOnReturnedPort(response) || !response.headersSent || response.writableEnded) return;
     if (parseTarget(response.req.method, response.req.url).info.verb === 'watch')
       this.#writerOf(exchange, response).end();
   }
@@ -195,12 +195,12 @@ class HttpsListener {
       https.retire(() => {
         open -= 1;
         this.#isDraining = open === 0;
-        this.#goOnDraining();
+        this.#continueDraining();
       });
     }
   }
 
-  #goOnDraining(): void {
+  #continueDraining(): void {
     if (!this.#isDraining) return;
     const servers = this.#servers();
     for (const https of servers) https.closeIdleConnections();
@@ -223,16 +223,16 @@ class HttpsListener {
     response.on('close', () => {
       this.#exchanges.delete(exchange);
       this.#emit({ type: 'closed', exchange });
-      this.#goOnDraining();
+      this.#continueDraining();
     });
     if (request.method === 'GET') {
-      this.#hand(exchange, request, emptyBytes);
+      this.#emitRequest(exchange, request, emptyBytes);
       return;
     }
     return collectBody(
       request,
       this.#bodyBytesMax,
-      (body) => this.#hand(exchange, request, body),
+      (body) => this.#emitRequest(exchange, request, body),
       () => this.#emit({ type: 'tooLarge', exchange }),
     );
   }
@@ -241,7 +241,7 @@ class HttpsListener {
     this.#forwards.set(exchange, new ForwardedExchange(exchange, request, response, this.#emit));
     response.on('close', () => {
       this.#forwards.delete(exchange);
-      this.#goOnDraining();
+      this.#continueDraining();
     });
     this.#emit({ type: 'forward', exchange, request: this.#read(request, emptyBytes) });
   }
@@ -272,7 +272,7 @@ class HttpsListener {
     });
   }
 
-  #hand(exchange: number, request: Http2ServerRequest, body: Uint8Array): void {
+  #emitRequest(exchange: number, request: Http2ServerRequest, body: Uint8Array): void {
     this.#emit({
       type: 'request',
       exchange,
@@ -299,7 +299,7 @@ class HttpsListener {
     const { stream } = response;
     if (stream === undefined) {
       // The sessions of HTTP/2 are closed instead.
-      const isLast = this.#isDraining || this.#isLeft(response);
+      const isLast = this.#isDraining || this.#isOnReturnedPort(response);
       response.writeHead(status, isLast ? Object.assign(all, { connection: 'close' }) : all);
     } else if (!respondAtOnce(stream, Object.assign(all, { ':status': status }))) return;
     const target = stream ?? response;
@@ -316,12 +316,12 @@ class HttpsListener {
   #begin(exchange: number, status: number, headers: HttpHeaders): void {
     const response = this.#exchanges.get(exchange);
     if (response === undefined || response.headersSent) return;
-    const isLast = response.stream === undefined && this.#isLeft(response);
+    const isLast = response.stream === undefined && this.#isOnReturnedPort(response);
     response.writeHead(status, (isLast ? { connection: 'close', ...headers } : headers) as never);
     // Watch clients wait for the headers before the first event.
     (response as { flushHeaders?: () => void }).flushHeaders?.();
     this.#gates.leave(response);
-    this.#endIfLeftWatch(exchange, response);
+    this.#endWatchOnReturnedPort(exchange, response);
   }
 
   #write(exchange: number, bytes: Uint8Array): void {

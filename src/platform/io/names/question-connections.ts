@@ -39,19 +39,19 @@ export class QuestionConnections {
     let received: Buffer = Buffer.alloc(0);
     let answering = 0;
     let hasEnded = false;
-    const goOn = (): void => {
+    const resumeOrEnd = (): void => {
       if (answering < connectionQuestionsMax && !socket.writableNeedDrain) socket.resume();
       if (hasEnded && answering === 0) socket.end();
     };
     const reply = (bytes: Uint8Array): void => {
       answering -= 1;
       if (bytes.length > 0 && socket.writable) socket.write(framed(bytes));
-      goOn();
+      resumeOrEnd();
     };
-    socket.on('drain', goOn);
+    socket.on('drain', resumeOrEnd);
     socket.on('end', () => {
       hasEnded = true;
-      goOn();
+      resumeOrEnd();
     });
     socket.on('data', (chunk: Buffer) => {
       received = received.length === 0 ? chunk : Buffer.concat([received, chunk]);

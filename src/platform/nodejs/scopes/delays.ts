@@ -38,7 +38,7 @@ export class Delays {
     const delay: Delay = { dueMs: this.#nowMs() + delayMs, run };
     this.#pending.add(delay);
     this.#schedule(delay, delayMs);
-    if (this.#isLoading) this.#standIn(delay, delayMs);
+    if (this.#isLoading) this.#startRealTimer(delay, delayMs);
     return () => this.#remove(delay);
   };
 
@@ -83,8 +83,8 @@ export class Delays {
    * Starts the real timer. It starts again while real work such as compiling is pending, because that time differs from
    * run to run.
    */
-  #standIn(delay: Delay, delayMs: number): void {
-    delay.real = setTimeout(() => (pendingWork() ? this.#standIn(delay, delayMs) : this.#end(delay)), delayMs);
+  #startRealTimer(delay: Delay, delayMs: number): void {
+    delay.real = setTimeout(() => (pendingWork() ? this.#startRealTimer(delay, delayMs) : this.#end(delay)), delayMs);
   }
 
   #end(delay: Delay): void {

@@ -28,7 +28,7 @@ export class InFlight {
   }
 
   /** Returns what this host leaves behind when its own thread dies. */
-  takeRemains(): { readonly messages: readonly InFlightMessage[]; readonly lastAsk: number } {
+  takeInFlightState(): { readonly messages: readonly InFlightMessage[]; readonly lastAsk: number } {
     const { kernel, transport, asks } = this.#parts;
     const messages = transport.takeInFlight(kernel.clock.now().monotonicMs).filter(outlivesSender);
     return { messages, lastAsk: asks.lastAsk };

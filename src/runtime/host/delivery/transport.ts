@@ -169,7 +169,7 @@ export class Transport {
     this.observe?.(from, to, envelope, parcel.length);
     if (copies === 0) return 'lost';
     const handling = handlingOf(envelope, overflow);
-    const twin = copies === 2 ? packing.packToKeep(envelope) : null;
+    const duplicate = copies === 2 ? packing.packToKeep(envelope) : null;
     if (isLate) {
       const atMs = (reorder ? nowMs + delayMs : Math.max(nowMs + delayMs, behindMs)) as MonotonicMs;
       if (!reorder) {
@@ -180,19 +180,19 @@ export class Transport {
       const letter = envelope[0] === operation.tell ? { from, to, type: envelope[4].type } : null;
       const link = letter === null ? (this.#links.get(peer)?.outbound ?? null) : null;
       const delayed = { peer, from, link, parcel, handling, letter, isLagging: lagMs !== null };
-      if (twin !== null) this.#delayed.add(atMs, { ...delayed, parcel: twin, letter: null });
+      if (duplicate !== null) this.#delayed.add(atMs, { ...delayed, parcel: duplicate, letter: null });
       this.#delayed.add(atMs, delayed);
       return 'taken';
     }
-    if (twin !== null) this.#hand(peer, twin, handling);
-    return this.#hand(peer, parcel, handling);
+    if (duplicate !== null) this.#enqueue(peer, duplicate, handling);
+    return this.#enqueue(peer, parcel, handling);
   }
 
   /** Sends an envelope that no fault affects and no observer sees, for the hosts themselves. */
   pass(peer: string, envelope: Envelope): void {
     const packing = peer === this.thread ? this.#ownPacking : this.#othersPacking;
     this.#lastItem = null;
-    this.#hand(peer, packing.pack(envelope), isControl(envelope) ? 'control' : 'bounded');
+    this.#enqueue(peer, packing.pack(envelope), isControl(envelope) ? 'control' : 'bounded');
   }
 
   /** Returns whether a fault drops all messages from one end to the other. */
@@ -216,7 +216,7 @@ export class Transport {
       if (letter !== null && router.routeOf(letter.to) !== peer)
         this.#deadLetters.add({ reason: 'noRoute', ...letter });
       else if (link !== null && link !== this.#links.get(peer)?.outbound) continue;
-      else if (this.#hand(peer, parcel, handling) === 'rejected' && letter !== null)
+      else if (this.#enqueue(peer, parcel, handling) === 'rejected' && letter !== null)
         this.#deadLetters.add({ reason: 'mailboxFull', ...letter });
     }
     // Clearing a map allocates a new table, even if the map is empty.
@@ -231,8 +231,8 @@ export class Transport {
       const { peer, from, link, parcel, isLagging } = must(this.#delayed.takeDue(atMs), 'a delayed message');
       if (isLagging) continue;
       const { envelope, length } = parcel as OwnedEnvelope;
-      const hasWay = envelope[0] === operation.tell || link === this.#links.get(peer)?.outbound;
-      if (hasWay && peer !== this.thread) messages.push({ peer, from, envelope, length, delayMs: atMs - nowMs });
+      const isDeliverable = envelope[0] === operation.tell || link === this.#links.get(peer)?.outbound;
+      if (isDeliverable && peer !== this.thread) messages.push({ peer, from, envelope, length, delayMs: atMs - nowMs });
     }
     return messages;
   }
@@ -328,7 +328,7 @@ export class Transport {
     this.#marked.push(link);
   }
 
-  #hand(peer: string, parcel: Parcel, handling: Handling): Offer {
+  #enqueue(peer: string, parcel: Parcel, handling: Handling): Offer {
     const link = this.#links.get(peer);
     if (link === undefined) return 'taken';
     this.#markForFlush(link);
@@ -345,8 +345,8 @@ export class Transport {
  * other messages anyway.
  */
 function takeBatch({ outbound, inbound }: Link, refillAlways: boolean, packing: Packing): Batch | null {
-  const goesAlong = inbound.messages >= packing.refillFrom && (refillAlways || outbound.hasBatch());
-  if (goesAlong || isRefillDue(inbound)) {
+  const canPiggyback = inbound.messages >= packing.refillFrom && (refillAlways || outbound.hasBatch());
+  if (canPiggyback || isRefillDue(inbound)) {
     outbound.addControl(packing.pack([operation.consumed, inbound.messages, inbound.bytes]));
     inbound.messages = 0;
     inbound.bytes = 0;

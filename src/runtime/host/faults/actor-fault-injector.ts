@@ -52,7 +52,7 @@ export class ActorFaultInjector {
   }
 
   /** Returns whether an actor is starting, or is slowed and has used up its share of time. It is then run later. */
-  mustRest(cell: Cell): boolean {
+  isThrottled(cell: Cell): boolean {
     const { kernel, actorFaults } = this.#options;
     const nowMs = kernel.stamp.monotonicMs;
     const isStarting = nowMs < cell.readyAtMs;

@@ -54,7 +54,7 @@ export class FaultyDisks {
   #faults: readonly DiskFault[] = [];
   readonly #open = new Set<FaultyDisk>();
   /** The random numbers of the disks that were opened last, by the path of their actor. */
-  readonly #chances = new Map<string, Random>();
+  readonly #randoms = new Map<string, Random>();
 
   constructor(options: FaultyDiskOptions) {
     this.#options = options;
@@ -62,7 +62,7 @@ export class FaultyDisks {
 
   /** See Random.reseed. */
   reseed(seed: number): void {
-    for (const random of this.#chances.values()) random.reseed(seed);
+    for (const random of this.#randoms.values()) random.reseed(seed);
   }
 
   setFaults(faults: readonly DiskFault[]): void {
@@ -80,7 +80,7 @@ export class FaultyDisks {
     return (emit, self, args) => {
       const faults = (): readonly DiskFault[] => this.#faults.filter(({ of }) => isWithin(self.path, of));
       const random = this.#options.randomOf(self.path);
-      this.#chances.set(self.path, random);
+      this.#randoms.set(self.path, random);
       const onClose = (): void => void this.#open.delete(disk);
       const around = { ...this.#options, faults, random, onClose };
       const disk = new FaultyDisk(around, emit, (onEvent) => open(onEvent, self, args));
@@ -97,19 +97,19 @@ interface DiskContext extends Omit<FaultyDiskOptions, 'randomOf'> {
 }
 
 class FaultyDisk implements Port {
-  readonly #around: DiskContext;
+  readonly #context: DiskContext;
   readonly #emit: (event: DiskEvent) => void;
   readonly #disk: Port;
   readonly #waiting: Waiting[] = [];
   /** The number of commands that the disk itself has not completed yet. */
-  #under = 0;
+  #inProgress = 0;
   #isBroken = false;
 
   constructor(around: DiskContext, emit: (event: unknown) => void, open: (onEvent: (event: unknown) => void) => Port) {
-    this.#around = around;
+    this.#context = around;
     this.#emit = emit;
     this.#disk = open((event) => {
-      if ((event as DiskEvent).type !== 'space') this.#under -= 1;
+      if ((event as DiskEvent).type !== 'space') this.#inProgress -= 1;
       emit(event);
       if (this.#waiting.length > 0) this.release();
     });
@@ -117,23 +117,23 @@ class FaultyDisk implements Port {
 
   handle(given: unknown): void {
     const command = given as DiskCommand;
-    const faults = this.#around.faults();
+    const faults = this.#context.faults();
     if (faults.length === 0 && this.#waiting.length === 0 && !this.#isBroken) return this.#pass(command);
     const slowerByMs = faults.reduce((total, fault) => total + fault.slowerByMs, 0);
-    const atMs = Math.max(this.#waiting.at(-1)?.atMs ?? 0, this.#around.nowMs() + slowerByMs);
+    const atMs = Math.max(this.#waiting.at(-1)?.atMs ?? 0, this.#context.nowMs() + slowerByMs);
     this.#waiting.push({ command, atMs, failure: this.#failureOf(command, faults), takesSpace: takesSpace(command) });
-    if (slowerByMs > 0) this.#around.after(slowerByMs, () => this.release());
+    if (slowerByMs > 0) this.#context.after(slowerByMs, () => this.release());
     else this.release();
   }
 
   close(): void {
     this.#waiting.length = 0;
-    this.#around.onClose();
+    this.#context.onClose();
     this.#disk.close();
   }
 
   #pass(command: DiskCommand): void {
-    this.#under += 1;
+    this.#inProgress += 1;
     this.#disk.handle(command);
   }
 
@@ -142,14 +142,14 @@ class FaultyDisk implements Port {
     if (!takesSpace(command)) return null;
     const isOptional = command.type === 'replace' && command.isOptional;
     if (isOptional && faults.some(({ isFull }) => isFull)) return fullMessage;
-    if (!faults.some(({ failure }) => failure > 0 && this.#around.random.chance(failure))) return null;
+    if (!faults.some(({ failure }) => failure > 0 && this.#context.random.chance(failure))) return null;
     this.#isBroken = !isOptional;
     return failureMessage;
   }
 
   /** Passes on the commands that are due. A command that must fail completes here, after all earlier ones. */
   release(): void {
-    const faults = this.#around.faults();
+    const faults = this.#context.faults();
     const isFull = faults.some((fault) => fault.isFull);
     // A failure that has waited until its fault is over does not happen. Nobody would restart the actor after it.
     if (faults.every(({ failure }) => failure === 0) && this.#waiting.some((each) => each.failure === failureMessage)) {
@@ -157,7 +157,7 @@ class FaultyDisk implements Port {
       for (const each of this.#waiting) each.failure = null;
     }
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
-      if (first.atMs > this.#around.nowMs() || (first.failure !== null && this.#under > 0)) return;
+      if (first.atMs > this.#context.nowMs() || (first.failure !== null && this.#inProgress > 0)) return;
       if (isFull && first.takesSpace && first.failure === null) return;
       this.#waiting.shift();
       if (first.failure === null) this.#pass(first.command);

@@ -137,7 +137,7 @@ function applies(rule: PlacedRule, from: string, to: string): boolean {
   const sender = effectivePathOf(rule, from);
   const receiver = effectivePathOf(rule, to);
   if (memberOf(sender) === memberOf(receiver) && !separates(rule, sender, receiver)) return false;
-  return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
+  return matchesEnd(rule, rule.from, sender) && matchesEnd(rule, rule.to, receiver);
 }
 
 /** Within a member, a rule applies only to messages that enter or leave one of its ends. */
@@ -152,7 +152,7 @@ function effectivePathOf({ homes, from, to, except }: PlacedRule, path: string):
   return isNamed ? path : (homes[memberOf(path)] ?? path);
 }
 
-function isMeant({ except }: FaultRule, end: string, path: string): boolean {
+function matchesEnd({ except }: FaultRule, end: string, path: string): boolean {
   if (end !== '*') return isWithin(path, end);
   return except === undefined || !except.some((scope) => isWithin(path, scope));
 }

@@ -8,8 +8,8 @@
  * until it is acknowledged (remote-watchers.ts).
  */
 
+import { alignedDelayMs } from '../../../base/aligned-timers.ts';
 import { assert } from '../../../base/assert.ts';
-import { untilBeat } from '../../../base/beats.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { isWithin, parentOf } from '../../actor/address.ts';
 import type { ActorStatus } from '../../actor/failure.ts';
@@ -32,7 +32,7 @@ interface Withheld {
   readonly cancel: () => void;
 }
 
-interface Interest {
+interface PathWatch {
   /** Distinguishes this watch from earlier ones of the same path. */
   readonly id: number;
   readonly path: string;
@@ -61,9 +61,9 @@ export class DeathWatches {
   readonly #kernel: Kernel;
   readonly #directory: DirectoryView;
   /** The paths that actors of this host watch. */
-  readonly #interests = new Map<string, Interest>();
+  readonly #pathWatches = new Map<string, PathWatch>();
   /** The same by the thread that was asked. */
-  readonly #interestsAt = new Map<string, Set<Interest>>();
+  readonly #watchesByPeer = new Map<string, Set<PathWatch>>();
   readonly #heardAtMs = new Map<string, MonotonicMs>();
   #isPinging = false;
   #lastId = 0;
@@ -76,19 +76,19 @@ export class DeathWatches {
 
   watch(cell: Cell, path: string): void {
     cell.watching.add(path);
-    const known = this.#interests.get(path);
+    const known = this.#pathWatches.get(path);
     if (known !== undefined) {
       known.watchers.add(cell);
       if (known.isKnown) this.#tell(cell, path, known);
       return;
     }
     this.#lastId += 1;
-    const interest: Interest = {
+    const pathWatch: PathWatch = {
       id: this.#lastId,
       path,
       watchers: new Set([cell]),
       cutOff: new Map(),
-      stopFollowing: this.#kernel.followRoute(path, () => this.#routeChanged(interest)),
+      stopFollowing: this.#kernel.followRoute(path, () => this.#routeChanged(pathWatch)),
       version: 0,
       isKnown: false,
       peer: null,
@@ -98,59 +98,59 @@ export class DeathWatches {
       status: 'terminated',
       statusWhenHeard: 'terminated',
     };
-    this.#interests.set(path, interest);
+    this.#pathWatches.set(path, pathWatch);
     const peer = this.#kernel.routeOf(path);
-    if (peer === undefined) return this.#change(path, interest, 0, 'terminated');
-    if (parentOf(path) === undefined && this.#restartsWith(peer, path)) this.#change(path, interest, 0, 'restarting');
-    this.#askAfter(path, interest, peer);
+    if (peer === undefined) return this.#change(path, pathWatch, 0, 'terminated');
+    if (parentOf(path) === undefined && this.#restartsWith(peer, path)) this.#change(path, pathWatch, 0, 'restarting');
+    this.#requestStatus(path, pathWatch, peer);
   }
 
   unwatch(cell: Cell, path: string): void {
     cell.watching.delete(path);
     cell.mailbox.dropWatched(path);
-    const interest = this.#interests.get(path);
-    if (interest === undefined) return;
-    interest.watchers.delete(cell);
-    interest.cutOff.get(cell)?.cancel();
-    interest.cutOff.delete(cell);
-    if (interest.watchers.size > 0) return;
-    this.#interests.delete(path);
-    if (interest.peer !== null) this.#send(interest.peer, path, [operation.unwatch, path, interest.id]);
-    this.#setPeer(interest, null);
-    interest.stopFollowing();
+    const pathWatch = this.#pathWatches.get(path);
+    if (pathWatch === undefined) return;
+    pathWatch.watchers.delete(cell);
+    pathWatch.cutOff.get(cell)?.cancel();
+    pathWatch.cutOff.delete(cell);
+    if (pathWatch.watchers.size > 0) return;
+    this.#pathWatches.delete(path);
+    if (pathWatch.peer !== null) this.#send(pathWatch.peer, path, [operation.unwatch, path, pathWatch.id]);
+    this.#setPeer(pathWatch, null);
+    pathWatch.stopFollowing();
   }
 
   receiveWatched(peer: string, path: string, id: number, [version, incarnation, status, needsAck]: StatusReport): void {
-    const interest = this.#interests.get(path);
+    const pathWatch = this.#pathWatches.get(path);
     // The end of that watch may have been lost.
-    if (interest?.id !== id || interest.peer !== peer)
+    if (pathWatch?.id !== id || pathWatch.peer !== peer)
       return needsAck ? this.#send(peer, path, [operation.unwatch, path, id]) : undefined;
     if (needsAck) this.#send(peer, path, [operation.watchedAck, path, version]);
-    if (version <= interest.version) return;
-    interest.version = version;
-    interest.askedAtMs = null;
-    interest.statusWhenHeard = status;
+    if (version <= pathWatch.version) return;
+    pathWatch.version = version;
+    pathWatch.askedAtMs = null;
+    pathWatch.statusWhenHeard = status;
     // A report can replace a lost one about the death of the former incarnation.
-    const seemedAlive = interest.status === 'running' || interest.status === 'unresponsive';
-    if (status === 'running' && seemedAlive && incarnation !== interest.incarnation)
-      this.#change(path, interest, interest.incarnation, 'terminated');
-    this.#change(path, interest, incarnation, status);
-    if (interest.isMoving && status === 'terminated') this.#moveSoon(interest);
+    const seemedAlive = pathWatch.status === 'running' || pathWatch.status === 'unresponsive';
+    if (status === 'running' && seemedAlive && incarnation !== pathWatch.incarnation)
+      this.#change(path, pathWatch, pathWatch.incarnation, 'terminated');
+    this.#change(path, pathWatch, incarnation, status);
+    if (pathWatch.isMoving && status === 'terminated') this.#moveSoon(pathWatch);
   }
 
   /** Moves a watch of a child at once when its parent spawns it, so that the status comes before its first reply. */
   childPlaced(path: string): void {
-    const interest = this.#interests.get(path);
-    if (interest !== undefined) this.#routeChanged(interest);
+    const pathWatch = this.#pathWatches.get(path);
+    if (pathWatch !== undefined) this.#routeChanged(pathWatch);
   }
 
   /** Tells the watchers of a path that an actor has started on this host. */
   actorStarted(path: string, incarnation: number): void {
-    const interest = this.#interests.get(path);
+    const pathWatch = this.#pathWatches.get(path);
     // A watch of a path without a route is registered with no host. Asking would report the start too late.
-    if (interest?.peer === null) {
-      this.#setPeer(interest, this.#kernel.thread);
-      this.watchers.receiveWatch(this.#kernel.thread, path, interest.id, true);
+    if (pathWatch?.peer === null) {
+      this.#setPeer(pathWatch, this.#kernel.thread);
+      this.watchers.receiveWatch(this.#kernel.thread, path, pathWatch.id, true);
     }
     this.watchers.statusChanged(path, incarnation, 'running');
   }
@@ -158,26 +158,26 @@ export class DeathWatches {
   peerConnected(peer: string, paths: readonly string[]): void {
     this.#heardAtMs.set(peer, this.#kernel.stamp.monotonicMs);
     for (const path of paths) {
-      const interest = this.#interests.get(path);
-      if (interest !== undefined) this.#askAfter(path, interest, peer);
+      const pathWatch = this.#pathWatches.get(path);
+      if (pathWatch !== undefined) this.#requestStatus(path, pathWatch, peer);
     }
     // Children have the route of their parent.
-    for (const interest of this.#interests.values()) {
-      const isBack = interest.peer === null && paths.some((path) => isWithin(interest.path, path));
-      if (isBack) this.#routeChanged(interest);
+    for (const pathWatch of this.#pathWatches.values()) {
+      const isBack = pathWatch.peer === null && paths.some((path) => isWithin(pathWatch.path, path));
+      if (isBack) this.#routeChanged(pathWatch);
     }
   }
 
   peerGone(peer: string): void {
     this.#heardAtMs.delete(peer);
     this.watchers.peerGone(peer);
-    for (const interest of this.#interestsOf(peer)) {
-      this.#setPeer(interest, null);
-      interest.statusWhenHeard = 'terminated';
-      const hadEnded = interest.isKnown && interest.status === 'terminated';
-      const restarts = !hadEnded && this.#restartsWith(peer, interest.path);
-      this.#change(interest.path, interest, interest.incarnation, restarts ? 'restarting' : 'terminated');
-      if (interest.isMoving || restarts) this.#moveSoon(interest);
+    for (const pathWatch of this.#watchesOf(peer)) {
+      this.#setPeer(pathWatch, null);
+      pathWatch.statusWhenHeard = 'terminated';
+      const hadEnded = pathWatch.isKnown && pathWatch.status === 'terminated';
+      const restarts = !hadEnded && this.#restartsWith(peer, pathWatch.path);
+      this.#change(pathWatch.path, pathWatch, pathWatch.incarnation, restarts ? 'restarting' : 'terminated');
+      if (pathWatch.isMoving || restarts) this.#moveSoon(pathWatch);
     }
   }
 
@@ -193,28 +193,28 @@ export class DeathWatches {
     const nowMs = this.#kernel.stamp.monotonicMs;
     this.#heardAtMs.set(peer, nowMs);
     if (nowMs - heardAtMs < livenessTimeoutMs) return;
-    for (const interest of this.#interestsOf(peer)) {
-      const { path } = interest;
-      this.#askAfter(path, interest, peer);
-      if (interest.status === 'unresponsive')
-        this.#change(path, interest, interest.incarnation, interest.statusWhenHeard);
+    for (const pathWatch of this.#watchesOf(peer)) {
+      const { path } = pathWatch;
+      this.#requestStatus(path, pathWatch, peer);
+      if (pathWatch.status === 'unresponsive')
+        this.#change(path, pathWatch, pathWatch.incarnation, pathWatch.statusWhenHeard);
     }
   }
 
   /** A watch stays with the former thread until that has reported the end, which follows the actor's last messages. */
-  #routeChanged(interest: Interest): void {
-    const { path, id } = interest;
-    if (this.#interests.get(path) !== interest) return;
+  #routeChanged(pathWatch: PathWatch): void {
+    const { path, id } = pathWatch;
+    if (this.#pathWatches.get(path) !== pathWatch) return;
     const peer = this.#kernel.routeOf(path);
-    const awaitsThread = interest.status === 'restarting' && interest.statusWhenHeard === 'terminated';
-    if (peer === undefined && awaitsThread) this.#change(path, interest, interest.incarnation, 'terminated');
+    const awaitsThread = pathWatch.status === 'restarting' && pathWatch.statusWhenHeard === 'terminated';
+    if (peer === undefined && awaitsThread) this.#change(path, pathWatch, pathWatch.incarnation, 'terminated');
     if (peer === undefined) return;
-    const former = interest.peer === peer ? null : interest.peer;
-    const hasEnded = interest.askedAtMs === null && interest.statusWhenHeard === 'terminated';
-    interest.isMoving = former !== null && !hasEnded && this.#kernel.transport.isConnected(former);
-    if (former !== null && interest.isMoving) return this.#askAfter(path, interest, former);
+    const former = pathWatch.peer === peer ? null : pathWatch.peer;
+    const hasEnded = pathWatch.askedAtMs === null && pathWatch.statusWhenHeard === 'terminated';
+    pathWatch.isMoving = former !== null && !hasEnded && this.#kernel.transport.isConnected(former);
+    if (former !== null && pathWatch.isMoving) return this.#requestStatus(path, pathWatch, former);
     if (former !== null) this.#send(former, path, [operation.unwatch, path, id]);
-    this.#askAfter(path, interest, peer);
+    this.#requestStatus(path, pathWatch, peer);
   }
 
   /** A child on the thread of its parent ends with that parent. */
@@ -223,29 +223,30 @@ export class DeathWatches {
     return hasOwnRoute && this.#kernel.transport.isRestarting(peer);
   }
 
-  #moveSoon(interest: Interest): void {
-    this.#kernel.after(0, () => this.#routeChanged(interest));
+  #moveSoon(pathWatch: PathWatch): void {
+    this.#kernel.after(0, () => this.#routeChanged(pathWatch));
   }
 
   /** Returns the watches of actors on `peer`, the oldest first. */
-  #interestsOf(peer: string): readonly Interest[] {
-    return [...(this.#interestsAt.get(peer) ?? [])].sort((left, right) => left.id - right.id);
+  #watchesOf(peer: string): readonly PathWatch[] {
+    return [...(this.#watchesByPeer.get(peer) ?? [])].sort((left, right) => left.id - right.id);
   }
 
-  #setPeer(interest: Interest, peer: string | null): void {
-    const former = interest.peer;
+  #setPeer(pathWatch: PathWatch, peer: string | null): void {
+    const former = pathWatch.peer;
     if (former === peer) return;
-    if (former !== null) this.#interestsAt.get(former)?.delete(interest);
-    if (former !== null && this.#interestsAt.get(former)?.size === 0) this.#interestsAt.delete(former);
-    if (peer !== null) this.#interestsAt.set(peer, (this.#interestsAt.get(peer) ?? new Set<Interest>()).add(interest));
-    interest.peer = peer;
-    interest.version = 0;
+    if (former !== null) this.#watchesByPeer.get(former)?.delete(pathWatch);
+    if (former !== null && this.#watchesByPeer.get(former)?.size === 0) this.#watchesByPeer.delete(former);
+    if (peer !== null)
+      this.#watchesByPeer.set(peer, (this.#watchesByPeer.get(peer) ?? new Set<PathWatch>()).add(pathWatch));
+    pathWatch.peer = peer;
+    pathWatch.version = 0;
   }
 
-  #askAfter(path: string, interest: Interest, peer: string): void {
-    this.#setPeer(interest, peer);
-    interest.askedAtMs = this.#kernel.stamp.monotonicMs;
-    this.#send(peer, path, [operation.watch, path, interest.id]);
+  #requestStatus(path: string, pathWatch: PathWatch, peer: string): void {
+    this.#setPeer(pathWatch, peer);
+    pathWatch.askedAtMs = this.#kernel.stamp.monotonicMs;
+    this.#send(peer, path, [operation.watch, path, pathWatch.id]);
     if (this.#isPinging) return;
     this.#isPinging = true;
     this.#pingLater();
@@ -256,13 +257,13 @@ export class DeathWatches {
   }
 
   #pingLater(): void {
-    this.#kernel.after(untilBeat(livenessPingMs, this.#kernel.stamp.monotonicMs), () => this.#ping());
+    this.#kernel.after(alignedDelayMs(livenessPingMs, this.#kernel.stamp.monotonicMs), () => this.#ping());
   }
 
   #ping(): void {
-    const peers = new Set([...this.#interests.values()].flatMap(({ peer }) => peer ?? []));
+    const peers = new Set([...this.#pathWatches.values()].flatMap(({ peer }) => peer ?? []));
     peers.delete(this.#kernel.thread);
-    const isAsking = [...this.#interests.values()].some(({ peer, askedAtMs }) => peer !== null && askedAtMs !== null);
+    const isAsking = [...this.#pathWatches.values()].some(({ peer, askedAtMs }) => peer !== null && askedAtMs !== null);
     this.#isPinging = peers.size > 0 || isAsking;
     if (!this.#isPinging) return;
     const nowMs = this.#kernel.stamp.monotonicMs;
@@ -278,39 +279,41 @@ export class DeathWatches {
   }
 
   #retryUnanswered(nowMs: MonotonicMs): void {
-    for (const [path, interest] of this.#interests) {
-      const { peer, askedAtMs } = interest;
+    for (const [path, pathWatch] of this.#pathWatches) {
+      const { peer, askedAtMs } = pathWatch;
       const isDue = askedAtMs !== null && nowMs - askedAtMs >= livenessPingMs;
-      if (peer !== null && isDue && this.#kernel.transport.isConnected(peer)) this.#askAfter(path, interest, peer);
+      if (peer !== null && isDue && this.#kernel.transport.isConnected(peer))
+        this.#requestStatus(path, pathWatch, peer);
     }
   }
 
   #markUnresponsive(peer: string): void {
-    for (const interest of this.#interestsOf(peer))
-      if (interest.status === 'running') this.#change(interest.path, interest, interest.incarnation, 'unresponsive');
+    for (const pathWatch of this.#watchesOf(peer))
+      if (pathWatch.status === 'running')
+        this.#change(pathWatch.path, pathWatch, pathWatch.incarnation, 'unresponsive');
   }
 
-  #change(path: string, interest: Interest, incarnation: number, status: ActorStatus): void {
-    if (interest.isKnown && interest.status === status && interest.incarnation === incarnation) return;
-    assert(interest.watchers.size > 0, 'what nobody watches is forgotten', { path });
-    interest.isKnown = true;
-    interest.status = status;
-    interest.incarnation = incarnation;
-    for (const cell of interest.watchers) this.#tell(cell, path, interest);
+  #change(path: string, pathWatch: PathWatch, incarnation: number, status: ActorStatus): void {
+    if (pathWatch.isKnown && pathWatch.status === status && pathWatch.incarnation === incarnation) return;
+    assert(pathWatch.watchers.size > 0, 'what nobody watches is forgotten', { path });
+    pathWatch.isKnown = true;
+    pathWatch.status = status;
+    pathWatch.incarnation = incarnation;
+    for (const cell of pathWatch.watchers) this.#tell(cell, path, pathWatch);
   }
 
-  #tell(cell: Cell, path: string, interest: Interest): void {
-    const { incarnation, status, watchers } = interest;
+  #tell(cell: Cell, path: string, pathWatch: PathWatch): void {
+    const { incarnation, status, watchers } = pathWatch;
     this.#kernel.deadSenders.behind(path, () => {
       if (!watchers.has(cell)) return;
       // Silence is the one thing that can be noticed across a partition.
       const isCut = status !== 'unresponsive' && this.#kernel.transport.isCut(path, cell.self.path);
-      if (isCut || interest.cutOff.has(cell)) this.#withhold(cell, interest, { incarnation, status });
+      if (isCut || pathWatch.cutOff.has(cell)) this.#withhold(cell, pathWatch, { incarnation, status });
       else this.#kernel.deliver(cell, { type: 'watched', path, incarnation, status });
     });
   }
 
-  #withhold(cell: Cell, { path, cutOff }: Interest, latest: Status): void {
+  #withhold(cell: Cell, { path, cutOff }: PathWatch, latest: Status): void {
     const deliver = (): void => {
       cutOff.delete(cell);
       for (const missed of new Set([withheld.end ?? withheld.latest, withheld.latest]))

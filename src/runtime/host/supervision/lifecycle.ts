@@ -6,7 +6,7 @@
 
 import { assert, must } from '../../../base/assert.ts';
 import { Random } from '../../../base/random.ts';
-import type { ActorContext, HostAccess } from '../../actor/actor.ts';
+import type { HostAccess, IncarnationContext } from '../../actor/actor.ts';
 import { assertPath, memberOf } from '../../actor/address.ts';
 import { isSend } from '../../actor/control.ts';
 import type { Effect } from '../../actor/effect.ts';
@@ -284,7 +284,7 @@ export class Lifecycle {
     });
     const role = must(this.#roles.get(spec.role), `unknown role ${spec.role}`);
     const mailbox = new Mailbox(role.mustYield !== undefined);
-    const context: ActorContext = {
+    const context: IncarnationContext = {
       ...kernel.stamp,
       self: { path, incarnation },
       random: new Random(spec.seed ?? this.#clusterSeed, path, incarnation),

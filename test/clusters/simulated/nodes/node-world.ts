@@ -30,7 +30,7 @@ import type {
 import type { SessionInputOutcome } from '../../../../src/kubernetes/protocol/session.ts';
 import { openSimulatedCrypto, simulatedTokenKey } from '../../../../src/kubernetes/simulated-ports/simulated-crypto.ts';
 import { fastKubeletLimits, type KubeletLimits } from '../../../../src/node/kubelet/limits.ts';
-import type { ActorContext, StepMachine } from '../../../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../../../src/runtime/actor/effect.ts';
 import type { Input } from '../../../../src/runtime/actor/input.ts';
 import type { OpenPort } from '../../../../src/runtime/actor/port.ts';
@@ -306,7 +306,7 @@ export class NodeWorld {
 
   /** Lets tests look at the states of a behaviour's actors. */
   #seen<Args, State, P extends Protocol>(machine: StepMachine<Args, State, P>): StepMachine<Args, State, P> {
-    const init = (args: Args, context: ActorContext): State => {
+    const init = (args: Args, context: IncarnationContext): State => {
       const state = machine.init(args, context);
       this.states.set(context.self.path, state);
       return state;

@@ -10,12 +10,12 @@ import { findFirst, parseJsonPath } from '../../../kubernetes/api/json/json-path
 import { readDocument } from '../../../kubernetes/api/yaml/read-document.ts';
 import { unseal } from '../../io/crypto/sealed-text.ts';
 import { ask, type Reply } from './ask.ts';
-import { type Invitation, invitationName } from './invitation.ts';
+import { type JoinConfiguration, joinSecretName } from './join-configuration.ts';
 import { hashOfAuthority, type JoinToken } from './join-token.ts';
 import { requestCertificate } from './request-certificate.ts';
 
 /** A join configuration that this machine has read, with what only this machine knows. */
-export interface AcceptedInvitation extends Invitation {
+export interface AcceptedJoinConfiguration extends JoinConfiguration {
   /** Resolves with a certificate for this machine. The first address is that at which the others reach it. */
   readonly certify: (addresses: readonly string[]) => Promise<KeyedCertificate>;
   /** The number that this machine had before it stopped. */
@@ -30,34 +30,34 @@ interface DataObject {
 
 const authorityField = must(parseJsonPath('.clusters[0].cluster.certificate-authority-data'), 'a path');
 const authorityPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
-const invitationPath = `/api/v1/namespaces/kube-system/secrets/${invitationName}`;
+const joinSecretPath = `/api/v1/namespaces/kube-system/secrets/${joinSecretName}`;
 const remedy = 'run `threemaster token` on a machine of the cluster, and use the command that it prints';
 
 /** Throws ClusterOptionsError if the server is not the one that has made the token, or refuses it. */
-export async function readInvitation(server: string, token: JoinToken): Promise<AcceptedInvitation> {
+export async function readJoinConfiguration(server: string, token: JoinToken): Promise<AcceptedJoinConfiguration> {
   if (!URL.canParse(server) || new URL(server).protocol !== 'https:') {
     throw new ClusterOptionsError(`server must be a URL such as https://10.0.0.1:6443, not ${server}`);
   }
   const ca = await readAuthority(server, token);
   const headers = { authorization: `Bearer ${token.bearer}` };
-  const { status, object, ownAddress } = await ask<DataObject>(server, invitationPath, { ca, headers });
+  const { status, object, ownAddress } = await ask<DataObject>(server, joinSecretPath, { ca, headers });
   if (status === 401) {
     throw new ClusterOptionsError(
       `${server} does not accept the token ${token.bearer.split('.')[0]}: it is wrong, or it has expired; ${remedy}`,
     );
   }
-  const { invitation = '' } = object.data ?? {};
-  if (status !== 200 || invitation === '') throw unexpected(server, { status, object });
+  const { invitation: sealed = '' } = object.data ?? {};
+  if (status !== 200 || sealed === '') throw unexpected(server, { status, object });
   return {
-    ...decrypt(server, invitation, token),
+    ...decrypt(server, sealed, token),
     ownAddress,
     certify: (addresses) => requestCertificate(server, { ca, headers }, addresses),
   };
 }
 
-function decrypt(server: string, sealed: string, { key }: JoinToken): Invitation {
+function decrypt(server: string, sealed: string, { key }: JoinToken): JoinConfiguration {
   try {
-    return JSON.parse(unseal(Buffer.from(sealed, 'base64').toString(), key)) as Invitation;
+    return JSON.parse(unseal(Buffer.from(sealed, 'base64').toString(), key)) as JoinConfiguration;
   } catch {
     throw new ClusterOptionsError(
       `the certificate key is wrong: it does not decrypt the certificates of the cluster at ${server}; ${remedy}`,

@@ -20,7 +20,7 @@ import type { SharedIdentity } from '../../data-directory/identity.ts';
 import { seal } from '../../io/crypto/sealed-text.ts';
 import type { JoinToken } from './join-token.ts';
 
-export interface Invitation {
+export interface JoinConfiguration {
   readonly name: string;
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
@@ -30,19 +30,23 @@ export interface Invitation {
 }
 
 /** Returns the options that the first machine decides for all. */
-export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Invitation, 'identity' | 'runtime'> {
+export function commonOptions({
+  name,
+  profile,
+  etcd,
+}: CheckedOptions): Omit<JoinConfiguration, 'identity' | 'runtime'> {
   const { endpoints, credentials, prefix } = must(etcd, 'machines share an etcd');
   return { name, profile, etcd: { endpoints, ...credentials, prefix } };
 }
 
-export const invitationName = 'threemaster-invitation';
-const guests = 'system:bootstrappers:threemaster:machines';
+export const joinSecretName = 'threemaster-invitation';
+const joiningGroup = 'system:bootstrappers:threemaster:machines';
 const permissionsGroup = 'rbac.authorization.k8s.io';
 const permissionsVersion = `${permissionsGroup}/v1`;
 
 /** Returns the objects for machines that join, in the form in which kubeadm makes them. */
-export function invitingObjects(
-  invitation: Invitation,
+export function objectsForJoining(
+  joinConfiguration: JoinConfiguration,
   { bearer, key }: JoinToken,
   authorityKey: string,
   endMs: number,
@@ -52,7 +56,7 @@ export function invitingObjects(
   const place = {
     name: '',
     server: url,
-    authorityCertificate: invitation.identity.certificates.authority,
+    authorityCertificate: joinConfiguration.identity.certificates.authority,
     namespace: '',
   };
   return [
@@ -63,11 +67,11 @@ export function invitingObjects(
       'system:unauthenticated',
       'system:bootstrappers',
     ]),
-    sealedSecret(invitationName, 'invitation', JSON.stringify(invitation), key),
+    sealedSecret(joinSecretName, 'invitation', JSON.stringify(joinConfiguration), key),
     // A machine that has joined does not have the key of the authority, so it leaves this Secret as it is.
     ...(authorityKey === '' ? [] : [sealedSecret(authoritySecret.name, authoritySecret.field, authorityKey, key)]),
     ...signingPermissions(),
-    ...readableBy('kube-system', 'threemaster:machines', 'secrets', invitationName, [guests]),
+    ...readableBy('kube-system', 'threemaster:machines', 'secrets', joinSecretName, [joiningGroup]),
     {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -79,7 +83,7 @@ export function invitingObjects(
         'token-secret': secret,
         expiration: new Date(endMs).toISOString(),
         'usage-bootstrap-authentication': 'true',
-        'auth-extra-groups': guests,
+        'auth-extra-groups': joiningGroup,
       },
     },
   ];
@@ -110,7 +114,7 @@ function signingPermissions(): NewObject[] {
       kind: 'ClusterRoleBinding',
       metadata,
       roleRef: { apiGroup: permissionsGroup, kind: 'ClusterRole', name: metadata.name },
-      subjects: [{ apiGroup: permissionsGroup, kind: 'Group', name: guests }],
+      subjects: [{ apiGroup: permissionsGroup, kind: 'Group', name: joiningGroup }],
     },
   ];
 }

@@ -1,13 +1,13 @@
 /** Lets a machine that has joined start again from its saved identity, without a token and without other machines. */
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { readIdentityIn, sharedOf } from '../../data-directory/identity.ts';
-import type { AcceptedInvitation } from './read-invitation.ts';
+import type { AcceptedJoinConfiguration } from './read-join-configuration.ts';
 
 /**
  * Resolves with the join configuration that the machine with the identity in `folder` has accepted. Null if it has not
  * joined a cluster, or if the identity cannot be read, so that it has to join again.
  */
-export async function savedInvitation(folder: string | null): Promise<AcceptedInvitation | null> {
+export async function savedJoinConfiguration(folder: string | null): Promise<AcceptedJoinConfiguration | null> {
   const identity = folder === null ? null : await readIdentityIn(folder).catch(() => null);
   if (identity?.joined === undefined || identity.machine === undefined) return null;
   const { joined, machine: certificate } = identity;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { untilBeat } from '../../src/base/beats.ts';
+import { alignedDelayMs } from '../../src/base/aligned-timers.ts';
 
 test.each([
   { delayMs: 1_000, beatMs: 100, nowMs: 0, want: 1_000 },
@@ -9,14 +9,14 @@ test.each([
   { delayMs: 500, beatMs: 500, nowMs: 760, want: 740 },
   { delayMs: 200, beatMs: 500, nowMs: 760, want: 200 },
 ])('$delayMs ms after $nowMs, on a beat of $beatMs ms: $want ms', ({ delayMs, beatMs, nowMs, want }) => {
-  expect(untilBeat(delayMs, nowMs, beatMs)).toBe(want);
+  expect(alignedDelayMs(delayMs, nowMs, beatMs)).toBe(want);
 });
 
 test('periodic work that starts at different times aligns and keeps its interval', () => {
   const times = [3, 121, 244].map((startMs) => {
     let nowMs = startMs;
     return Array.from({ length: 5 }, () => {
-      nowMs += untilBeat(1_000, nowMs);
+      nowMs += alignedDelayMs(1_000, nowMs);
       return nowMs;
     });
   });
@@ -25,5 +25,5 @@ test('periodic work that starts at different times aligns and keeps its interval
 });
 
 test('a zero beat interval throws instead of giving a NaN delay', () => {
-  expect(() => untilBeat(1_000, 0, 0)).toThrow('a beat has a length');
+  expect(() => alignedDelayMs(1_000, 0, 0)).toThrow('a beat has a length');
 });
