@@ -1,4 +1,7 @@
-/** The messages of calls that have waited in vain. `what` completes "waiting for"; `why` is the last known cause. */
+/**
+ * Builds the error messages of calls that have timed out. `what` completes "waiting for", and `why` is the last known
+ * cause.
+ */
 
 export function timedOutText(timeoutMs: number, what: string, why = ''): string {
   return `Timed out after ${Math.round(timeoutMs)} ms waiting for ${what}${why === '' ? '' : `: ${why}`}`;

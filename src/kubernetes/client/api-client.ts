@@ -1,7 +1,7 @@
 /**
  * Sends an actor's requests to the API servers. It uses one server until that server fails, then the next one. `call`
- * sends a request once, for callers that decide themselves whether and when to repeat it. `send` retries a request
- * until a server responds.
+ * sends a request once, for callers that decide themselves whether and when to retry it. `send` retries a request until
+ * a server responds. Both are flows, which are generators that the actor runs (src/runtime/actor/flow.ts).
  */
 
 import { assert } from '../../base/assert.ts';

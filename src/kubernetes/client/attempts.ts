@@ -1,4 +1,8 @@
-/** Sends a request to one API server after another until one responds, for actors and for the library. */
+/**
+ * The retry loop for API requests, which actors and this library's own client share. It sends a request to one API
+ * server after another until one responds, by the rules of retry.ts. It is written as a flow, a generator that yields
+ * what it waits for.
+ */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
 import type { FailoverList } from '../../base/failover-list.ts';
@@ -68,8 +72,8 @@ class Attempts {
   readonly #sender: Sender;
   readonly #timeoutMs: number;
   readonly #endMs: number;
-  /** The parameter `timeout` of the request ends the attempts. */
-  readonly #isAllotted: boolean;
+  /** True if the request's own parameter `timeout` is what limits the attempts. */
+  readonly #isLimitedByRequest: boolean;
   readonly #attemptTimeoutMs: number;
   /**
    * The response to the first attempt at a write that may have taken effect. Then a later refusal may be the result of
@@ -85,7 +89,7 @@ class Attempts {
     this.#sender = sender;
     this.#timeoutMs = timeoutMs;
     const allottedMs = requestedTimeoutMs(request);
-    this.#isAllotted = allottedMs <= timeoutMs;
+    this.#isLimitedByRequest = allottedMs <= timeoutMs;
     this.#endMs = nowMs + Math.min(timeoutMs, allottedMs);
     this.#attemptTimeoutMs = attemptTimeoutOf(request);
   }
@@ -129,7 +133,7 @@ class Attempts {
   /** Returns the last response, with a message that says what was awaited. */
   #timedOut(response: ApiResponse): ApiResponse {
     if (response.contentType !== 'application/json' || response.status < 500) return response;
-    if (this.#isAllotted) return responseOf(allottedTimeout());
+    if (this.#isLimitedByRequest) return responseOf(allottedTimeout());
     const status = JSON.parse(utf8Text(response.bytes)) as { readonly message?: string };
     const why = `${status.message}. ${outageAdvice(this.#sender.fullDisks?.())}`;
     const message = timedOutText(this.#timeoutMs, awaitedBy(this.#request), why);
@@ -140,7 +144,7 @@ class Attempts {
   #read(response: ApiResponse): ApiResponse | null {
     const request = this.#request;
     if (this.#refusal !== null) return this.#confirmed(response, this.#refusal);
-    if (this.#unknown === null || !mayBeOwnDoing(response)) return response;
+    if (this.#unknown === null || !mayBeCausedByEarlierAttempt(response)) return response;
     if (request.type !== 'resource' || request.verb !== 'create' || request.uid === undefined) return this.#unknown;
     this.#refusal = { response, uid: request.uid };
     const { name } = (bodyOf(request)['metadata'] ?? {}) as { readonly name?: string };
@@ -175,7 +179,7 @@ function attemptTimeoutOf(request: ApiRequest): number {
   return mayRetry(request, 'unanswered') ? writeTimeoutMs : Infinity;
 }
 
-/** Completes "waiting for". */
+/** Describes what a request waits for, to complete "waiting for" in a timeout message. */
 export function awaitedBy(request: ApiRequest): string {
   if (request.type !== 'resource') return `an API server to serve ${request.path}`;
   const { verb, resource, name } = request;
@@ -186,7 +190,7 @@ export function awaitedBy(request: ApiRequest): string {
  * Returns whether a write may have been refused because an earlier attempt has taken effect. For example, the earlier
  * attempt has used the name, changed the version or used the rest of a quota.
  */
-function mayBeOwnDoing({ status }: ApiResponse): boolean {
+function mayBeCausedByEarlierAttempt({ status }: ApiResponse): boolean {
   return status >= 400 && status !== 404;
 }
 

@@ -1,4 +1,7 @@
-/** Writes events to the API one after another, so that many events at once do not delay the updates of statuses. */
+/**
+ * Writes Kubernetes Events to the API one after another, so that many events at once do not delay the updates of
+ * statuses.
+ */
 import { type Flow, sleep } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { EventWrite } from '../kinds/event/event-recorder.ts';

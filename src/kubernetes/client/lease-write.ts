@@ -1,4 +1,7 @@
-/** Writes a Lease that has only one writer: replaces its content, or creates the Lease if it is missing. */
+/**
+ * Writes a Lease that has only one writer, such as a node's heartbeat. It replaces its content, or creates the Lease if
+ * it is missing.
+ */
 import type { Flow } from '../../runtime/actor/flow.ts';
 import type { GroupVersionResource } from '../api/group-version.ts';
 import type { Lease } from '../kinds/lease/strategy.ts';

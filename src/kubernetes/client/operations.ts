@@ -1,6 +1,7 @@
 /**
  * The operations on objects that user code can call, and the request that each one stands for. `cluster.api` performs
- * them with Promises and the `api` of an actor with Observables: both find the target, and send the subject.
+ * them with Promises and the `api` of an actor with Observables: both find the target's resource with `findTarget`, and
+ * send the request that `subjectOf` returns.
  */
 import { anything, either, fields, listOf, object, optional, text } from '../../base/argument-checks.ts';
 import type { Random } from '../../base/random.ts';

@@ -1,8 +1,9 @@
 /**
- * Reports the death of a leader to the other candidates, before its lease expires. Each of them subscribes to a stream
- * of the leader's actor. The leader confirms once that it leads with the key that the other candidate has seen. If the
- * stream then fails because the actor has ended, nobody renews the lease any more, and it can be revoked. A leader that
- * is paused or cut off keeps its stream, and so its lease.
+ * In the leader elections of the controllers and the scheduler, reports the death of a leader to the other candidates
+ * before its lease expires. Each of them subscribes to a stream of the leader's actor. The leader confirms once that it
+ * leads with the key that the other candidate has seen. If the stream then fails because the actor has ended, nobody
+ * renews the lease any more, and it can be revoked. A leader that is paused or cut off keeps its stream, and so its
+ * lease.
  */
 
 import {

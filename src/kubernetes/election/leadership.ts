@@ -1,6 +1,8 @@
 /**
- * Reports which master runs the controllers or the scheduler, as a stream. A `Contender` competes for the leadership.
- * This file adds what only masters can do: they notice the death of a leader, and a leader probes its links.
+ * The leader election that decides which master runs the controllers or the scheduler, as a stream of events. A
+ * `Contender` (src/store/coordination) competes for a key in the store, and the winner gets a fence, which is a fencing
+ * token for its writes. This file adds what only masters can do: they notice the death of a leader, and a leader probes
+ * its links.
  *
  * Models client-go tools/leaderelection.
  */
@@ -49,8 +51,8 @@ export interface Candidacy {
   /** Emits when the candidate should give up its leadership and stop campaigning. */
   readonly resign$: Observable<unknown>;
   /**
-   * Returns the path of the actor that is the candidate `name`. It must publish `lifelines$`. If its thread dies while
-   * it leads, its lease is revoked. Without this field, the other candidates wait until the lease expires.
+   * Returns the path of the actor that is the candidate `name`. It must publish `deathWatches$`. If its thread dies
+   * while it leads, its lease is revoked. Without this field, the other candidates wait until the lease expires.
    */
   readonly pathOf?: (name: string) => DeathWatchRef;
   /** With true, a leader steps down if its links to the other masters lose messages; see link-probe.ts. */
@@ -99,13 +101,13 @@ class Candidate {
     const options = { ttlSeconds, isTtlFixed: false, isReserved: true, replicas: this.#replicas, stepDown$ } as const;
     this.#contender = new Contender(raceContest(key, name), options, context);
     const known$ = replicas$.pipe(tap((replicas) => this.#replicas.replace(replicas)));
-    const standing$ = this.#contender.compete$().pipe(
+    const campaign$ = this.#contender.compete$().pipe(
       distinctUntilChanged((last, next) => last.type === 'held' && next.type === 'held'),
       switchMap((event) => this.#report$(event)),
       takeUntil(resign$),
     );
     const resigned$ = defer(() => this.#resign$());
-    this.events$ = merge(known$.pipe(ignoreElements()), concat(standing$, resigned$));
+    this.events$ = merge(known$.pipe(ignoreElements()), concat(campaign$, resigned$));
   }
 
   #report$(event: HoldEvent): Observable<LeadershipEvent> {
@@ -127,7 +129,7 @@ class Candidate {
     }
     const following$ = of<LeadershipEvent>({ type: 'following', leader });
     if (pathOf === undefined) return following$;
-    // The key of an earlier incarnation of this actor.
+    // The key was left by an earlier incarnation of this actor, so it is removed at once.
     if (leader === name) return deposed$;
     const ended$ = death$(pathOf(leader), holder.createRevision, this.#context);
     return concat(following$, ended$.pipe(mergeMap(() => deposed$)));

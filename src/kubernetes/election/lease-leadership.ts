@@ -1,6 +1,7 @@
 /**
- * Lets a Lease decide who leads, as in Kubernetes. Its holder then takes the key in the store from whoever has it. So
- * writes can have a fence and `status` finds the leader, however the leader was chosen.
+ * Leader election through a Lease object, as in Kubernetes. The holder of the Lease then also takes the election key in
+ * the store (leadership.ts) from whoever has it. So its writes can carry a fencing token, and `status` finds the
+ * leader, however the leader was chosen.
  *
  * A candidate has one term at most. If it cannot renew the Lease, its process exits.
  */
@@ -29,7 +30,7 @@ export type LeaseEvent = LeadershipEvent | { readonly type: 'lost' };
 export interface LeaseRules {
   /** If false, the Lease of a leader that resigns has to expire. */
   readonly releases: boolean;
-  /** If false, a leader goes on after it has lost the key in the store, until it has lost the Lease, too. */
+  /** If false, a leader keeps working after it has lost the key in the store, until it has lost the Lease, too. */
   readonly isFenced: boolean;
 }
 

@@ -48,7 +48,7 @@ export class LeaseLock {
 
   /**
    * Waits for one retry period and renews the Lease. Returns false if that fails for the whole renew deadline. As in
-   * client-go, a leader that was paused has that deadline still before it, even if it finds another holder.
+   * client-go, a leader that was paused still gets that whole deadline, even if it finds another holder.
    */
   *renew(): Flow<boolean> {
     yield* sleep(this.#retryPeriodMs);

@@ -1,4 +1,7 @@
-/** Runs the work of one master at a time. The controllers and the scheduler run where this candidate leads. */
+/**
+ * Runs work on only one master at a time. The controllers and the scheduler use it to take part in their leader
+ * election, and to run only while their master leads. The work gets a fence, which is a fencing token for its writes.
+ */
 
 import { BehaviorSubject, EMPTY, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
 import { mark } from '../../base/marks.ts';
@@ -26,7 +29,7 @@ export interface LedTask {
   readonly task: string;
   /** The Lease in kube-system that shows users and tools who leads. */
   readonly leaseName: string;
-  /** Whether the program of Kubernetes releases that Lease when it is stopped. */
+  /** Whether the corresponding Kubernetes component releases that Lease when it is stopped. */
   readonly releasesLease: boolean;
   readonly client: ApiServerClient;
   readonly inputs$: Observable<Input<DeathWatchProtocol>>;

@@ -1,4 +1,7 @@
-/** A single timer that its owner can set to another time. */
+/**
+ * A single timer that its owner can move to another time. Actors use it to wake up for the earliest of their deadlines,
+ * such as the next delayed key of a work queue.
+ */
 import { type Observable, type SchedulerLike, Subject, Subscription } from 'rxjs';
 import type { MonotonicMs } from '../../base/brand.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Chooses the API server of a client that has one HTTP/2 connection through a load balancer, as a kubelet has. The
- * connection lasts until its server ends or fails the health check of client-go, whatever becomes of its requests. So a
- * client stays with a hung server for 45 s, and with one that has lost the store for as long as it runs.
+ * connection lasts until its server ends or fails the health check of client-go, even if its requests fail. So a client
+ * stays with a hung server for 45 s, and with one that has lost the store for as long as it runs.
  */
 import { BehaviorSubject, defer, filter, ignoreElements, merge, type Observable, repeat, take, tap } from 'rxjs';
 import { must } from '../../base/assert.ts';
