@@ -1,4 +1,7 @@
-/** Streams that their owner starts and ends by name. They run for their side effects. */
+/**
+ * A group of RxJS streams that run only for their side effects, and that their owner starts and ends by name. The
+ * kubelet uses it, for example, for the work that it does for single objects.
+ */
 import { Observable, type Subscriber, type Subscription } from 'rxjs';
 import { must } from '../../base/assert.ts';
 

@@ -1,4 +1,7 @@
-/** The events of a watch, one on each line, and the request for a watch that begins with a list. */
+/**
+ * Parses the events of a Kubernetes watch, which arrive as one JSON document on each line. This file also builds the
+ * request for a watch that begins with a list of all objects. Informers use both.
+ */
 
 import { utf8Text } from '../../base/bytes.ts';
 import { crc32c } from '../../base/hash.ts';
@@ -92,7 +95,7 @@ export interface WatchSelection {
   readonly isOwnedOrDeleting?: true;
   /** Default: `object`, which is the object without its managed fields. `whole` includes them. */
   readonly output?: Extract<OutputForm, 'object' | 'metadata'> | 'whole';
-  /** A user has written the selectors. If they are invalid, the watch fails instead of being repeated. */
+  /** A user has written the selectors. If they are invalid, the watch fails instead of being retried. */
   readonly isOfUser?: true;
 }
 

@@ -1,4 +1,7 @@
-/** The Audit port: the file to which an API server appends its audit events. */
+/**
+ * The Audit port, through which an API server appends its audit events to a file. A port is an actor's interface to
+ * I/O: the actor sends it commands and receives events from it.
+ */
 import type { Port } from '../../runtime/actor/port.ts';
 
 export interface AuditCommand {

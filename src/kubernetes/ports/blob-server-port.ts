@@ -1,8 +1,9 @@
 /**
- * The BlobServer port: an HTTP listener without TLS, and a folder of blobs. The actor gets only the head of a request.
- * Bodies of requests and replies are transferred between the socket and the folder, as the actor commands. A command
- * with an `id` or an `exchange` completes with one event that has the same number. Commands for files are executed in
- * order.
+ * The BlobServer port gives the actor of the image registry an HTTP listener without TLS, and a folder of blobs. A port
+ * is an actor's interface to I/O: the actor sends it commands and receives events from it. The actor gets only the head
+ * of a request. Bodies of requests and replies are transferred between the socket and the folder, as the actor
+ * commands. A command with an `id` or an `exchange` completes with one event that has the same number. Commands for
+ * files are executed in order.
  *
  *   FOLDER/blobs/HEX          a blob, by the digest of its bytes
  *   FOLDER/documents/NAME     small files of the actor

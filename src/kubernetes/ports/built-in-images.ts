@@ -1,6 +1,7 @@
 /**
- * The images whose programs are part of the runtime `worker`. The port of a node finds them by name, and the thread of
- * a container starts them.
+ * The names of the container images whose programs are built into `worker`, the container runtime that runs each
+ * container on a worker thread. A node recognizes these images by their names, and the thread of a container starts the
+ * matching program.
  */
 
 /** Images with useful tools for tests. */

@@ -1,6 +1,7 @@
 /**
- * The Certificates port: signs certificate requests with the key of the cluster's authority. The port gets the key with
- * the arguments of its actor. It returns the content of a request. The actor decides whether the request is allowed.
+ * The Certificates port signs certificate requests with the key of the cluster's certificate authority. A port is an
+ * actor's interface to I/O: the actor sends it commands and receives events from it. The port gets the key with the
+ * arguments of its actor. It returns the content of a request. The actor decides whether the request is allowed.
  */
 
 export interface Authority {

@@ -1,6 +1,7 @@
 /**
- * The messages between the thread of a container and the thread of its node, and the data with which a container
- * starts.
+ * The container runtime `worker` runs each container on a worker thread. This file defines the data with which such a
+ * thread starts, and the messages between it and the thread of its node. A "mapped image" is an image name that the
+ * option `images` maps to a file or a folder of the user.
  */
 
 import type { PodFaults, PodLocation } from './pod-faults.ts';
@@ -216,7 +217,7 @@ export function connectionKey(clientPort: number | undefined, { host, port }: So
 }
 
 export type ToContainer =
-  /** The reply is `faultsApplied`. The thread then looks whether it is paused. */
+  /** The reply is `faultsApplied`. The thread then checks whether it is paused. */
   | { readonly type: 'faults'; readonly faults: PodFaults }
   | { readonly type: 'routes'; readonly changes: RouteChanges }
   /** The reply to `wantEndpoints` and `dial`: the addresses for a connection, in the order in which to try them. */

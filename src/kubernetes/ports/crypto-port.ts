@@ -1,6 +1,7 @@
 /**
- * The Crypto port: signs with the cluster's token key. The port gets the key with the arguments of its actor, so the
- * actor itself handles only bytes. The signatures are those of JSON Web Tokens (RFC 7518 section 3).
+ * An API server uses the Crypto port to sign tokens with the cluster's token key. A port is an actor's interface to
+ * I/O: the actor sends it commands and receives events from it. The port gets the key with the arguments of its actor,
+ * so the actor itself handles only bytes. The signatures are those of JSON Web Tokens (RFC 7518 section 3).
  */
 
 /** How a token can be signed. The cluster's own keys use ES256: P-256, SHA-256, 64 bytes. */

@@ -1,6 +1,8 @@
 /**
- * The Dialer port: one listener for the connections to all fake pods of a machine, which have no sockets of their
- * own. The threads of the cluster name a pod's address with CONNECT, and the actor relays the bytes to its runtime.
+ * The Dialer port is one listener for the connections to all fake pods of a machine. Fake pods run no real program, so
+ * they have no sockets of their own. The threads of the cluster name a pod's address with CONNECT, and the proxy actor
+ * relays the bytes to the container runtime of that pod. A port is an actor's interface to I/O: the actor sends it
+ * commands and receives events from it.
  */
 import type { SocketAddress } from './routes.ts';
 

@@ -1,4 +1,8 @@
-/** The Documents port: texts that are part of the package, but too large for the bundles of threads. */
+/**
+ * An API server uses the Documents port to read texts that are part of the package, but too large for the bundles of
+ * threads, such as the OpenAPI descriptions. A port is an actor's interface to I/O: the actor sends it commands and
+ * receives events from it.
+ */
 import type { Port } from '../../runtime/actor/port.ts';
 
 export interface DocumentCommand {

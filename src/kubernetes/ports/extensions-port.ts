@@ -1,7 +1,10 @@
 /**
- * The Extensions port: sends HTTPS requests to extension API servers. The response to a `streamed` request is `begun`,
- * then pieces as far as they were allowed, then `ended`; or `unreached` if there is no connection. The response to
- * other requests is `answered` or `failed`. Both types of requests have separate numbers. Redirects are not followed.
+ * An API server uses the Extensions port to send HTTPS requests to extension API servers. A port is an actor's
+ * interface to I/O: the actor sends it commands and receives events from it.
+ *
+ * The response to a `streamed` request is the event `begun`, then as many pieces as the actor has allowed, then
+ * `ended`. If there is no connection, it is `unreached`. The response to any other request is `replied` or `failed`.
+ * The two types of requests are numbered separately. Redirects are not followed.
  */
 import type { WebhookEndpoint } from './webhooks-port.ts';
 

@@ -1,7 +1,9 @@
 /**
- * The Forward port: listens on the addresses of Services and forwards each connection to an endpoint, without reading
- * its bytes. It listens on an address only while there are endpoints. Open connections continue when their endpoint or
- * Service is removed.
+ * The Forward port listens on the addresses of Services for the proxy actor, and forwards each connection to an
+ * endpoint, without reading its bytes. It listens on an address only while there are endpoints. Open connections
+ * continue when their endpoint or Service is removed.
+ *
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
  */
 import type { RouteChanges, SocketAddress } from './routes.ts';
 

@@ -1,6 +1,8 @@
 /**
- * The Ingress port: an HTTP server whose requests wait until the actor chooses a backend. Bodies, replies, WebSockets
- * and other upgraded connections are forwarded without being read.
+ * The Ingress port is an HTTP server whose requests wait until the proxy actor chooses a backend. Bodies, replies,
+ * WebSockets and other upgraded connections are forwarded without being read.
+ *
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
  */
 import type { SocketAddress } from './routes.ts';
 

@@ -1,7 +1,8 @@
 /**
- * The Listener port: an HTTPS server as commands and events. An exchange is one request and its reply. Request bodies
- * arrive as a whole, up to the listener's limit. Replies are sent as a whole (`respond`) or in pieces (`begin`,
- * `write`, `end`).
+ * The Listener port is the HTTPS server of a gateway, the actor that receives the HTTPS requests for one API server.
+ * Like every port, it is an interface to I/O that takes commands from its actor and sends events to it. An exchange is
+ * one request and its reply. Request bodies arrive as a whole, up to the listener's limit. Replies are sent as a whole
+ * (`respond`) or in pieces (`begin`, `write`, `end`).
  *
  * A request to upgrade the connection arrives as `upgrade`. It can be answered like other requests, or with `switch`.
  * After `switch`, `write` sends bytes or WebSocket messages, and `received` delivers them. Flow control works in both

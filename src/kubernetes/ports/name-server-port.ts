@@ -1,7 +1,10 @@
 /**
- * The NameServer port: DNS questions over UDP and TCP, and their answers, without their binary format. The port refuses
- * malformed questions (RFC 1035) itself. It shortens answers to the size that the client accepts. It asks the machine's
- * name servers for names that do not belong to the actor.
+ * The NameServer port receives DNS questions over UDP and TCP for the DNS actor, and sends its answers, so that the
+ * actor does not deal with the binary format. The port refuses malformed questions (RFC 1035) itself. It shortens
+ * answers to the size that the client accepts. It asks the machine's name servers for names that do not belong to the
+ * actor.
+ *
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
  */
 
 export interface Question {

@@ -1,4 +1,7 @@
-/** The Passwords port: turns passwords into hashes that do not reveal them. Takes a while on purpose. */
+/**
+ * The server of etcd's API uses the Passwords port to hash and verify the passwords of its users. Hashing is slow on
+ * purpose. A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
+ */
 
 /** The event has the same `id`. */
 export type PasswordCommand =

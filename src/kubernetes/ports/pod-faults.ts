@@ -1,7 +1,8 @@
 /**
- * The faults of pods that run real programs. Their traffic consists of no actor messages, so nodes and the balancer get
- * the fault rules in this form, and apply them to sockets. The pod that opens a connection bears its faults in both
- * directions, because the receiver often cannot tell where a connection comes from.
+ * Injected faults for pods that run real programs. These pods communicate through sockets and not through actor
+ * messages, so nodes and the load balancer get the fault rules in the form that this file defines, and apply them to
+ * sockets. The faults of both directions are applied at the pod that opens a connection, because the receiver often
+ * cannot tell where a connection comes from.
  *
  * In rules, a pod is the path `NODE/pods/ADDRESS`. So a rule for a node also applies to its pods.
  */
@@ -122,9 +123,9 @@ function faultOf(rules: readonly PacketRule[], sender: string, receiver: string)
 
 function applies({ from, to, except = [] }: PacketRule, sender: string, receiver: string): boolean {
   if (from === '*' && to === '*' && memberOf(sender) === memberOf(receiver)) return false;
-  const isMeant = (end: string, path: string): boolean =>
+  const matchesEnd = (end: string, path: string): boolean =>
     end === '*' ? !except.some((scope) => isWithin(path, scope)) : isWithin(path, end);
-  return isMeant(from, sender) && isMeant(to, receiver);
+  return matchesEnd(from, sender) && matchesEnd(to, receiver);
 }
 
 /** Where a pod runs. */

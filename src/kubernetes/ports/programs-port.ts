@@ -1,8 +1,9 @@
 /**
- * The Programs port: real programs with their folders, volumes and sockets. A program is a worker thread, a process of
- * the machine, or a connection to a port. The actor assigns their numbers. A command with an `id` completes with one
- * event that has the same id. When the port closes, or its thread or process dies, all programs are ended and all
- * folders are removed.
+ * The container runtime of a node uses the Programs port to run real programs with their folders, volumes and sockets.
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it. A program is a worker
+ * thread, a process of the machine, or a connection to a port. The actor assigns their numbers. A command with an `id`
+ * completes with one event that has the same id. When the port closes, or its thread or process dies, all programs are
+ * ended and all folders are removed.
  */
 
 import type { RouteChanges, RouteProtocol } from './routes.ts';

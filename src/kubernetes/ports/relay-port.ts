@@ -1,4 +1,7 @@
-/** The Relay port: accepts TCP connections and forwards each to a backend, without reading its bytes. */
+/**
+ * The load balancer uses the Relay port to accept TCP connections and to forward each to a backend, without reading its
+ * bytes. A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
+ */
 
 export type RelayCommand =
   /**

@@ -1,4 +1,7 @@
-/** The real servers that run in pods: what the rest of the package may know of them without loading their code. */
+/**
+ * Facts about the real database servers that can run in pods: PostgreSQL, Redis and Valkey. The rest of the package
+ * reads them here, so that it does not have to load the code of these servers.
+ */
 
 export interface ServerFacts {
   /** Also the key of its version in failure files. */

@@ -1,4 +1,7 @@
-/** What a simulation with the runtime `worker` has in place of the machine's threads, sockets and name server. */
+/**
+ * In a simulation with the container runtime `worker`, the programs of pods cannot use the machine's threads, sockets
+ * and name server. This file defines the simulated ports that replace them. A port is an actor's interface to I/O.
+ */
 import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { GrpcEvent } from '../../runtime/ports/grpc-port.ts';
 import type { ListenerEvent } from './listener-port.ts';

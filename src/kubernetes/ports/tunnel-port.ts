@@ -1,6 +1,8 @@
 /**
- * The Tunnel port: lets the other machines of the cluster reach the pods of this one. It accepts connections with
- * mutual TLS and joins each with the address that the other side names.
+ * The Tunnel port of the proxy actor lets the other machines of the cluster reach the pods of this one. It accepts
+ * connections with mutual TLS and joins each with the address that the other side names.
+ *
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
  */
 
 import type { ClientCertificate } from './extensions-port.ts';

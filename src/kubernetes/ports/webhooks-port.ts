@@ -1,6 +1,8 @@
 /**
- * The Webhooks port: sends JSON over HTTPS to servers of the user. Each command completes within its time limit, with
- * one event that has its id. Redirects are not followed.
+ * An API server uses the Webhooks port to send JSON over HTTPS to the user's admission and conversion webhooks. Each
+ * command completes within its time limit, with one event that has its id. Redirects are not followed.
+ *
+ * A port is an actor's interface to I/O: the actor sends it commands and receives events from it.
  */
 import type { SocketAddress } from './routes.ts';
 

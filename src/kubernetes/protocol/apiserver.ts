@@ -19,7 +19,7 @@ import type { ProxyRequest } from '../ports/extensions-port.ts';
 import type { SessionItem } from './runtime.ts';
 import type { SessionInput, SessionInputOutcome, SessionSize } from './session.ts';
 
-/** Proves the leadership of a sender. The API server passes the fence on to the store. */
+/** A fencing token, which proves that the sender is still the leader. The API server passes it on to the store. */
 export interface Fence extends Omit<StoreFence, 'createRevision'> {
   /** Any number, because programs can set it. With 0, the fence holds while the key is absent. */
   readonly createRevision: number;
@@ -66,7 +66,7 @@ export interface SentRequest {
 export interface WriteCause {
   /** The revisions of the changes that the sender reacted to, in the order in which it noticed them. */
   readonly revisions: readonly number[];
-  /** The error of an earlier attempt, which the sender repeats now. */
+  /** The error of an earlier attempt, which the sender retries now. */
   readonly failure?: string;
   /** Nothing has changed since the last attempt, but a time is over, such as a grace period. */
   readonly hasWaited?: true;

@@ -1,4 +1,7 @@
-/** Messages to the balancer. It listens at the cluster's address and passes connections on to the masters. */
+/**
+ * The messages to the load balancer, an actor that listens at the cluster's address and passes connections on to the
+ * masters.
+ */
 import type { ActorPath, Protocol } from '../../runtime/actor/protocol.ts';
 import type { ListenFailure } from './gateway.ts';
 

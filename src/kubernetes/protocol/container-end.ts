@@ -1,6 +1,12 @@
-/** What a runtime reports about the end of a real program, so that the lab can judge crashes. */
+/**
+ * What a container runtime reports when the real program of a container has ended. The lab, which tests applications
+ * under injected faults, uses these reports to judge crashes.
+ */
 
-/** The message of the log entry that has the report as its fields. The entry reaches no log, because of `log`. */
+/**
+ * The report is sent as the fields of a log entry with this message. That entry is not written to any log, because its
+ * field `log` contains output of the container.
+ */
 export const containerEndMessage = 'a container ends';
 
 export type ContainerEnd = {

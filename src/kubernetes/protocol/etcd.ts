@@ -1,4 +1,4 @@
-/** The messages to the server of etcd's API. They only ask for its address, because its clients use gRPC. */
+/** The messages to the actor that serves etcd's API. They only ask for its address, because its clients use gRPC. */
 import type { Protocol } from '../../runtime/actor/protocol.ts';
 import type { GatewayAddress, ListenFailure } from './gateway.ts';
 

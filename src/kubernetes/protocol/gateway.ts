@@ -1,4 +1,7 @@
-/** Messages to a gateway, the HTTPS server of one master. */
+/**
+ * The messages to a gateway. A gateway is the actor that runs the HTTPS server of one master, and passes the requests
+ * on to the API server of that master.
+ */
 import type { Protocol } from '../../runtime/actor/protocol.ts';
 
 export interface GatewayAddress {

@@ -1,5 +1,6 @@
 /**
- * The messages to the main thread, which adds and removes masters. The server of etcd's API sends them for its clients.
+ * The messages that ask the main thread to add or remove masters. The actor that serves etcd's API sends them when one
+ * of its clients changes the members of the cluster.
  */
 import type { Protocol } from '../../runtime/actor/protocol.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';

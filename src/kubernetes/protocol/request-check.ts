@@ -1,6 +1,6 @@
 /**
- * Checks that a request to an API server has the form that its type promises. Programs can send requests of their own,
- * and an API server that met something else would end for all clients.
+ * Checks that a request to an API server has the form that its TypeScript type promises. The user's programs can build
+ * requests themselves, and a malformed request would otherwise crash the API server for all its clients.
  */
 import {
   bytes,

@@ -1,4 +1,7 @@
-/** The parameter `timeout` of a request. Models apiserver pkg/endpoints/filters/request_deadline.go. */
+/**
+ * Interprets the query parameter `timeout` of a request to the Kubernetes API. Models apiserver
+ * pkg/endpoints/filters/request_deadline.go.
+ */
 import { goDurationProblem, parseGoDuration } from '../../base/go-duration.ts';
 import type { StatusError } from '../api/status.ts';
 import { timeout } from '../api/status-errors.ts';

@@ -1,3 +1,3 @@
-/** The runtimes of a node, with the names of RuntimeClass.handler. */
+/** The container runtimes that a node can have, by the names with which `RuntimeClass.handler` selects them. */
 export const runtimeHandlers = ['simulated', 'worker', 'process', 'containers'] as const;
 export type RuntimeHandler = (typeof runtimeHandlers)[number];

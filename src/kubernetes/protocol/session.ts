@@ -1,8 +1,9 @@
 /**
- * Sessions for exec, attach and connections to ports. They pass from the gateway through the API server and the kubelet
- * to the runtime. Output is a stream, and the client's credit is passed on to the runtime. Each chunk of input is one
- * request, which is answered when the program has read the chunk. So no actor on the way has to buffer more than a few
- * chunks.
+ * The messages of sessions for exec, attach and connections to the ports of a pod. They pass from the gateway (the
+ * HTTPS server of a master) through the API server and the kubelet to the container runtime. Output is a stream, and
+ * the client's credit (the number of items that it is ready to receive) is passed on to the runtime. Each chunk of
+ * input is one request, which is answered when the program has read the chunk. So no actor on the way has to buffer
+ * more than a few chunks.
  */
 import type { RuntimeFailure, RuntimeOutcome, SessionItem } from './runtime.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Simulates the Certificates port without cryptography, so that the same seed gives the same certificates. A signing
- * request contains its subject as JSON instead of ASN.1. The certificate is the command that requested it, as JSON. No
- * TLS client or server accepts it.
+ * Simulates the Certificates port (../ports/certificate-port.ts), which signs certificate requests, without
+ * cryptography, so that the same seed gives the same certificates. A signing request contains its subject as JSON
+ * instead of ASN.1. The certificate is the command that requested it, as JSON. No TLS client or server accepts it.
  */
 
 import type { Port } from '../../runtime/actor/port.ts';

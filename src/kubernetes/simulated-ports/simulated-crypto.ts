@@ -1,6 +1,7 @@
 /**
- * Simulates the Crypto port. A checksum of the key and the bytes replaces the signature, so that the same seed gives
- * the same tokens. Such a signature protects nothing, because the key is a constant.
+ * Simulates the Crypto port (../ports/crypto-port.ts), with which an API server signs tokens. A checksum of the key and
+ * the bytes replaces the signature, so that the same seed gives the same tokens. Such a signature protects nothing,
+ * because the key is a constant.
  */
 
 import { concatBytes, equalBytes, utf8 } from '../../base/bytes.ts';

@@ -1,7 +1,8 @@
 /**
- * Simulates the Extensions port. An extension API server is a function of the user in this process. It is called at
- * once, and its response arrives after a delay of virtual time, so that the same seed gives the same run. An
- * unregistered server refuses connections.
+ * Simulates the Extensions port (../ports/extensions-port.ts), through which an API server calls extension API servers.
+ * In a simulation, an extension API server is a function of the user in this process. It is called at once, and its
+ * response arrives after a delay of virtual time, so that the same seed gives the same run. An unregistered server
+ * refuses connections.
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';

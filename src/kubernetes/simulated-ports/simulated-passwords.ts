@@ -1,4 +1,7 @@
-/** Simulates the Passwords port. Its hashes have no salt, so that the same seed gives the same run. */
+/**
+ * Simulates the Passwords port, which hashes the passwords of the users of etcd's API. Its hashes have no salt, so that
+ * the same seed gives the same run.
+ */
 import { utf8 } from '../../base/bytes.ts';
 import { RunningHash } from '../../base/hash.ts';
 import type { Port } from '../../runtime/actor/port.ts';

@@ -1,4 +1,7 @@
-/** How a simulation gets the code of its actors. */
+/**
+ * The types through which a simulation gets the code of its actors. A role is a type of actor, and an entry is a type
+ * of thread. actors/simulation/roles.ts provides the roles, with simulated ports in place of real I/O.
+ */
 
 import type { OpenPort } from '../../runtime/actor/port.ts';
 import type { Role } from '../../runtime/actor/role.ts';

@@ -1,7 +1,7 @@
 /**
- * Simulates the Webhooks port. A webhook server is a function of the user in this process. It is called at once, and
- * its response arrives after a delay of virtual time, so that the same seed gives the same run. An unregistered server
- * refuses connections.
+ * Simulates the Webhooks port (../ports/webhooks-port.ts), through which an API server calls webhooks. In a simulation,
+ * a webhook server is a function of the user in this process. It is called at once, and its response arrives after a
+ * delay of virtual time, so that the same seed gives the same run. An unregistered server refuses connections.
  */
 
 import { utf8, utf8Text } from '../../base/bytes.ts';
@@ -23,7 +23,7 @@ export type SimulatedWebhook = (review: WebhookReview) => unknown;
 /** Webhooks by URL without the query. For a Service, the URL is `https://NAME.NAMESPACE.svc:443/PATH`. */
 export type SimulatedWebhooks = ReadonlyMap<string, SimulatedWebhook>;
 
-/** The parts of the universe that the port uses. */
+/** The parts of the simulator (`Universe`) that the port uses. */
 export interface WebhookTime {
   schedule(delayMs: number, run: () => void): void;
   latencyMs(): number;

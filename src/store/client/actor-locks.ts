@@ -1,8 +1,9 @@
 /**
- * The locks and leaderships of a user's actor. Programs use the same `Contender`, so programs and actors can compete.
+ * The locks and leaderships of an actor that the user has spawned. The user's main program uses the same `Contender`
+ * (../coordination/contender.ts), so it can compete with actors.
  *
- * An actor that was paused can lose them without noticing. Therefore its writes carry a fence, with which the store
- * refuses them after another one has taken over.
+ * An actor that was paused can lose them without noticing. Therefore its writes carry a fence (a fencing token), with
+ * which the store refuses them after another one has taken over.
  */
 
 import {

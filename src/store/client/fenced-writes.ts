@@ -1,4 +1,7 @@
-/** The fenced writes of an actor that holds a lock or a leadership: Observables around those of `StoreClient`. */
+/**
+ * The writes of an actor that holds a lock or a leadership. Each write carries a fence (a fencing token), so the store
+ * refuses it after the actor has lost what it held. The methods wrap those of `StoreClient` in Observables.
+ */
 import { map, Observable } from 'rxjs';
 import { traced } from '../../runtime/spawned/call-sites.ts';
 import type { KeyValue, Revision } from '../mvcc/key-value.ts';

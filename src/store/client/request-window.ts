@@ -1,6 +1,7 @@
 /**
- * Bounds the requests of one client whose caller does not wait for them. Only a window of them is on its way, so they
- * cannot fill the queues that all clients share. The others wait here, up to a limit.
+ * Flow control for one client of the store, whose caller may start many requests without waiting for them. Only a
+ * limited window of requests is in flight, so that they cannot fill the queues that all clients share. The other
+ * requests wait here, up to a limit.
  */
 import { replyMargin, smallReplyBytes } from '../../runtime/actor/limits.ts';
 import { RequestGate } from '../../runtime/actor/request-gate.ts';
@@ -23,7 +24,7 @@ export class RequestWindow {
     this.#clock = clock;
   }
 
-  /** Calls `send` with a copy of the request when it has its turn, which is usually at once. */
+  /** Calls `send` with a copy of the request when the window has room for it, which is usually at once. */
   async run<Reply>(
     given: StoreRequest,
     deadline: Deadline,

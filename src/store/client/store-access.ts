@@ -1,4 +1,7 @@
-/** The store and the locks of a spawned actor. Each connects at its first use. */
+/**
+ * Gives an actor that the user has spawned its access to the store and to locks. Each of the two connects when it is
+ * first used.
+ */
 import { defer, ignoreElements, map, merge, NEVER, type Observable, of, Subject } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { subscription } from '../../runtime/actor/messages.ts';

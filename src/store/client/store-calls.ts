@@ -1,4 +1,4 @@
-/** The arguments of the methods of the store's client. */
+/** Validators for the arguments that the user passes to the methods of `StoreClient`. */
 import {
   anything,
   bytes,

@@ -251,7 +251,7 @@ export class StoreClient {
   ): Promise<StoreReplyOf<Type>> {
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    return (await this.#clock.drive(this.#persist(request, options))) as StoreReplyOf<typeof expected>;
+    return (await this.#clock.drive(this.#sendInWindow(request, options))) as StoreReplyOf<typeof expected>;
   }
 
   /**
@@ -268,7 +268,7 @@ export class StoreClient {
     const request = { type: 'transaction', transaction: whileHeld(fence, transaction) } as const;
     const problem = requestProblem(request);
     if (problem !== null) throw invalidRequest(problem);
-    const sent = traced(() => this.#clock.drive(this.#persist(request, options, isWanted)));
+    const sent = traced(() => this.#clock.drive(this.#sendInWindow(request, options, isWanted)));
     const reply = (await sent) as StoreReplyOf<'transaction'>;
     const result = readWhileHeld(reply);
     return result && { ...reply, ...result };
@@ -309,7 +309,7 @@ export class StoreClient {
     };
   }
 
-  #persist(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
+  #sendInWindow(given: StoreRequest, options: StoreRequestOptions, isWanted = () => true): Promise<StoreReply> {
     const deadline = new Deadline(this.#clock, options.timeoutMs ?? requestTimeoutMs);
     return this.#window.run(ofClient(given), deadline, (request) => this.#send(request, options, deadline, isWanted));
   }
@@ -332,11 +332,13 @@ export class StoreClient {
       if (error.code === 'deadlineExceeded') silences += 1;
       // This client can use any replica, so it changes the replica sooner than an API server does
       // (src/control-plane/apiserver/objects/storage/replica-choice.ts).
-      if (isElsewhereBetter(request, error)) this.#replicas.next(to);
+      if (shouldTryOtherReplica(request, error)) this.#replicas.next(to);
       throw error;
     };
     const isRetryable = (error: unknown): boolean =>
-      error instanceof StoreRequestError && isElsewhereBetter(request, error) && (error.definite || isRead(request));
+      error instanceof StoreRequestError &&
+      shouldTryOtherReplica(request, error) &&
+      (error.definite || isRead(request));
     try {
       const started = makesEvents(request) ? this.#watchStarts.known(timeoutMs) : null;
       if (started !== null && !(await started))
@@ -396,7 +398,7 @@ function errorOf(to: StoreRef, request: StoreRequest, outcome: AskOutcome<StoreR
 }
 
 /** Returns whether another replica may do better after this failure. */
-function isElsewhereBetter(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
+function shouldTryOtherReplica(request: StoreRequest, { code, definite }: StoreRequestError): boolean {
   return (
     !['cancelled', 'compacted', 'replyTooLarge'].includes(code) && (isTransient(code) || !definite || isRead(request))
   );

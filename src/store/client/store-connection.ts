@@ -1,4 +1,8 @@
-/** What a client of the store needs. The program's bridge and fabric provide it, and so does a spawned actor. */
+/**
+ * The connection and the clock that a client of the store needs. In the user's main program, they come from the bridge
+ * (its connection to the actors) and from the fabric (the real threads or the simulator that run the actors). An actor
+ * that the user has spawned provides them from its own context.
+ */
 import type { Observable } from 'rxjs';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';
 import type { WaitClock } from '../../waiting/deadline.ts';
@@ -16,7 +20,7 @@ export interface StoreConnection {
   stream(to: StoreRef, body: { readonly type: 'watch'; readonly request: WatchRequest }): Observable<WatchItem>;
 }
 
-/** See Fabric. */
+/** See `FabricClock` in src/runtime/fabric/fabric.ts. */
 export interface StoreClock extends WaitClock {
   after(delayMs: number, run: () => void): () => void;
   drive<T>(promise: Promise<T>): Promise<T>;

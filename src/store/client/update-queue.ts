@@ -68,7 +68,7 @@ export class UpdateQueue {
     if (this.#head !== update) return;
     this.#noteChange();
     this.#step = { step, sinceMs: this.#clock.monotonicMs(), expectedMs };
-    this.#planOvertaking();
+    this.#scheduleOvertaking();
   }
 
   /** Notes that the store has served an update. */
@@ -84,7 +84,7 @@ export class UpdateQueue {
     this.#head = next?.update ?? null;
     this.#step = null;
     next?.admit();
-    this.#planOvertaking();
+    this.#scheduleOvertaking();
   }
 
   /** A running change counts as progress, because it ends or is overtaken. Only a silent store stalls the queue. */
@@ -128,10 +128,10 @@ export class UpdateQueue {
     const before = this.#timeouts.get(timeoutMs) ?? 0;
     if (before + change === 0) this.#timeouts.delete(timeoutMs);
     else this.#timeouts.set(timeoutMs, before + change);
-    if (before === 0 || before + change === 0) this.#planOvertaking();
+    if (before === 0 || before + change === 0) this.#scheduleOvertaking();
   }
 
-  #planOvertaking(): void {
+  #scheduleOvertaking(): void {
     this.#cancelOvertaking?.();
     this.#cancelOvertaking = null;
     const head = this.#head;

@@ -1,7 +1,8 @@
 /**
- * Finds the revision at which a watch from now on begins. A single replica cannot tell, because it may lag behind, so
- * the watch asks all replicas for a barrier (../replica/proposer.ts) and takes the first reply. The client holds back
- * its own writes until then, so that no fault can let them overtake the barrier.
+ * Finds the start revision for a watch of the store that is to begin now. A single replica cannot tell the current
+ * revision, because it may lag behind, so the watch asks all replicas for a barrier, which is a read of the revision
+ * that later writes cannot overtake (../replica/proposer.ts), and takes the first reply. The client holds back its own
+ * writes until then, so that no fault can let them overtake the barrier.
  */
 import { Observable } from 'rxjs';
 import type { AskOutcome } from '../../runtime/actor/flow.ts';

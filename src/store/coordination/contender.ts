@@ -1,6 +1,6 @@
 /**
- * Competes for a lock or a leadership, and holds it. Programs, their actors, the controllers and the scheduler all use
- * this loop.
+ * A contender competes for a lock or a leadership in the store, and holds it once it has won. The user's programs,
+ * their actors, the controllers and the scheduler all use this loop.
  *
  *   grant a lease --> enter --> held --> lost --> revoke the lease, and begin again
  *                      ^  \

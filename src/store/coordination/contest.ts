@@ -1,6 +1,7 @@
 /**
- * What a `Contender` competes for: a lock or the leadership of an election. A contest only decides. It yields its
- * steps, and the contender carries them out, with retries. So each write has a comparison that makes a repeat harmless.
+ * A contest is what a `Contender` (contender.ts) competes for: a lock or the leadership of an election. A contest only
+ * makes decisions and does no I/O. It yields its steps, and the contender carries them out, with retries. So each write
+ * has a comparison that makes a retry harmless.
  */
 import { assert } from '../../base/assert.ts';
 import { binaryText, utf8 } from '../../base/bytes.ts';
@@ -12,7 +13,7 @@ import { enqueue, enqueueIfFree, lookAhead, readAhead, readQueueEntry } from '..
 import { campaignFromQueue, campaignOrEnqueue, readCandidateEntry } from '../replica/recipes/queued-election.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 
-/** A key that existed at `revision`, and must be deleted before the contender can go on. */
+/** A key that existed at `revision`, and must be deleted before the contender can continue. */
 export interface Blocker {
   readonly ahead: KeyValue;
   readonly revision: Revision;

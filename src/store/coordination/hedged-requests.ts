@@ -1,7 +1,8 @@
 /**
- * The requests of a contender. A silent replica may be dead or only slow, so the next one is asked while the earlier
- * attempts stay open. Any number of them can take effect, at any time. So this is only for reads, for requests about
- * leases, and for writes whose comparisons make a repeat harmless. All other writes use `StoreClient`.
+ * Sends the requests of a contender, a participant that competes for a lock or a leadership (contender.ts), to the
+ * replicas of the store. A silent replica may be dead or only slow, so the next one is asked while the earlier attempts
+ * stay open. Any number of them can take effect, at any time. So this is only for reads, for requests about leases, and
+ * for writes whose comparisons make a retry harmless. All other writes use `StoreClient`.
  */
 import { defer, EMPTY, merge, mergeMap, type Observable, of, Subject, switchMap, take, timer } from 'rxjs';
 import { backoffMs } from '../../base/backoff.ts';

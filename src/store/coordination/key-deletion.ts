@@ -1,4 +1,8 @@
-/** Waits for the deletion of the key ahead of a contender, with one watch and a rare read. */
+/**
+ * A contender is a participant that competes for a lock or a leadership (contender.ts). This file lets it wait until
+ * the key ahead of it in the queue is deleted. It uses one watch, and an occasional read in case the watch has lost a
+ * message.
+ */
 import {
   catchError,
   concat,

@@ -1,4 +1,7 @@
-/** The leases of one contender. They get longer while the store is slow (lease-renewal.ts). */
+/**
+ * The leases of one contender, a participant that competes for a lock or a leadership (contender.ts). The leases get
+ * longer while the store is slow (lease-renewal.ts).
+ */
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -131,7 +134,7 @@ export class LeaseHolder {
   }
 }
 
-/** Marks a request as one of the cluster's own elections, which go on in a full store. */
+/** Marks a request as one of the cluster's own elections, which must continue to work when the store is full. */
 function ofCluster(request: StoreRequest): StoreRequest {
   if (request.type === 'leaseGrant') return { isReserved: true, ...request };
   return request.type === 'transaction' ? { isVital: true, ...request } : request;

@@ -1,8 +1,8 @@
 /**
- * Keeps a leadership or a lock with leases that fit the speed of the store. A short lease lets others take over soon
- * from a holder that is paused or cut off. On a busy machine it would expire although the holder is alive. So if the
- * store responds slowly, the holder moves to a longer lease before that can happen, and back when the store has been
- * fast for a while.
+ * Renews the lease of whoever holds a leadership or a lock, and adapts its length to the speed of the store. A short
+ * lease lets others take over soon from a holder that is paused or cut off. On a busy machine it would expire although
+ * the holder is alive. So if the store responds slowly, the holder moves to a longer lease before that can happen, and
+ * back when the store has been fast for a while.
  */
 import {
   BehaviorSubject,

@@ -1,4 +1,7 @@
-/** Bounds of locks and elections. */
+/**
+ * The time limits and other bounds of locks and elections. A contender is one participant that competes for a lock or a
+ * leadership (contender.ts).
+ */
 
 /** The time limit of a request to a store replica. After this time, the next replica is used. */
 export const electionAskTimeoutMs = 1_000;
