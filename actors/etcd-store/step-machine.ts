@@ -70,7 +70,7 @@ const catchUpTimer = 'catch up';
 const catchUpMs = 50;
 const catchUpKey = '/threemaster/revision';
 const pollTimer = 'look';
-const pollMs = 1_000;
+const statusIntervalMs = 1_000;
 /** A reply must arrive before the asking actor gives up. */
 const replyShare = 0.9;
 const leaseMax = Number.MAX_SAFE_INTEGER - 1;
@@ -226,7 +226,7 @@ function detectRollback(state: EtcdStoreState, known: Revision, found: Revision)
 /** Finds out whether the etcd has a leader, and compacts its history from time to time, as kube-apiserver does. */
 function poll(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
   const { args, watches, retention } = state;
-  const effects = ask(state, { type: 'status' }, pollMs, nowMs, (reply) => {
+  const effects = ask(state, { type: 'status' }, statusIntervalMs, nowMs, (reply) => {
     state.term = reply.type === 'status' ? reply.status.term : null;
     return updateLeadership(state);
   });
@@ -239,7 +239,7 @@ function poll(state: EtcdStoreState, nowMs: MonotonicMs): readonly Effect[] {
     ...effects,
     ...compaction,
     ...watches.tellProgress(nowMs),
-    { type: 'timer', key: pollTimer, afterMs: pollMs },
+    { type: 'timer', key: pollTimer, afterMs: statusIntervalMs },
   ];
 }
 

@@ -97,12 +97,8 @@ export async function openThreadBackend(options: CheckedOptions, given: MachineO
       etcdLock = await acquireEtcdLock(options, roster);
       const owner = etcdClaim?.owner ?? null;
       if (joinConfiguration === undefined && etcdLock !== null) {
-        checkFirst(
-          options,
-          savedInFolder === null ? null : await readIdentityIn(savedInFolder),
-          owner,
-          await etcdLock.others(),
-        );
+        const savedIdentity = savedInFolder === null ? null : await readIdentityIn(savedInFolder);
+        checkFirst(options, savedIdentity, owner, await etcdLock.others());
       }
       const hasOthers = (owner?.machines ?? 1) > 1;
       const identity = await openIdentity(options, folder, { savedInFolder, joinConfiguration, machine, hasOthers });
