@@ -1,4 +1,7 @@
-/** A stream with the leader of an election: the current leader, then each new leader or new value. */
+/**
+ * Serves one `Observe` stream of etcd's election API. It sends the current leader, and then each new leader or new
+ * value.
+ */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { needsOf } from '../../src/store/etcd/auth/permission.ts';
 import { tryDecode } from '../../src/store/etcd/codec.ts';
@@ -38,9 +41,10 @@ export class ObserveCall implements StreamCall {
 
   #follow(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
     const options = { range: query.query.range, startRevision: 0 as Revision };
-    // The queue is read once at a time. If it changes in the meantime, it is read again.
+    // With a credit of one, only one read of the candidates runs at a time. If they change in the meantime, they are
+    // read again.
     const subscribe = this.#store.watch({ options, progressMs: 0 }, 1, () => ({
-      item: () => this.#look(query),
+      item: () => this.#readLeader(query),
       ended: () => [finish(this.#call, failures.stopped)],
     }));
     this.#subscription = subscribe.id;
@@ -63,8 +67,8 @@ export class ObserveCall implements StreamCall {
     return this.#store.unwatch(this.#subscription);
   }
 
-  #look(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
-    return this.#store.askInTurn(query, (reply) => {
+  #readLeader(query: ReturnType<typeof contendersQuery>): readonly Effect[] {
+    return this.#store.askWithinBudget(query, (reply) => {
       if (reply.type !== 'range') return [finish(this.#call, reply.type === 'failure' ? reply : failures.stopped)];
       const leader = oldestOf(reply.keyValues);
       if (leader === undefined || leader.modRevision === this.#reportedRevision) return this.written();

@@ -1,4 +1,7 @@
-/** Calls that wait until a lock is free, or until their candidate leads. */
+/**
+ * Serves the `Lock` and `Campaign` calls of etcd's API, which wait until a lock is free, or until their candidate
+ * leads. Each contender writes a key, and waits until all older keys with the same prefix are deleted.
+ */
 import { must } from '../../src/base/assert.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { type Contest, relayed } from '../../src/store/etcd/concurrency.ts';
@@ -62,12 +65,12 @@ export class Waiters {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'transaction') return this.#end(contender, failureIn(reply));
       const { fence, isAlone } = must(readQueueEntry(reply.results), 'a contender has joined the queue');
-      return isAlone ? this.#win(contender, fence, reply.revision) : this.#look(contender, fence);
+      return isAlone ? this.#win(contender, fence, reply.revision) : this.#checkPosition(contender, fence);
     });
   }
 
   /** Finds the key ahead. The replica has applied the contender's key, because it has replied to the request for it. */
-  #look(contender: Contender, own: Fence): readonly Effect[] {
+  #checkPosition(contender: Contender, own: Fence): readonly Effect[] {
     return contender.store.ask(lookAhead(contender.contest.name, own, true), (reply) => {
       if (!this.#waiting.has(contender.call)) return [];
       if (reply.type !== 'range') return this.#end(contender, failureIn(reply));
@@ -83,11 +86,12 @@ export class Waiters {
     return this.#end(contender, contender.contest.won(own, contender.lease, contender.store.header(revision)));
   }
 
-  /** Waits until the key before the contender's key is deleted, and then looks again. */
+  /** Waits until the key before the contender's key is deleted, and then checks its position again. */
   #watch(contender: Contender, own: Fence, { key }: KeyValue, revision: Revision): Effect {
     const options = { range: singleKey(key), startRevision: (revision + 1) as Revision, noPut: true };
     const subscribe = contender.store.watch({ options, progressMs: 0 }, 2, () => ({
-      item: (item) => (item.type === 'watching' ? [] : [...this.#unwatch(contender), ...this.#look(contender, own)]),
+      item: (item) =>
+        item.type === 'watching' ? [] : [...this.#unwatch(contender), ...this.#checkPosition(contender, own)],
       ended: () => (this.#waiting.has(contender.call) ? this.#end(contender, failures.stopped) : []),
     }));
     contender.subscription = subscribe.id;

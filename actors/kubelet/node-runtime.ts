@@ -1,8 +1,8 @@
 /**
- * The container runtime of a node. It combines fake containers and real programs in one actor. The handler of a
- * sandbox determines which of the two runtimes runs it. Later requests go to the runtime that has the sandbox,
- * container or session. If neither has it, the fake runtime refuses the request. This actor itself responds to
- * requests about the whole node, and reports the changes of both runtimes.
+ * The container runtime of a node. It combines two runtimes in one actor: one for fake containers, which run no
+ * process, and one for real programs. The handler of a sandbox determines which of the two runtimes runs it. Later
+ * requests go to the runtime that has the sandbox, container or session. If neither has it, the fake runtime refuses
+ * the request. This actor itself responds to requests about the whole node, and reports the changes of both runtimes.
  */
 
 import type { NodeRuntimeArgs } from '../../src/cluster/actor-args/kubelet.ts';
@@ -21,7 +21,7 @@ import type {
   RuntimeInput,
   RuntimeResult,
 } from '../../src/node/kubelet/container-runtime.ts';
-import type { ActorContext, StepMachine } from '../../src/runtime/actor/actor.ts';
+import type { IncarnationContext, StepMachine } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { ClockReading, StreamId } from '../../src/runtime/actor/input.ts';
 import type { ReplyOf } from '../../src/runtime/actor/protocol.ts';
@@ -52,7 +52,7 @@ export function nodeRuntimeMachine(
 function init(
   { shell = noShell, openRealRuntime }: NodeAdditions,
   args: NodeRuntimeArgs | null,
-  { random, wallMs }: ActorContext,
+  { random, wallMs }: IncarnationContext,
 ): NodeRuntimeState {
   const handler = args?.handler ?? 'simulated';
   const type: ProgramType = handler === 'simulated' ? 'worker' : handler;

@@ -1,8 +1,8 @@
 /**
- * The interactions of an actor with others, each as an Observable: a request, a stream, the incarnation of another
- * actor, a child, a flow. Subscribing starts the interaction, and unsubscribing ends it. A failure is an error of the
- * Observable. This class assigns the ids by which replies are matched, so an actor that uses it must not emit `ask` or
- * `subscribe` effects itself.
+ * The interactions of an actor with others, each as an Observable: a request, a stream, a watch of another actor's
+ * status, a child, or a flow (flow.ts). An actor gets these functions in its `StreamContext`. Subscribing starts the
+ * interaction, and unsubscribing ends it. A failure is an error of the Observable. This class assigns the ids by which
+ * replies are matched, so an actor that uses it must not emit `ask` or `subscribe` effects itself.
  */
 import { Observable, type Subscriber } from 'rxjs';
 import type { Effect } from './effect.ts';
@@ -194,9 +194,9 @@ export class Interactions {
         this.#perform(this.#exchanges.take(input));
         return true;
       case 'timer':
-        return this.#flowGoesOn(input);
+        return this.#resumeFlow(input);
       case 'watched':
-        return this.#incarnationChanged(input);
+        return this.#onWatched(input);
       case 'io':
         return this.#onPortReply(input.port, input.event as Partial<Numbered> | null);
       default:
@@ -211,13 +211,13 @@ export class Interactions {
     });
   }
 
-  #flowGoesOn(input: Input): boolean {
+  #resumeFlow(input: Input): boolean {
     const effects = this.#flows.handle(input);
     if (effects !== null) this.#perform(effects);
     return effects !== null;
   }
 
-  #incarnationChanged(input: Watched): boolean {
+  #onWatched(input: Watched): boolean {
     const watch = this.#watches.get(input.path);
     if (watch === undefined) return false;
     watch.last = input;

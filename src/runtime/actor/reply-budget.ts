@@ -1,6 +1,7 @@
 /**
  * Back-pressure for the large replies of a server. A reply takes memory from the time it is made until its client has
- * read it, so the server learns its size first, reserves room here, and only then makes it.
+ * read it, so the server learns its size first, reserves that much room in this budget, and only then builds the reply.
+ * The HTTPS gateway and the etcd server use it.
  *
  * One connection can take a quarter of the room, and waiting connections take turns. A client with many connections can
  * still take everything, so replies that nobody reads are aborted while others wait. That room goes to the newest
@@ -23,13 +24,13 @@ const checkMs = 500;
 interface Call {
   readonly id: number;
   readonly connection: number;
-  claims: Set<Claim> | null;
+  reservations: Set<Reservation> | null;
   /** For how long the client has read nothing. Only the time in which the room is scarce counts. */
   silentMs: number;
 }
 
-/** The room for one reply. While it is `granted`, the server makes the reply. */
-export interface Claim {
+/** The reserved room for one reply. In the state `granted`, the server is building the reply. */
+export interface Reservation {
   readonly number: number;
   readonly call: Call;
   readonly pool: Pool;
@@ -40,9 +41,9 @@ export interface Claim {
 
 /** The room for replies of similar sizes. */
 class Pool {
-  readonly held = new Set<Claim>();
-  /** The waiting claims of each connection. The first connection has the next turn. */
-  readonly waiting = new Map<number, Set<Claim>>();
+  readonly held = new Set<Reservation>();
+  /** The waiting reservations of each connection. The first connection has the next turn. */
+  readonly waiting = new Map<number, Set<Reservation>>();
   /**
    * For how long each connection has read none of its replies. HTTP/2 sends the streams of a connection one after
    * another, so a stream can be silent for long although its client reads as fast as it can.
@@ -59,8 +60,8 @@ class Pool {
     return (this.#bytesOf.get(connection) ?? 0) < unreadBytesPerConnectionMax;
   }
 
-  /** Returns the first claim of each connection that waits only because the pool is full. */
-  *candidates(): Generator<Claim, undefined> {
+  /** Returns the first reservation of each connection that waits only because the pool is full. */
+  *candidates(): Generator<Reservation, undefined> {
     for (const [connection, [first]] of this.waiting)
       if (first !== undefined && this.hasShareLeft(connection)) yield first;
   }
@@ -70,32 +71,33 @@ class Pool {
       this.silentMsOf.set(connection, (this.silentMsOf.get(connection) ?? 0) + durationMs);
   }
 
-  enqueue(claim: Claim): void {
-    const { connection } = claim.call;
-    this.waiting.set(connection, (this.waiting.get(connection) ?? new Set<Claim>()).add(claim));
+  enqueue(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    this.waiting.set(connection, (this.waiting.get(connection) ?? new Set<Reservation>()).add(reservation));
   }
 
-  hold(claim: Claim): void {
-    const { connection } = claim.call;
-    this.remove(claim);
+  hold(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    this.remove(reservation);
     const others = this.waiting.get(connection);
     if (others !== undefined && this.waiting.delete(connection)) this.waiting.set(connection, others);
-    this.held.add(claim);
-    this.#count(connection, claim.bytes);
+    this.held.add(reservation);
+    this.#count(connection, reservation.bytes);
   }
 
-  remove(claim: Claim): void {
-    const { connection } = claim.call;
-    if (this.held.delete(claim)) this.#count(connection, -claim.bytes);
+  remove(reservation: Reservation): void {
+    const { connection } = reservation.call;
+    if (this.held.delete(reservation)) this.#count(connection, -reservation.bytes);
     if (!this.#bytesOf.has(connection)) this.silentMsOf.delete(connection);
     const queue = this.waiting.get(connection);
-    if (queue?.delete(claim) === true && queue.size === 0) this.waiting.delete(connection);
+    if (queue?.delete(reservation) === true && queue.size === 0) this.waiting.delete(connection);
   }
 
   #count(connection: number, change: number): void {
     const before = this.#bytesOf.get(connection) ?? 0;
     const bytes = before + change;
-    // The replies to the writes of one connection have no reservation, and must not cost it or others their room.
+    // The replies to writes have no reservation and can exceed every limit. The count is capped, so that they do not
+    // use up the room of this connection or of others.
     const countedMax = 2 * unreadBytesPerConnectionMax;
     this.bytes += Math.min(bytes, countedMax) - Math.min(before, countedMax);
     if (bytes === 0) this.#bytesOf.delete(connection);
@@ -108,7 +110,7 @@ export class ReplyBudget {
   readonly #calls = new Map<number, Call>();
   readonly #medium = new Pool();
   readonly #large = new Pool();
-  #claims = 0;
+  #reservations = 0;
   #isChecking = false;
 
   /** `abort` returns the effect that ends a call at once and drops its unsent bytes. */
@@ -117,7 +119,7 @@ export class ReplyBudget {
   }
 
   opened(id: number, connection: number): void {
-    this.#calls.set(id, { id, connection, claims: null, silentMs: 0 });
+    this.#calls.set(id, { id, connection, reservations: null, silentMs: 0 });
   }
 
   /** Releases the room of a call whose client has read everything or is gone. */
@@ -127,7 +129,7 @@ export class ReplyBudget {
     return call === undefined ? [] : this.#releaseAll(call);
   }
 
-  /** Releases the room of a call that goes on. */
+  /** Releases the room of a call that stays open. */
   releaseAll(id: number): readonly Effect[] {
     const call = this.#calls.get(id);
     return call === undefined ? [] : this.#releaseAll(call);
@@ -135,20 +137,20 @@ export class ReplyBudget {
 
   /**
    * Calls `granted` when there is room for a reply, which may be at once, and never if the call closes before. `keep`
-   * gets the claim first, for a stream that has several.
+   * gets the reservation first, for a stream that has several.
    */
   reserve(
     id: number,
     bytes: number,
     granted: () => readonly Effect[],
-    keep?: (claim: Claim) => void,
+    keep?: (reservation: Reservation) => void,
   ): readonly Effect[] {
     const call = this.#calls.get(id);
     if (call === undefined) return [];
-    const claim = this.#claim(call, bytes, granted);
-    keep?.(claim);
-    claim.pool.enqueue(claim);
-    return [...this.#grant(claim.pool), ...this.#checkLater()];
+    const reservation = this.#reservation(call, bytes, granted);
+    keep?.(reservation);
+    reservation.pool.enqueue(reservation);
+    return [...this.#grant(reservation.pool), ...this.#checkLater()];
   }
 
   /**
@@ -158,11 +160,11 @@ export class ReplyBudget {
   sending(id: number, bytes: number): readonly Effect[] {
     const call = this.#calls.get(id);
     if (call === undefined) return [];
-    const [reserved] = call.claims ?? [];
+    const [reserved] = call.reservations ?? [];
     if (reserved === undefined && bytes <= smallReplyBytes) return [];
-    const claim = reserved ?? this.#claim(call, bytes, () => []);
-    if (reserved === undefined) claim.pool.hold(claim);
-    claim.state = 'sending';
+    const reservation = reserved ?? this.#reservation(call, bytes, () => []);
+    if (reserved === undefined) reservation.pool.hold(reservation);
+    reservation.state = 'sending';
     return this.#checkLater();
   }
 
@@ -177,56 +179,65 @@ export class ReplyBudget {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     call.silentMs = 0;
-    for (const claim of call.claims ?? []) noteReading(claim);
+    for (const reservation of call.reservations ?? []) noteReading(reservation);
   }
 
-  release(claim: Claim): readonly Effect[] {
-    noteReading(claim);
-    drop(claim);
-    return this.#grant(claim.pool);
+  release(reservation: Reservation): readonly Effect[] {
+    noteReading(reservation);
+    drop(reservation);
+    return this.#grant(reservation.pool);
   }
 
   /** Handles `budgetTimer`: aborts the stalled replies whose room is needed. */
   check(): readonly Effect[] {
     this.#isChecking = false;
     const sending = [...this.#medium.held, ...this.#large.held].filter(({ state }) => state === 'sending');
-    for (const call of new Set(sending.map((claim) => claim.call))) call.silentMs += checkMs;
+    for (const call of new Set(sending.map((reservation) => reservation.call))) call.silentMs += checkMs;
     for (const pool of [this.#medium, this.#large]) pool.passSilence(checkMs);
-    const effects = sending.flatMap((claim) => this.#reclaim(claim));
+    const effects = sending.flatMap((reservation) => this.#reclaim(reservation));
     return [...effects, ...this.#grant(this.#medium), ...this.#grant(this.#large), ...this.#checkLater()];
   }
 
-  #reclaim({ call, pool, state }: Claim): readonly Effect[] {
+  #reclaim({ call, pool, state }: Reservation): readonly Effect[] {
     const silentMs = Math.min(call.silentMs, pool.silentMsOf.get(call.connection) ?? 0);
     if (state !== 'sending' || silentMs < stalledReplyMs) return [];
-    const rivals = pool.isFull ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection) : [];
+    const competitors = pool.isFull
+      ? [...pool.candidates()].filter((each) => each.call.connection !== call.connection)
+      : [];
     const isAbandoned = silentMs >= abandonedReplyMs && pool.waiting.has(call.connection);
-    if (rivals.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
+    if (competitors.length === 0 && !isAbandoned && !isOverdrawn(pool)) return [];
     this.#calls.delete(call.id);
-    for (const claim of call.claims ?? []) drop(claim);
+    for (const reservation of call.reservations ?? []) drop(reservation);
     const message = 'a reply was aborted, because its client did not read it while other replies waited for memory';
     const effects: Effect[] = [this.#abort(call.id), { type: 'log', level: 'warn', message, fields: {} }];
-    for (const rival of rivals.sort((left, right) => right.number - left.number))
-      if (!pool.isFull && rival.state === 'waiting') effects.push(...admit(rival));
+    for (const competitor of competitors.sort((left, right) => right.number - left.number))
+      if (!pool.isFull && competitor.state === 'waiting') effects.push(...admit(competitor));
     return effects;
   }
 
-  #claim(call: Call, bytes: number, granted: Claim['granted']): Claim {
-    this.#claims += 1;
+  #reservation(call: Call, bytes: number, granted: Reservation['granted']): Reservation {
+    this.#reservations += 1;
     const pool = bytes <= mediumReplyBytes ? this.#medium : this.#large;
     // Otherwise a single huge reply with a slow reader would hold back all others.
     const counted = Math.min(bytes, unreadBytesPerConnectionMax);
-    const claim: Claim = { number: this.#claims, call, pool, bytes: counted, granted, state: 'waiting' };
-    call.claims ??= new Set();
-    call.claims.add(claim);
-    return claim;
+    const reservation: Reservation = {
+      number: this.#reservations,
+      call,
+      pool,
+      bytes: counted,
+      granted,
+      state: 'waiting',
+    };
+    call.reservations ??= new Set();
+    call.reservations.add(reservation);
+    return reservation;
   }
 
-  #releaseAll({ claims }: Call): readonly Effect[] {
-    if (claims === null) return [];
-    for (const claim of claims) {
-      noteReading(claim);
-      drop(claim);
+  #releaseAll({ reservations }: Call): readonly Effect[] {
+    if (reservations === null) return [];
+    for (const reservation of reservations) {
+      noteReading(reservation);
+      drop(reservation);
     }
     return [...this.#grant(this.#medium), ...this.#grant(this.#large)];
   }
@@ -249,23 +260,23 @@ export class ReplyBudget {
   }
 }
 
-function admit(claim: Claim): readonly Effect[] {
-  claim.pool.hold(claim);
-  claim.state = 'granted';
-  return claim.granted();
+function admit(reservation: Reservation): readonly Effect[] {
+  reservation.pool.hold(reservation);
+  reservation.state = 'granted';
+  return reservation.granted();
 }
 
-function noteReading({ call, pool, state }: Claim): void {
+function noteReading({ call, pool, state }: Reservation): void {
   if (state === 'sending') pool.silentMsOf.delete(call.connection);
 }
 
-function drop(claim: Claim): void {
-  claim.pool.remove(claim);
-  claim.call.claims?.delete(claim);
-  claim.state = 'released';
+function drop(reservation: Reservation): void {
+  reservation.pool.remove(reservation);
+  reservation.call.reservations?.delete(reservation);
+  reservation.state = 'released';
 }
 
-/** Only replies without a reservation can take a pool this far. */
+/** Returns whether a pool is far above its limit, which only replies without a reservation can cause. */
 function isOverdrawn({ bytes }: Pool): boolean {
   return bytes > 2 * unreadBytesMax;
 }

@@ -1,15 +1,18 @@
-import type { Actor, ActorContext, ActorIncarnation, AnyActor, StepMachine } from './actor.ts';
+import type { Actor, ActorIncarnation, AnyActor, IncarnationContext, StepMachine } from './actor.ts';
 import type { AnyEvents, InputBody, PortEvents } from './input.ts';
 import { Pipeline } from './pipeline.ts';
 import type { OpenPort } from './port.ts';
 import type { AnyProtocol, Protocol } from './protocol.ts';
 import { StepMachineIncarnation } from './step-machine.ts';
 
-/** A type of actor that a host can start by name, with the ports that it uses. */
+/**
+ * A role is a type of actor that a host can start by name: its code, together with the ports through which it does I/O.
+ * Each thread is started with the list of roles that it can run.
+ */
 export interface Role {
   readonly name: string;
   /** Starts an incarnation of the actor. Throws to refuse the start. */
-  readonly start: (args: unknown, context: ActorContext) => ActorIncarnation;
+  readonly start: (args: unknown, context: IncarnationContext) => ActorIncarnation;
   readonly ports?: Readonly<Record<string, OpenPort>>;
   /** The name by which fault rules know the server that the port `grpc` calls. */
   readonly grpcPeer?: string;

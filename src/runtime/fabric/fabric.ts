@@ -15,7 +15,7 @@ import type { HostReport } from '../host/host-report.ts';
 import type { ThreadEvent } from '../host/thread-event.ts';
 import type { FabricEnvironment } from './environment.ts';
 
-export interface ThreadPlan {
+export interface ThreadSpec {
   readonly name: string;
   /**
    * The type of thread. It decides which roles the actors can have: with workers through the bundled file, in
@@ -36,7 +36,7 @@ export interface LinkEnd {
 
 /** A delayed task of the runtime, as data, so that forks of a simulation can do it too. */
 export type RuntimeTask =
-  /** A spawned actor has escalated a crash of this incarnation. */
+  /** Restarts a spawned actor that has escalated a crash of this incarnation. */
   | { readonly type: 'startActor'; readonly path: string; readonly incarnation: number }
   | { readonly type: 'startThread'; readonly thread: string }
   | { readonly type: 'startChildThread'; readonly name: string; readonly asker: string }
@@ -55,7 +55,7 @@ export type Clock = Pick<FabricClock, 'wallMs' | 'monotonicMs' | 'trueMs' | 'aft
 /** Starts, links and ends threads and their actors. */
 export interface FabricThreads {
   /** Resolves when the thread can start actors. Its name must not be in use. */
-  startThread(plan: ThreadPlan): Promise<void>;
+  startThread(threadSpec: ThreadSpec): Promise<void>;
   /** Starts actors in order. Rejects with the error of an `init`, or if the thread has ended. */
   startActors(thread: string, specs: readonly ActorSpec[]): Promise<void>;
   stopActor(thread: string, path: string): Promise<void>;
@@ -70,7 +70,7 @@ export interface FabricThreads {
    */
   addRoutes(thread: string, paths: readonly string[]): void;
   removeRoutes(paths: readonly string[]): void;
-  /** Lets a thread of spawned actors report `drained` when its links are empty, except those to paused threads. */
+  /** Makes a thread of spawned actors report `drained` when its links are empty, except those to paused threads. */
   drainThread(name: string): void;
   /**
    * Closes the links of a thread of spawned actors that is about to be removed, so that further children wait for its
@@ -96,8 +96,11 @@ export interface FabricFaults {
    */
   pauseAll(): void;
   resumeAll(): void;
-  /** Waits for a limited time until these paused threads stand still. Absent if they do so at once. */
-  pausesTaken?(threads: readonly string[]): Promise<void>;
+  /**
+   * Waits for a limited time until these paused threads have really stopped running. Absent if a pause takes effect at
+   * once.
+   */
+  whenThreadsPaused?(threads: readonly string[]): Promise<void>;
   /** Replaces the fault rules on all threads, including those that start later. */
   setFaults(rules: readonly FaultRule[]): Promise<void>;
   /** Replaces the faults of clocks, disks and processors on all threads, including those that start later. */
@@ -141,7 +144,7 @@ export interface FabricClock<Task = never> {
 }
 
 export interface Fabric<Task = never> extends FabricThreads, FabricFaults, FabricClock<Task> {
-  /** That of the thread on which the program and the library run. */
+  /** The environment of the thread on which the user's program and this library run. */
   readonly environment: FabricEnvironment;
   /**
    * Returns a digest of all messages between threads. It is equal for equal simulated runs. Returns null for real

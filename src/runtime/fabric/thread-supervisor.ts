@@ -1,6 +1,6 @@
 /**
- * The top of the supervision tree. It restarts crashed threads with growing pauses, until they have crashed too often.
- * A spawned actor that escalates is restarted in the same way, but without its thread.
+ * The top of the supervision tree. It restarts crashed threads with exponential backoff, until they have crashed too
+ * often. A spawned actor that escalates is restarted in the same way, but without its thread.
  */
 
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -33,11 +33,12 @@ export class ThreadSupervisor {
 
   /** Restarts a thread that has crashed, or whose actor has failed too often and escalated. */
   onCrash(thread: string): void {
-    if (!this.#isKept(thread)) return;
+    if (!this.#isSupervised(thread)) return;
     this.#launcher.noteCrash(thread);
     const delayMs = this.#delayOf(thread, this.#policyOf(thread));
     if (delayMs === null) return this.#giveUp(thread);
-    // The thread of an actor that stays down returns at once, because its host refuses the messages that wait.
+    // If the thread's actor has ended for good, the thread restarts at once, so that its host can refuse the messages
+    // that are waiting.
     const waitMs = this.#launcher.retired.has(thread) ? 0 : delayMs;
     this.#fabric.after(waitMs, () => this.startAgain(thread), { type: 'startThread', thread });
   }
@@ -72,10 +73,10 @@ export class ThreadSupervisor {
 
   /** Restarts a thread that has crashed, if the topology still has it. */
   startAgain(thread: string): void {
-    if (this.#isKept(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
+    if (this.#isSupervised(thread)) this.#launcher.startAgain(thread).catch(() => this.onCrash(thread));
   }
 
-  /** Returns whether the last crash of a thread was one too many. */
+  /** Returns whether a thread has crashed so often that it is no longer restarted. */
   hasGivenUp(thread: string): boolean {
     return this.#givenUp.has(thread);
   }
@@ -97,10 +98,13 @@ export class ThreadSupervisor {
     this.#onGivenUp(thread);
   }
 
-  /** The own thread of a spawned actor has its name and its backoff. An actor at a final limit is retired instead. */
+  /**
+   * A spawned actor's own thread has the actor's name, and restarts with the actor's backoff. If the actor stops at its
+   * restart limit, the limit does not apply to the thread, because the actor is retired instead.
+   */
   #policyOf(thread: string): Supervision {
-    const { thread: design, plan } = this.#launcher.topology.actorAt(thread) ?? {};
-    const own = design?.entry === spawnedEntry ? plan?.supervision : undefined;
+    const { thread: design, actor } = this.#launcher.topology.actorAt(thread) ?? {};
+    const own = design?.entry === spawnedEntry ? actor?.supervision : undefined;
     if (own?.type !== 'restart') return restartByDefault;
     return own.stopsAtLimit === true ? { ...own, restartsMax: Infinity } : own;
   }
@@ -115,9 +119,9 @@ export class ThreadSupervisor {
     return decision.type === 'restart' ? decision.afterMs : null;
   }
 
-  #isKept(thread: string): boolean {
-    const isPlanned = this.#launcher.topology.threads.has(thread);
-    return isPlanned && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
+  #isSupervised(thread: string): boolean {
+    const isInTopology = this.#launcher.topology.threads.has(thread);
+    return isInTopology && !this.#isClosed && !this.#launcher.isDownOnPurpose(thread);
   }
 
   close(): void {

@@ -1,8 +1,12 @@
-/** The state that a host keeps for one running actor. Only the host and its tables use it. */
+/**
+ * A cell is the state that a host, which runs the actors of one thread, keeps for one running actor: its mailbox,
+ * ports, timers, open asks and streams, and children. Only the parts of the host use it, and the actor's own code never
+ * sees it.
+ */
 
 import { RingBuffer } from '../../base/ring-buffer.ts';
 import type { CancelTimer } from '../../base/timer-queue.ts';
-import type { ActorContext, ActorIncarnation } from '../actor/actor.ts';
+import type { ActorIncarnation, IncarnationContext } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { LogLevel } from '../actor/effect.ts';
 import type { InputBody } from '../actor/input.ts';
@@ -48,7 +52,7 @@ export interface Child {
   isStopping: boolean;
   /** True after a fault has killed the child. It can come back, but its parent has seen it end and may replace it. */
   wasKilled: boolean;
-  /** Are called when it has ended for good. */
+  /** Callbacks for the moment when the child has ended for good. */
   readonly onGone: (() => void)[];
 }
 
@@ -65,7 +69,7 @@ export class Cell {
   spec: ActorSpec;
   readonly role: Role;
   readonly self: Address;
-  readonly context: ActorContext;
+  readonly context: IncarnationContext;
   readonly mailbox: Mailbox;
   readonly faults: FaultRecord;
   readonly ports = new Map<string, Port>();
@@ -99,7 +103,7 @@ export class Cell {
   lastArrival: InputBody['type'] = 'started';
   lastArrivalTurn = 0;
 
-  constructor(spec: ActorSpec, role: Role, context: ActorContext, faults: FaultRecord, mailbox: Mailbox) {
+  constructor(spec: ActorSpec, role: Role, context: IncarnationContext, faults: FaultRecord, mailbox: Mailbox) {
     this.mailbox = mailbox;
     this.spec = spec;
     this.role = role;

@@ -1,4 +1,7 @@
-/** The actors of a host that have inputs. They take turns, each for a share of its inputs. */
+/**
+ * The run queue of a host: the actors of one thread that have waiting inputs. They are served round-robin, each for a
+ * limited number of inputs. A `Cell` is the state of one actor, and a turn is one pass of the host's loop.
+ */
 import type { InputBody } from '../actor/input.ts';
 import { inputsPerShare, sliceMs } from '../actor/limits.ts';
 import type { Cell } from './cell.ts';
@@ -7,8 +10,8 @@ import type { HostWorld } from './host-world.ts';
 
 export interface Runner {
   step(cell: Cell, input: InputBody): void;
-  /** If this returns true, the runner adds the actor again later. */
-  mustRest(cell: Cell): boolean;
+  /** Returns whether an actor is throttled or still starting up. In that case, the runner queues it again later. */
+  isThrottled(cell: Cell): boolean;
 }
 
 export class RunQueue {
@@ -61,7 +64,7 @@ export class RunQueue {
   /** Returns the number of handled inputs. */
   #runShare(cell: Cell, runner: Runner): number {
     cell.isRunnable = false;
-    if (runner.mustRest(cell)) return 0;
+    if (runner.isThrottled(cell)) return 0;
     const endMs = cell.mailbox.length > 1 ? this.#world.turnMs() + sliceMs : Number.POSITIVE_INFINITY;
     let handled = 0;
     while (handled < inputsPerShare && cell.status === 'running') {

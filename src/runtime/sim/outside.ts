@@ -1,7 +1,8 @@
 /**
- * Records the calls from outside to a universe: programs start threads, ask actors, break links and wait. Each call is
- * recorded with its moment. So another universe with the same seed can repeat all calls at the same moments, and reach
- * the same state.
+ * Records the calls that the user's program makes into a universe, which is one deterministic simulation (universe.ts):
+ * it starts threads, asks actors, breaks links and waits. Each call is recorded with its moment, which is a logical
+ * clock. A cluster is forked by replaying these calls at the same moments in another universe with the same seed, which
+ * then reaches the same state.
  *
  * Code outside runs between two events, or inside one if the universe calls it. So a new moment begins with the end of
  * each event, with each call to outside, and with the end of each recorded call. Between two of these points, only code
@@ -69,7 +70,7 @@ export class Outside<World, Task = unknown> {
   perform(act: Act<World, Task>): void {
     assert(this.#followed === null, 'nobody else acts on a universe that follows another');
     this.#acts?.push({ moment: this.#moment, act });
-    this.#forgetTooMuch();
+    this.#stopRecordingAtLimit();
     try {
       act(this.#world, this);
     } finally {
@@ -80,7 +81,7 @@ export class Outside<World, Task = unknown> {
   /** Must be called whenever the universe is about to call code outside. */
   called(): void {
     this.#moment += 1;
-    if (this.#followed !== null) this.#actAgain();
+    if (this.#followed !== null) this.#replayCalls();
   }
 
   /** Asks code outside for a value. A repetition uses the recorded reply instead. */
@@ -142,7 +143,7 @@ export class Outside<World, Task = unknown> {
     this.#acts = [...history.acts];
     this.#replies = [...history.answers];
     this.#followed = 0;
-    this.#actAgain();
+    this.#replayCalls();
     while (this.#moment < history.moment) {
       yield;
       if (!this.step()) break;
@@ -158,10 +159,10 @@ export class Outside<World, Task = unknown> {
   #remember(reply: Reply): void {
     if (this.#acts === null) return;
     this.#replies.push(reply);
-    this.#forgetTooMuch();
+    this.#stopRecordingAtLimit();
   }
 
-  #forgetTooMuch(): void {
+  #stopRecordingAtLimit(): void {
     if (this.#acts !== null && this.#acts.length + this.#replies.length > journalActsMax) this.forget();
   }
 
@@ -170,7 +171,7 @@ export class Outside<World, Task = unknown> {
   }
 
   /** Repeats the calls of this moment. */
-  #actAgain(): void {
+  #replayCalls(): void {
     for (;;) {
       const next = this.#acts?.[this.#followed ?? 0];
       if (next === undefined || next.moment !== this.#moment) return;

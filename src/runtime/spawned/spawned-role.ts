@@ -1,7 +1,11 @@
-/** The role of spawned actors. It connects their code to the host, and runs all of it in the actor's scope. */
+/**
+ * The role (actor/role.ts) with which hosts run spawned actors, which are the actors of users. It connects their code
+ * to the host, and runs all of it in the actor's scope (ports/actor-scopes.ts), so that its timers and errors belong to
+ * the actor.
+ */
 import { Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
-import type { ActorContext, ActorIncarnation, AnyActor, StreamContext } from '../actor/actor.ts';
+import type { ActorIncarnation, AnyActor, IncarnationContext, StreamContext } from '../actor/actor.ts';
 import type { Address } from '../actor/address.ts';
 import type { Effect } from '../actor/effect.ts';
 import type { ClockReading, Input } from '../actor/input.ts';
@@ -52,7 +56,7 @@ class ScopedIncarnation implements ActorIncarnation {
   readonly #pipeline: Pipeline;
   readonly #code: SpawnedCode;
 
-  constructor(args: unknown, context: ActorContext, scopes: ActorScopes, openServices: OpenServices) {
+  constructor(args: unknown, context: IncarnationContext, scopes: ActorScopes, openServices: OpenServices) {
     let made: { readonly code: SpawnedCode; readonly context: StreamContext } | undefined;
     const actor: AnyActor = (inputs$, given) =>
       new Observable((subscriber) => {

@@ -1,4 +1,7 @@
-/** Carries out the faults of single actors: pauses, slowdowns, and kills of children. */
+/**
+ * Carries out the injected faults of single actors on one thread: pauses, slowdowns, and kills of children. A slowed
+ * actor alternates between running and resting, and an actor that is starting up rests in the same way.
+ */
 
 import type { Cell } from '../cell.ts';
 import type { Kernel } from '../kernel.ts';
@@ -49,7 +52,7 @@ export class ActorFaultInjector {
   }
 
   /** Returns whether an actor is starting, or is slowed and has used up its share of time. It is then run later. */
-  mustRest(cell: Cell): boolean {
+  isThrottled(cell: Cell): boolean {
     const { kernel, actorFaults } = this.#options;
     const nowMs = kernel.stamp.monotonicMs;
     const isStarting = nowMs < cell.readyAtMs;

@@ -1,6 +1,7 @@
 /**
- * Decides all faults of links between actors. A rule names two ends and one direction. The decisions use a seeded
- * Random, and the sending host carries them out. Without rules, the check is one comparison.
+ * Decides which messages between actors are dropped, delayed, duplicated or reordered. A fault rule names two ends and
+ * one direction, where an end is a member (a machine of the cluster) or an actor's path. The decisions use a seeded
+ * Random, and the sender's `Transport` carries them out. Without rules, the check is one comparison.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -136,7 +137,7 @@ function applies(rule: PlacedRule, from: string, to: string): boolean {
   const sender = effectivePathOf(rule, from);
   const receiver = effectivePathOf(rule, to);
   if (memberOf(sender) === memberOf(receiver) && !separates(rule, sender, receiver)) return false;
-  return isMeant(rule, rule.from, sender) && isMeant(rule, rule.to, receiver);
+  return matchesEnd(rule, rule.from, sender) && matchesEnd(rule, rule.to, receiver);
 }
 
 /** Within a member, a rule applies only to messages that enter or leave one of its ends. */
@@ -151,7 +152,7 @@ function effectivePathOf({ homes, from, to, except }: PlacedRule, path: string):
   return isNamed ? path : (homes[memberOf(path)] ?? path);
 }
 
-function isMeant({ except }: FaultRule, end: string, path: string): boolean {
+function matchesEnd({ except }: FaultRule, end: string, path: string): boolean {
   if (end !== '*') return isWithin(path, end);
   return except === undefined || !except.some((scope) => isWithin(path, scope));
 }

@@ -1,10 +1,12 @@
 /**
- * What a machine needs to join a cluster: the etcd, and what all masters share. It is a Secret that only holders of a
- * join token can read, and it is encrypted with a key that only the token has.
+ * The join configuration is what a machine needs to join a cluster: how to reach the etcd, and the identity that all
+ * masters share. This file builds the Kubernetes objects that publish it. It is stored in a Secret that only holders of
+ * a join token can read, and it is encrypted with a key that only the token has.
  *
- * The key of the authority is not part of it. A machine that joins makes its own key, and asks for a certificate with a
- * CertificateSigningRequest. The key of the authority is in another Secret. Only the master that runs the controllers
- * reads it, when there is something to sign, so any master can take over if the first machine fails.
+ * The key of the certificate authority is not part of it. A machine that joins makes its own key, and asks for a
+ * certificate with a CertificateSigningRequest. The key of the authority is in another Secret. Only the master that
+ * runs the controllers reads it, when there is something to sign, so any master can take over if the first machine
+ * fails.
  */
 
 import { must } from '../../../base/assert.ts';
@@ -18,29 +20,33 @@ import type { SharedIdentity } from '../../data-directory/identity.ts';
 import { seal } from '../../io/crypto/sealed-text.ts';
 import type { JoinToken } from './join-token.ts';
 
-export interface Invitation {
+export interface JoinConfiguration {
   readonly name: string;
   readonly profile: ProfileName;
   readonly etcd: EtcdOptions;
-  /** The default runtime of machines that join. Absent in invitations of earlier versions. */
+  /** The default runtime of machines that join. Absent in join configurations of earlier versions. */
   readonly runtime?: CheckedOptions['runtime'] | undefined;
   readonly identity: SharedIdentity;
 }
 
 /** Returns the options that the first machine decides for all. */
-export function commonOptions({ name, profile, etcd }: CheckedOptions): Omit<Invitation, 'identity' | 'runtime'> {
+export function commonOptions({
+  name,
+  profile,
+  etcd,
+}: CheckedOptions): Omit<JoinConfiguration, 'identity' | 'runtime'> {
   const { endpoints, credentials, prefix } = must(etcd, 'machines share an etcd');
   return { name, profile, etcd: { endpoints, ...credentials, prefix } };
 }
 
-export const invitationName = 'threemaster-invitation';
-const guests = 'system:bootstrappers:threemaster:machines';
+export const joinSecretName = 'threemaster-invitation';
+const joiningGroup = 'system:bootstrappers:threemaster:machines';
 const permissionsGroup = 'rbac.authorization.k8s.io';
 const permissionsVersion = `${permissionsGroup}/v1`;
 
 /** Returns the objects for machines that join, in the form in which kubeadm makes them. */
-export function invitingObjects(
-  invitation: Invitation,
+export function objectsForJoining(
+  joinConfiguration: JoinConfiguration,
   { bearer, key }: JoinToken,
   authorityKey: string,
   endMs: number,
@@ -50,7 +56,7 @@ export function invitingObjects(
   const place = {
     name: '',
     server: url,
-    authorityCertificate: invitation.identity.certificates.authority,
+    authorityCertificate: joinConfiguration.identity.certificates.authority,
     namespace: '',
   };
   return [
@@ -61,11 +67,11 @@ export function invitingObjects(
       'system:unauthenticated',
       'system:bootstrappers',
     ]),
-    sealedSecret(invitationName, 'invitation', JSON.stringify(invitation), key),
+    sealedSecret(joinSecretName, 'invitation', JSON.stringify(joinConfiguration), key),
     // A machine that has joined does not have the key of the authority, so it leaves this Secret as it is.
     ...(authorityKey === '' ? [] : [sealedSecret(authoritySecret.name, authoritySecret.field, authorityKey, key)]),
     ...signingPermissions(),
-    ...readableBy('kube-system', 'threemaster:machines', 'secrets', invitationName, [guests]),
+    ...readableBy('kube-system', 'threemaster:machines', 'secrets', joinSecretName, [joiningGroup]),
     {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -77,7 +83,7 @@ export function invitingObjects(
         'token-secret': secret,
         expiration: new Date(endMs).toISOString(),
         'usage-bootstrap-authentication': 'true',
-        'auth-extra-groups': guests,
+        'auth-extra-groups': joiningGroup,
       },
     },
   ];
@@ -108,7 +114,7 @@ function signingPermissions(): NewObject[] {
       kind: 'ClusterRoleBinding',
       metadata,
       roleRef: { apiGroup: permissionsGroup, kind: 'ClusterRole', name: metadata.name },
-      subjects: [{ apiGroup: permissionsGroup, kind: 'Group', name: guests }],
+      subjects: [{ apiGroup: permissionsGroup, kind: 'Group', name: joiningGroup }],
     },
   ];
 }
