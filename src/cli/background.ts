@@ -1,4 +1,7 @@
-/** Starts processes that go on when their parent ends. */
+/**
+ * Starts detached Node.js processes that outlive their parent, such as the prewarmed processes of `threemaster prewarm`
+ * and envtest. Their output goes to a log in their working directory.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, fstatSync, ftruncateSync, openSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The commands that additions implement. The command line itself declares their flags. Each returns its exit code. */
+/**
+ * The interface through which the CLI runs the commands of the additions, which are the optional features in
+ * src/additions that the core does not import. The core still declares their flags. Each command returns its exit code.
+ */
 import { ExtensionPoint } from '../base/extension-point.ts';
 import type { Failure } from '../lab/engine/core/failure.ts';
 import type { CommandContext } from './control.ts';
@@ -12,7 +15,7 @@ export type AddedInvocation = Extract<Invocation, { readonly type: 'playground' 
 export interface CliAdditions {
   /** `version` is that of Threemaster. */
   run(context: CommandContext, invocation: AddedInvocation, version: string): Promise<number>;
-  /** Joins the additions to the lab, before one of its commands runs. */
+  /** Registers the additions with the lab, before one of its commands runs. */
   prepareLab(): Promise<unknown>;
   testOperator(request: OperatorRequest, terminal: Terminal): Promise<number>;
   replayOperator(failure: Failure, request: ReplayRequest, terminal: Terminal): Promise<number>;

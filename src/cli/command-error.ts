@@ -1,4 +1,4 @@
-/** An error that the command prints in one line, without a stack. */
+/** An error that the user can correct, which the CLI prints in one line, without a stack trace. */
 export class CommandError extends Error {
   constructor(message: string) {
     super(message);

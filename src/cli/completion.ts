@@ -1,6 +1,6 @@
 /**
- * `threemaster completion`: the script for a shell, and the responses to its requests. They have the names of this
- * user's clusters and of their members.
+ * Implements `threemaster completion`: prints the completion script for a shell, and answers the requests of that
+ * script, also with the names of this user's clusters and of their members.
  */
 import type { Complete, RootCommand } from '@bomb.sh/tab';
 import tab from '@bomb.sh/tab/commander';
@@ -13,7 +13,7 @@ import type { Home } from './home.ts';
 type Completion = Extract<Invocation, { readonly type: 'completion' | 'complete' }>;
 
 const name = 'threemaster';
-/** The names of further nodes can be typed. */
+/** Only this many nodes are offered for completion. */
 const nodesShown = 20;
 /** The commands whose argument is a member, or a master. */
 const ofMembers = ['kill', 'restart', 'pause', 'resume', 'partition', 'logs'];

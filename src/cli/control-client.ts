@@ -1,6 +1,7 @@
 /**
- * Sends commands to the control server of a cluster. The kernel accepts connections even for a process that is frozen,
- * so the client pings the server before and during each command, and tells the user what it is waiting for.
+ * Sends the commands of the CLI to the control server (control-server.ts) of a cluster in another process. The kernel
+ * accepts connections even for a process that is frozen, so the client pings the server before and during each command,
+ * and tells the user what it is waiting for.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isProcessSuspended } from '../platform/data-directory/process-identity.ts';
@@ -96,7 +97,10 @@ export class ControlClient {
     return this.explain(this.#post(command, signal));
   }
 
-  /** Awaits `pending`, and says meanwhile if the process freezes, or if an unexpected fault holds the cluster up. */
+  /**
+   * Awaits `pending`, and meanwhile tells the user if the process freezes, or if an unexpected fault blocks the
+   * cluster.
+   */
   async explain<Result>(pending: Promise<Result>, { isFaultExpected = false } = {}): Promise<Result> {
     const done = new AbortController();
     // If the process ends, `pending` has the error.

@@ -9,9 +9,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { rolloutsOf } from '../cluster/api/rollouts.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { EnteredFault } from '../cluster/faults/core/entered-fault.ts';
+import { planOfEnteredFault } from '../cluster/faults/core/entered-fault.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
-import type { TypedFault } from '../cluster/faults/core/typed-fault.ts';
-import { planOfTyped } from '../cluster/faults/core/typed-fault.ts';
 import { MembershipError } from '../cluster/membership/membership-error.ts';
 import { ClusterOptionsError } from '../cluster/options/options.ts';
 import { RecoveryError } from '../cluster/recovery/recovery-error.ts';
@@ -27,7 +27,7 @@ export interface ControlServer {
   close(): void;
 }
 
-const signMs = 10_000;
+const keepAliveMs = 10_000;
 
 export interface ControlHooks {
   /** Is called after the response to `stop` has been sent. */
@@ -90,20 +90,20 @@ async function respond(
  */
 async function runFaults(
   cluster: Cluster,
-  asked: { readonly plan: object } | TypedFault,
+  asked: { readonly plan: object } | EnteredFault,
   response: ServerResponse,
 ): Promise<void> {
-  const left = new AbortController();
-  response.on('close', () => left.abort());
-  const sign = setInterval(() => response.write(' '), signMs);
+  const disconnected = new AbortController();
+  response.on('close', () => disconnected.abort());
+  const keepAlive = setInterval(() => response.write(' '), keepAliveMs);
   try {
-    const plan = 'plan' in asked ? (asked.plan as FaultPlan) : planOfTyped(asked);
-    const report = await cluster.faults.run(plan, { signal: left.signal });
+    const plan = 'plan' in asked ? (asked.plan as FaultPlan) : planOfEnteredFault(asked);
+    const report = await cluster.faults.run(plan, { signal: disconnected.signal });
     response.end(JSON.stringify(report));
   } catch (error) {
     response.end(JSON.stringify({ error: (error as Error).message }));
   } finally {
-    clearInterval(sign);
+    clearInterval(keepAlive);
   }
 }
 

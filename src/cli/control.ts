@@ -1,4 +1,8 @@
-/** The commands for clusters in other processes, running or not. */
+/**
+ * Implements the CLI commands that act on a cluster in another process, such as `list`, `status`, `kill`, `stop` and
+ * `delete`. They find the cluster by its record in the home folder (home.ts), and send requests to its control server
+ * if it runs.
+ */
 
 import { existsSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
@@ -22,8 +26,8 @@ import type { OutputFormat } from './core/output-format.ts';
 import { absenceReport, type ClusterSummary, isHealthy, listReport, statusReport } from './core/reports.ts';
 import { type ProcessEnd, ProcessEnder } from './end-process.ts';
 import type { ClusterRecord, Home } from './home.ts';
-import { keepsObjects } from './kept-options.ts';
 import { entryAbout } from './lifecycle-log.ts';
+import { keepsObjects } from './saved-options.ts';
 import { printResult, type Terminal } from './terminal.ts';
 import { asTyped } from './typed-command.ts';
 
@@ -31,7 +35,7 @@ import { asTyped } from './typed-command.ts';
 export interface CommandContext {
   readonly home: Home;
   readonly terminal: Terminal;
-  /** How people type this command here. */
+  /** How the user invokes this CLI, such as `npx threemaster`, for the commands that messages suggest. */
   readonly command: string;
 }
 
@@ -80,27 +84,27 @@ export async function showStatus(
 
 /** Prints why an object is in its current state. Returns the exit code. */
 export async function showWhy(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   command: Extract<PlainCommand, { type: 'why' }>,
   output: OutputFormat,
 ): Promise<number> {
-  const why = (await ask(surroundings, name, command)) as Why;
-  printResult(surroundings.terminal, output, why.text.trimEnd(), why);
+  const why = (await ask(context, name, command)) as Why;
+  printResult(context.terminal, output, why.text.trimEnd(), why);
   return 0;
 }
 
 /** Prints the tree of actors. Returns the exit code. */
 export async function showActors(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   command: Extract<PlainCommand, { type: 'actors' }>,
   output: OutputFormat,
 ): Promise<number> {
-  const { actors } = (await ask(surroundings, name, command)) as { readonly actors: readonly ActorInfo[] };
+  const { actors } = (await ask(context, name, command)) as { readonly actors: readonly ActorInfo[] };
   if (actors.length === 0)
     throw new CommandError(`no actor at or below ${command.path}; list all with: threemaster actors --name ${name}`);
-  printResult(surroundings.terminal, output, actorsReport(actors), { name, actors });
+  printResult(context.terminal, output, actorsReport(actors), { name, actors });
   return 0;
 }
 
@@ -111,8 +115,8 @@ type Order = Exclude<PlainCommand, { type: 'status' | 'actors' | 'why' | 'recove
  * Sends a command to the cluster and resolves with its response. Throws CommandError if the cluster does not run or
  * refuses.
  */
-export async function ask(surroundings: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
-  return (await connect(surroundings, name)).send(command);
+export async function ask(context: CommandContext, name: string, command: ControlCommand): Promise<unknown> {
+  return (await connect(context, name)).send(command);
 }
 
 /** Resolves with a client for a running cluster. Throws CommandError if it does not run. */
@@ -128,16 +132,16 @@ export async function connect({ home, terminal, command }: CommandContext, name:
  * not run or refuses.
  */
 export async function control(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   order: Order,
   output: OutputFormat,
 ): Promise<number> {
-  if (order.type === 'stop') return stopCluster(surroundings, name, output);
-  const { terminal } = surroundings;
+  if (order.type === 'stop') return stopCluster(context, name, output);
+  const { terminal } = context;
   // The cluster can run in another folder.
   const command = order.type === 'saveSnapshot' ? { ...order, path: resolve(order.path) } : order;
-  const reply = (await ask(surroundings, name, command)) as Reply;
+  const reply = (await ask(context, name, command)) as Reply;
   if (command.type === 'saveSnapshot' && reply.survivor !== undefined) {
     terminal.warn(
       `no majority of the masters is responding, so the snapshot was taken from ${reply.survivor} and may lack the latest writes`,

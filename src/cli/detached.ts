@@ -12,7 +12,7 @@ import type { OutputFormat } from './core/output-format.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import { plainMessageOf } from './plain-errors.ts';
 import { earlyEndText } from './standby/core/rules.ts';
-import { exitIfEnded, type Outlets, type ServeOrder, type Started, serve, startedText, titleOf } from './start.ts';
+import { exitIfEnded, type ServeOrder, type ServeOutput, type Started, serve, startedText, titleOf } from './start.ts';
 import { printResult, type Terminal } from './terminal.ts';
 
 /** A message from the detached process to its parent. */
@@ -63,7 +63,7 @@ export async function startDetached(
 }
 
 /** The main function of a detached process. Returns the exit code. */
-export async function serveDetached(surroundings: CommandContext): Promise<number> {
+export async function serveDetached(context: CommandContext): Promise<number> {
   if (process.send === undefined) throw new CommandError('only `start --detach` can use the command serve');
   const tell = (report: ServeReport): void => {
     // The parent may have ended, so nobody waits for the message to be sent.
@@ -71,24 +71,22 @@ export async function serveDetached(surroundings: CommandContext): Promise<numbe
   };
   const [order] = (await once(process, 'message')) as [ServeOrder];
   process.title = titleOf(order.name);
-  return serveReporting(surroundings, order, tell);
+  return serveReporting(context, order, tell);
 }
 
 /** Runs a cluster whose log is the output of this process, and tells how its start goes. Returns the exit code. */
 export async function serveReporting(
-  surroundings: CommandContext,
+  context: CommandContext,
   order: ServeOrder,
   tell: (report: ServeReport) => void,
 ): Promise<number> {
-  const { terminal } = surroundings;
+  const { terminal } = context;
   const progress = (text: string): void => tell({ type: 'progress', text });
   try {
-    const log: Outlets['log'] = (entry) => terminal.warn(logLine(entry));
-    return exitIfEnded(
-      await serve(surroundings, order, { log, progress }, (started) => tell({ type: 'started', started })),
-    );
+    const log: ServeOutput['log'] = (entry) => terminal.warn(logLine(entry));
+    return exitIfEnded(await serve(context, order, { log, progress }, (started) => tell({ type: 'started', started })));
   } catch (error) {
-    tell({ type: 'failed', message: plainMessageOf(error, surroundings.home.path) ?? (error as Error).message });
+    tell({ type: 'failed', message: plainMessageOf(error, context.home.path) ?? (error as Error).message });
     throw error;
   }
 }

@@ -1,4 +1,7 @@
-/** Ends the process of a cluster: gracefully if it reacts, or else by force. Only a proven process gets a signal. */
+/**
+ * Ends the process of a cluster for `threemaster stop` and `delete`: gracefully if it responds, or else with SIGKILL. A
+ * pid can have been reused, so a signal is sent only if the process is proven to be that of the cluster.
+ */
 import {
   isProcessRunning,
   isProcessSuspended,

@@ -1,6 +1,6 @@
 /**
- * Listens for Ctrl-C and SIGTERM from its creation on, so that everything that was started by then can be stopped in
- * order.
+ * Catches Ctrl-C and SIGTERM for a CLI command. An `EndSignals` listens from its creation on, so that whatever the
+ * command has started by then can be shut down cleanly.
  */
 export type EndSignal = 'SIGINT' | 'SIGTERM';
 
@@ -9,7 +9,7 @@ const numbers: Readonly<Record<EndSignal, number>> = { SIGINT: 2, SIGTERM: 15 };
 export class EndSignals {
   /** Resolves with the first signal. */
   readonly asked: Promise<EndSignal>;
-  readonly #forget: () => void;
+  readonly #removeListeners: () => void;
 
   constructor() {
     let tell = (_signal: EndSignal): void => {};
@@ -17,19 +17,19 @@ export class EndSignals {
       tell = resolve;
     });
     let isAsked = false;
-    const hear = (signal: EndSignal): void => {
+    const onSignal = (signal: EndSignal): void => {
       // A second signal ends the process at once.
       if (isAsked) process.exit(exitCodeOf(signal));
       isAsked = true;
       tell(signal);
     };
-    process.on('SIGINT', hear).on('SIGTERM', hear);
-    this.#forget = () => void process.off('SIGINT', hear).off('SIGTERM', hear);
+    process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+    this.#removeListeners = () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
   }
 
   /** Restores the default, by which signals end the process. */
   close(): void {
-    this.#forget();
+    this.#removeListeners();
   }
 }
 

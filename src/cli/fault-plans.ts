@@ -1,11 +1,11 @@
 /** `threemaster faults`: runs fault plans against a cluster in another process. */
 
 import { alignedColumns } from '../base/aligned-columns.ts';
+import { describeKinds } from '../cluster/faults/core/entered-fault.ts';
 import type { FaultPlan } from '../cluster/faults/core/plan.ts';
 import { FaultPlanError } from '../cluster/faults/core/plan-error.ts';
 import { readyFaultPlans } from '../cluster/faults/core/ready-plans.ts';
 import { type FaultReport, faultProblem } from '../cluster/faults/core/report.ts';
-import { describeKinds } from '../cluster/faults/core/typed-fault.ts';
 import { readFaultPlan } from '../cluster/faults/plan-text.ts';
 import { documentCharactersMax } from '../cluster/options/yaml-file.ts';
 import { readTextFile } from '../platform/io/files/text-file.ts';
@@ -39,29 +39,24 @@ export function listFaultKinds({ terminal }: CommandContext, output: OutputForma
 
 /** Runs a plan until all its faults have ended. Returns 0 only if every fault happened. */
 export async function runFaultPlan(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   { plan: wanted, seed }: FaultsRequest,
   output: OutputFormat,
 ): Promise<number> {
   const found = await faultPlanNamed(wanted);
-  return askForFaults(
-    surroundings,
-    name,
-    { type: 'runFaults', plan: seed === null ? found : { ...found, seed } },
-    output,
-  );
+  return askForFaults(context, name, { type: 'runFaults', plan: seed === null ? found : { ...found, seed } }, output);
 }
 
 /** Returns when all faults have ended: 0 only if each of them happened. */
 export async function askForFaults(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   command: Extract<ControlCommand, { readonly type: 'runFaults' | 'injectFault' }>,
   output: OutputFormat,
 ): Promise<number> {
-  const report = (await ask(surroundings, name, command)) as FaultReport;
-  printResult(surroundings.terminal, output, reportText(report), report);
+  const report = (await ask(context, name, command)) as FaultReport;
+  printResult(context.terminal, output, reportText(report), report);
   return report.faults.every((fault) => faultProblem(fault) === null) ? 0 : 1;
 }
 

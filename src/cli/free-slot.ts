@@ -1,4 +1,7 @@
-/** Names for clusters that the user has not named. */
+/**
+ * Finds a free name for a cluster that the user has not named, such as that of the demo or of envtest. A slot is such a
+ * name with the lock on its folder.
+ */
 import { lockFolder, type ProcessLock } from '../platform/data-directory/process-lock.ts';
 import type { Home } from './home.ts';
 

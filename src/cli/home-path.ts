@@ -1,4 +1,4 @@
-/** The folder with the files of all clusters. */
+/** Returns the CLI's home folder, which has the files of all its clusters; see home.ts. */
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 

@@ -1,5 +1,5 @@
 /**
- * The files of clusters that the command has started. Each cluster has a folder in `$THREEMASTER_HOME`, or in
+ * The files of clusters that the CLI has started. Each cluster has a folder in `$THREEMASTER_HOME`, or in
  * `~/.threemaster` by default:
  *
  *   NAME/record.json   the options of the cluster; if it runs, also its process, control address and token
@@ -26,10 +26,10 @@ import { removeTree } from '../platform/system/files.ts';
 import { CommandError } from './command-error.ts';
 import type { ClusterState, ClusterSummary } from './core/reports.ts';
 import { homePath } from './home-path.ts';
-import type { KeptOptions } from './kept-options.ts';
+import type { SavedOptions } from './saved-options.ts';
 
 export interface ClusterRecord {
-  readonly options: KeptOptions;
+  readonly options: SavedOptions;
   /** The process that starts the cluster. Absent once the start has ended. */
   readonly starting?: ProcessIdentity;
   /** Null if the cluster was stopped. */

@@ -8,10 +8,10 @@ import { readTextFile } from '../platform/io/files/text-file.ts';
 import { CommandError } from './command-error.ts';
 import type { EtcdRequest, StartRequest } from './core/start-request.ts';
 import { readEtcdOptions } from './etcd-files.ts';
-import { type KeptOptions, transientOptions } from './kept-options.ts';
+import { type SavedOptions, transientOptions } from './saved-options.ts';
 
 /** Resolves with the options for `Cluster.start`, with the content of the files that they name. */
-export async function libraryOptions(kept: KeptOptions, request: StartRequest): Promise<ClusterOptions> {
+export async function libraryOptions(kept: SavedOptions, request: StartRequest): Promise<ClusterOptions> {
   const { registry, dataDirectory, etcd, stagesFile, ...others } = { ...kept, ...transientOptions(request) };
   const inLibrary = Object.entries(others).filter(([name]) => Object.hasOwn(clusterOptions, name));
   return {

@@ -19,7 +19,7 @@ import type { ControlCommand, LockEvent } from './core/control.ts';
 import type { LockRequest } from './core/lock-command.ts';
 
 /** How often a line is sent, because clients time out when they receive nothing. */
-const signMs = 10_000;
+const keepAliveMs = 10_000;
 
 /** Holds a lock while the client is connected, and writes a line of JSON at each change. */
 export async function holdLock(
@@ -27,23 +27,23 @@ export async function holdLock(
   { lock, ttlSeconds, waits, renewals }: ControlCommand & { readonly type: 'holdLock' },
   response: ServerResponse,
 ): Promise<void> {
-  const left = new AbortController();
-  response.on('close', () => left.abort(new Error('the client disconnected')));
-  const sign = setInterval(() => response.write('\n'), signMs);
+  const disconnected = new AbortController();
+  response.on('close', () => disconnected.abort(new Error('the client disconnected')));
+  const keepAlive = setInterval(() => response.write('\n'), keepAliveMs);
   response.write('\n');
   const tell = (event: LockEvent): void => void response.write(`${JSON.stringify(event)}\n`);
   try {
-    const held = await cluster[waits ? 'acquireLock' : 'tryLock'](lock, { ttlSeconds, signal: left.signal });
+    const held = await cluster[waits ? 'acquireLock' : 'tryLock'](lock, { ttlSeconds, signal: disconnected.signal });
     if (held === null) return tell({ type: 'taken' });
     held.validMs$.pipe(take(renewals ? Infinity : 1)).subscribe((validMs) => tell({ type: 'held', validMs }));
-    const ended = AbortSignal.any([held.signal, left.signal]);
+    const ended = AbortSignal.any([held.signal, disconnected.signal]);
     if (!ended.aborted) await once(ended, 'abort');
     if (held.signal.aborted) return tell({ type: 'lost' });
     await held.release();
   } catch (error) {
-    if (!left.signal.aborted) tell({ type: 'failed', message: (error as Error).message });
+    if (!disconnected.signal.aborted) tell({ type: 'failed', message: (error as Error).message });
   } finally {
-    clearInterval(sign);
+    clearInterval(keepAlive);
     response.end();
   }
 }
@@ -53,13 +53,13 @@ export async function holdLock(
  * lost, ends the command and returns 1.
  */
 export async function runWithLock(
-  surroundings: CommandContext,
+  context: CommandContext,
   name: string,
   { command, ...request }: LockRequest,
 ): Promise<number> {
-  const { terminal } = surroundings;
+  const { terminal } = context;
   const leaving = new AbortController();
-  const client = await connect(surroundings, name);
+  const client = await connect(context, name);
   try {
     const response = await client.open({ type: 'holdLock', renewals: true, ...request }, leaving.signal);
     const events = eventsOf(name, response);

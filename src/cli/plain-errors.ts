@@ -40,6 +40,6 @@ export function plainMessageOf(error: unknown, homePath: string): string | null 
     const reason = message.includes('EACCES') ? 'cannot be bound by this user' : 'is already in use';
     return `${address} ${reason}: choose another port with ${option}`;
   }
-  // Any other failure of a file or a socket is the machine's, too.
+  // Any other failure of a system call is a problem of the machine too, and not a bug.
   return syscall !== undefined || plainErrors.has(name) ? message : null;
 }

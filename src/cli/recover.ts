@@ -1,4 +1,7 @@
-/** `threemaster recover`: makes a new cluster of a master that has outlived the majority. */
+/**
+ * Implements `threemaster recover`, which rebuilds a cluster that has lost its quorum from a surviving master, either
+ * in the running process or in the data directory of a stopped cluster.
+ */
 
 import { resolve } from 'node:path';
 import type { RecoveryReport } from '../cluster/reports/core/recovery-report.ts';
@@ -11,14 +14,14 @@ import { printResult } from './terminal.ts';
 
 /** Returns the exit code. */
 export async function recoverCluster(
-  surroundings: CommandContext,
+  context: CommandContext,
   { name, dataDirectory, output, options }: Extract<Invocation, { readonly type: 'recover' }>,
 ): Promise<number> {
-  const { terminal, command } = surroundings;
-  const folder = dataDirectory === null ? await folderIfStopped(surroundings, name) : resolve(dataDirectory);
+  const { terminal, command } = context;
+  const folder = dataDirectory === null ? await folderIfStopped(context, name) : resolve(dataDirectory);
   const report =
     folder === null
-      ? ((await ask(surroundings, name, { type: 'recover', options })) as RecoveryReport)
+      ? ((await ask(context, name, { type: 'recover', options })) as RecoveryReport)
       : await recoverDataDirectory(folder, options);
   const start =
     folder === null ? [] : [`Start the cluster with: ${command} start --name ${name} --data-dir ${typedWord(folder)}`];

@@ -9,7 +9,7 @@ import { addToFile } from '../platform/data-directory/kubeconfig-file.ts';
 import { ownProcess } from '../platform/data-directory/process-identity.ts';
 import { serveControl } from './control-server.ts';
 import type { Home, Running } from './home.ts';
-import type { KeptOptions } from './kept-options.ts';
+import type { SavedOptions } from './saved-options.ts';
 
 export interface Registration {
   readonly pid: number;
@@ -23,7 +23,7 @@ export interface Registration {
 export async function register(
   home: Home,
   name: string,
-  options: KeptOptions,
+  options: SavedOptions,
   cluster: Cluster,
 ): Promise<Registration> {
   let askForEnd = (): void => {};
@@ -44,11 +44,11 @@ export async function register(
       ...(options.kubernetes !== false && { token: cluster.access.token }),
       temporaryFolder: options.dataDirectory === null ? cluster.inspection.folder : null,
     };
-    await home.write(name, { options: asItIs(options, cluster), running });
+    await home.write(name, { options: withCurrentMembers(options, cluster), running });
     let written = Promise.resolve();
     const changed = cluster.events$.pipe(filter(({ type }) => type === 'masterAdded' || type === 'masterRemoved'));
     update = () => {
-      const record = { options: asItIs(options, cluster), running };
+      const record = { options: withCurrentMembers(options, cluster), running };
       written = written.then(() => home.write(name, record)).catch(() => {});
       return written;
     };
@@ -72,7 +72,7 @@ export function addressesOf(cluster: Cluster): Required<Pick<Running, 'url' | 'r
 }
 
 /** Updates the masters and the number of nodes, which can have changed since the start. */
-export function asItIs(options: KeptOptions, cluster: Cluster): KeptOptions {
+export function withCurrentMembers(options: SavedOptions, cluster: Cluster): SavedOptions {
   const { inspection } = cluster;
   const masters = cluster.masters().map((name) => inspection.roster.optionsOf(name));
   const counted = { ...options, masters: masters.length, nodes: inspection.ungroupedNodes() };

@@ -52,13 +52,13 @@ export async function runCommand(invocation: Invocation, detach?: Start): Promis
 }
 
 async function carryOut(invocation: Invocation, detach: Start | undefined): Promise<number> {
-  const surroundings: CommandContext = { home: new Home(), terminal, command: ownCommand() };
+  const context: CommandContext = { home: new Home(), terminal, command: ownCommand() };
   switch (invocation.type) {
     case 'print':
       (invocation.exitCode === 0 ? process.stdout : process.stderr).write(invocation.text);
       return invocation.exitCode;
     case 'demo':
-      return (await import('./demo/cluster.ts')).showDemo(surroundings, invocation, manifest);
+      return (await import('./demo/cluster.ts')).showDemo(context, invocation, manifest);
     case 'start': {
       const { startHere, titleOf } = await import('./start.ts');
       process.title = titleOf(invocation.name);
@@ -66,55 +66,55 @@ async function carryOut(invocation: Invocation, detach: Start | undefined): Prom
       const request = { ...tokenOfEnvironment(process.env), ...invocation.request };
       const order = await withConfig({ name: invocation.name, request }, invocation.isUnnamed === true);
       process.title = titleOf(order.name);
-      return start(surroundings, order, invocation.output);
+      return start(context, order, invocation.output);
     }
     case 'serve':
-      return (await import('./detached.ts')).serveDetached(surroundings);
+      return (await import('./detached.ts')).serveDetached(context);
     case 'playground':
     case 'push':
     case 'image':
     case 'envtest':
-      return cliAdditions.get(invocation.type).run(surroundings, invocation, version);
+      return cliAdditions.get(invocation.type).run(context, invocation, version);
     case 'lab':
       await cliAdditions.get('lab').prepareLab();
       return (await import('./lab/lab.ts')).runLab(invocation.request, terminal);
     case 'runFaults':
-      return runFaultPlan(surroundings, invocation.name, invocation.request, invocation.output);
+      return runFaultPlan(context, invocation.name, invocation.request, invocation.output);
     case 'lock':
-      return runWithLock(surroundings, invocation.name, invocation.request);
+      return runWithLock(context, invocation.name, invocation.request);
     case 'restoreSnapshot':
-      return restoreFromEtcd(surroundings, invocation, invocation.output);
+      return restoreFromEtcd(context, invocation, invocation.output);
     case 'recover':
-      return recoverCluster(surroundings, invocation);
+      return recoverCluster(context, invocation);
     case 'injectFault':
-      return askForFaults(surroundings, invocation.name, invocation.command, invocation.output);
+      return askForFaults(context, invocation.name, invocation.command, invocation.output);
     case 'listFaultKinds':
-      return listFaultKinds(surroundings, invocation.output);
+      return listFaultKinds(context, invocation.output);
     case 'listFaults':
-      return listFaultPlans(surroundings, invocation.output);
+      return listFaultPlans(context, invocation.output);
     case 'logs':
-      return printLogs(surroundings, invocation.name, invocation.request, invocation.output);
+      return printLogs(context, invocation.name, invocation.request, invocation.output);
     case 'completion':
     case 'complete': {
       const { printCompletion } = await import('./completion.ts');
-      return printCompletion(surroundings, invocation, version);
+      return printCompletion(context, invocation, version);
     }
     case 'watchStatus':
-      return watchStatus(surroundings, invocation.name, invocation.output);
+      return watchStatus(context, invocation.name, invocation.output);
     case 'list':
-      return listClusters(surroundings, invocation.output);
+      return listClusters(context, invocation.output);
     case 'prewarm': {
       const { manageStandby } = await import('./standby/standby-command.ts');
-      return manageStandby(surroundings, invocation.request, invocation.output);
+      return manageStandby(context, invocation.request, invocation.output);
     }
     case 'delete':
-      return deleteCluster(surroundings, invocation.name, invocation.output);
+      return deleteCluster(context, invocation.name, invocation.output);
     case 'control': {
       const { name, command, output } = invocation;
-      if (command.type === 'status') return showStatus(surroundings, name, output);
-      if (command.type === 'actors') return showActors(surroundings, name, command, output);
-      if (command.type === 'why') return showWhy(surroundings, name, command, output);
-      return control(surroundings, name, command, output);
+      if (command.type === 'status') return showStatus(context, name, output);
+      if (command.type === 'actors') return showActors(context, name, command, output);
+      if (command.type === 'why') return showWhy(context, name, command, output);
+      return control(context, name, command, output);
     }
   }
 }

@@ -10,19 +10,22 @@ import { cliAdditions } from './cli-additions.ts';
 import { CommandError } from './command-error.ts';
 import type { StartRequest } from './core/start-request.ts';
 import type { Home } from './home.ts';
-import type { KeptOptions } from './kept-options.ts';
+import type { SavedOptions } from './saved-options.ts';
 
 interface NamedStart {
   readonly home: Home;
   readonly name: string;
   readonly request: StartRequest;
-  readonly kept: KeptOptions;
+  readonly kept: SavedOptions;
 }
 
 const rootWarning =
   'warning: as root, pods of the runtime process can signal any process of this machine. A preStop hook such as `kill 1` reaches its init. Start the cluster as another user, or use --runtime containers';
 
-/** Without `--nodes`, the nodes in the data of the cluster count, and the kept number only if it has none. */
+/**
+ * Without `--nodes`, the nodes that are recorded in the cluster's data are used, and the CLI's saved number only if
+ * there are none.
+ */
 export async function startOrJoin(named: NamedStart, { nodes: _, ...others }: ClusterOptions): Promise<Cluster> {
   const { nodes } = named.request;
   const { options, variant } = await startOf(named, nodes === undefined ? others : { ...others, nodes });

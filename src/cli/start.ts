@@ -19,11 +19,11 @@ import { fakePodsText } from './core/reports.ts';
 import type { StartRequest } from './core/start-request.ts';
 import { EndSignals, exitCodeOf } from './end-signals.ts';
 import type { Home } from './home.ts';
-import { checkKeptDirectory } from './kept-directory.ts';
-import { type KeptOptions, keepsObjects, keptOptions } from './kept-options.ts';
 import { libraryOptions } from './library-options.ts';
 import { logLifecycle } from './lifecycle-log.ts';
-import { addressesOf, asItIs, type Registration, register } from './registration.ts';
+import { addressesOf, type Registration, register, withCurrentMembers } from './registration.ts';
+import { checkSavedDirectory } from './saved-directory.ts';
+import { keepsObjects, type SavedOptions, savedOptions } from './saved-options.ts';
 import { beginRespawn, respawnWhenQuiet } from './standby/respawn.ts';
 import { startOrJoin } from './start-or-join.ts';
 import { printResult } from './terminal.ts';
@@ -58,7 +58,7 @@ export interface ServeOrder {
 }
 
 /** A way to carry out `threemaster start`. Returns the exit code. */
-export type Start = (surroundings: CommandContext, order: ServeOrder, output: OutputFormat) => Promise<number>;
+export type Start = (context: CommandContext, order: ServeOrder, output: OutputFormat) => Promise<number>;
 
 /** Returns the title of a process. The arguments can contain the token, and everybody on the machine can read them. */
 export function titleOf(name: string): string {
@@ -66,15 +66,11 @@ export function titleOf(name: string): string {
 }
 
 /** Runs a cluster until it is stopped by a signal or a command. Returns the exit code. */
-export async function startHere(
-  surroundings: CommandContext,
-  order: ServeOrder,
-  output: OutputFormat,
-): Promise<number> {
-  const { terminal } = surroundings;
+export async function startHere(context: CommandContext, order: ServeOrder, output: OutputFormat): Promise<number> {
+  const { terminal } = context;
   const log = warningSink(terminal.warn, output === 'json' ? logLine : plainLine);
   return exitIfEnded(
-    await serve(surroundings, order, { log, progress: terminal.warn }, (started) => {
+    await serve(context, order, { log, progress: terminal.warn }, (started) => {
       printResult(terminal, output, `${startedText(started)}\nThe cluster runs until you press Ctrl-C.`, started);
     }),
   );
@@ -85,7 +81,7 @@ export function exitIfEnded(code: number): number {
   return code === 0 ? 0 : process.exit(code);
 }
 
-export interface Outlets {
+export interface ServeOutput {
   readonly log: NonNullable<Parameters<typeof Cluster.start>[0]>['log'] & {};
   readonly progress: (text: string) => void;
 }
@@ -110,7 +106,7 @@ async function startUnlessEnded(start: () => Promise<Cluster>, signals: EndSigna
 export async function serve(
   { home }: CommandContext,
   { name, request }: ServeOrder,
-  { log, progress }: Outlets,
+  { log, progress }: ServeOutput,
   onReady: (started: Started) => void,
 ): Promise<number> {
   const folder = await home.makeFolder(name);
@@ -126,8 +122,8 @@ export async function serve(
   let isRegistered = false;
   try {
     if (earlier !== null) await home.clearAfterCrash(earlier);
-    const options = await withMastersHeld(keptOptions(request, earlier?.options), request);
-    if (request.dataDirectory === undefined) await checkKeptDirectory(name, options.dataDirectory);
+    const options = await withMastersHeld(savedOptions(request, earlier?.options), request);
+    if (request.dataDirectory === undefined) await checkSavedDirectory(name, options.dataDirectory);
     await checkKubeconfigFile(options);
     const beganMs = performance.now();
     progress(`starting cluster ${name}: ${count(options.masters, 'master')}, ${count(options.nodes, 'node')}`);
@@ -143,7 +139,7 @@ export async function serve(
     await runUntilStopped({ home, name, options, cluster, signals }, (pid) => {
       isRegistered = true;
       const { url, registry, etcd } = addressesOf(cluster);
-      const { masters, nodes, dataDirectory } = asItIs(options, cluster);
+      const { masters, nodes, dataDirectory } = withCurrentMembers(options, cluster);
       onReady({
         name,
         ready: true,
@@ -172,7 +168,7 @@ export async function serve(
   }
 }
 
-async function checkKubeconfigFile({ kubeconfigFile, kubernetes = true }: KeptOptions): Promise<void> {
+async function checkKubeconfigFile({ kubeconfigFile, kubernetes = true }: SavedOptions): Promise<void> {
   if (kubeconfigFile === null) return;
   assertKubernetes({ kubernetes }, '--kubeconfig');
   await checkFile(kubeconfigFile);
@@ -181,7 +177,7 @@ async function checkKubeconfigFile({ kubeconfigFile, kubernetes = true }: KeptOp
 interface Run {
   readonly home: Home;
   readonly name: string;
-  readonly options: KeptOptions;
+  readonly options: SavedOptions;
   readonly cluster: Cluster;
   readonly signals: EndSignals;
 }
@@ -200,7 +196,7 @@ async function runUntilStopped(
   } finally {
     await cluster.stop();
     await registration?.close();
-    if (registration !== null) await home.write(name, { options: asItIs(options, cluster), running: null });
+    if (registration !== null) await home.write(name, { options: withCurrentMembers(options, cluster), running: null });
   }
 }
 
@@ -208,7 +204,7 @@ async function runUntilStopped(
  * Sets the number of masters from the command line, or else from the data directory. If both exist, the cluster
  * compares them.
  */
-async function withMastersHeld(options: KeptOptions, { masters }: StartRequest): Promise<KeptOptions> {
+async function withMastersHeld(options: SavedOptions, { masters }: StartRequest): Promise<SavedOptions> {
   const held = options.dataDirectory === null ? null : await mastersIn(options.dataDirectory);
   return { ...options, masters: masters ?? held ?? options.masters };
 }

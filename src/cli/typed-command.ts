@@ -1,4 +1,7 @@
-/** How people can type this command, for the commands that messages suggest. */
+/**
+ * Works out how the user invokes this CLI (`threemaster`, `npx threemaster` or `node PATH`), so that the commands that
+ * messages suggest can be pasted as they are.
+ */
 
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';

@@ -16,7 +16,7 @@ import { printResult } from './terminal.ts';
  * The pause between two requests. A large cluster takes long to respond, so the pause is at least twice the time of the
  * last response.
  */
-const lookMs = 250;
+const pollMs = 250;
 const restFactor = 2;
 
 const clearRest = '\u001B[J';
@@ -25,20 +25,20 @@ const hideCursor = '\u001B[?25l';
 const showCursor = '\u001B[?25h';
 
 /** Returns 0 after Ctrl-C, and 1 if the cluster has ended. */
-export async function watchStatus(surroundings: CommandContext, name: string, output: OutputFormat): Promise<number> {
-  const { home, terminal } = surroundings;
+export async function watchStatus(context: CommandContext, name: string, output: OutputFormat): Promise<number> {
+  const { home, terminal } = context;
   const interrupt = new AbortController();
   const end = (): void => interrupt.abort();
   process.once('SIGINT', end).once('SIGTERM', end);
   // The reader of the output may close it, as `head` does.
   process.stdout.once('error', end);
-  const show = output === 'text' && process.stdout.isTTY ? drawn() : printed(surroundings, output);
+  const show = output === 'text' && process.stdout.isTTY ? drawn() : printed(context, output);
   try {
     while (!interrupt.signal.aborted) {
       const record = await mustRead(home, name);
       const summary = home.summaryOf(name, record);
       if (summary.state !== 'running' || record.running === null) {
-        printResult(terminal, output, absenceReport(summary, surroundings.command), {
+        printResult(terminal, output, absenceReport(summary, context.command), {
           ...summary,
           ready: false,
           leader: null,
@@ -55,7 +55,7 @@ export async function watchStatus(surroundings: CommandContext, name: string, ou
         return null;
       })) as ClusterStatus | null;
       if (status !== null) show({ ...summary, ...status }, name);
-      const pauseMs = Math.max(lookMs, status === null ? 0 : restFactor * (performance.now() - askedMs));
+      const pauseMs = Math.max(pollMs, status === null ? 0 : restFactor * (performance.now() - askedMs));
       await sleep(pauseMs, null, { signal: interrupt.signal }).catch(() => {});
     }
     return 0;

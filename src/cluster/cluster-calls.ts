@@ -1,4 +1,8 @@
-/** The arguments of the methods of a cluster, its members and its actors. */
+/**
+ * Describes the arguments of the methods of a cluster, its members and its actors, so that `checkCalls` can validate
+ * them at run time. `throws`, `rejects` and `emits` say how a method reports an invalid argument: as an exception,
+ * through its Promise or through its Observable.
+ */
 import {
   accepting,
   anything,
@@ -28,8 +32,8 @@ import { masterFields } from './options/core/control-plane.ts';
 const member = text('the name of a member such as "master-0"');
 const reference = text('a reference such as "deployment/web"');
 export const signal: Check = fields({ throwIfAborted: callback }, 'an AbortSignal');
-const turn = { name: text('the name of a lock or an election') };
-const turnOptions = options({ ttlSeconds: number, signal, timeoutMs: number });
+const lockName = { name: text('the name of a lock or an election') };
+const lockOptions = options({ ttlSeconds: number, signal, timeoutMs: number });
 const chance = accepting('a probability from 0 to 1', (value) => typeof value === 'number' && value >= 0 && value <= 1);
 export const faultRule: Check = exactFields(
   { from: member, to: member },
@@ -139,10 +143,10 @@ export const clusterCalls = {
     options: options({ args: anything, supervision: supervisionCheck, member, thread: text('the name of a thread') }),
   }),
   actor: throws({ name: text('the name of an actor') }),
-  acquireLock: rejects({ ...turn, options: turnOptions }),
-  tryLock: rejects({ ...turn, options: turnOptions }),
-  winElection: rejects({ ...turn, candidate: text('the name of a candidate'), options: turnOptions }),
-  leaderOf$: emits(turn),
+  acquireLock: rejects({ ...lockName, options: lockOptions }),
+  tryLock: rejects({ ...lockName, options: lockOptions }),
+  winElection: rejects({ ...lockName, candidate: text('the name of a candidate'), options: lockOptions }),
+  leaderOf$: emits(lockName),
   roleLeader$: emits({ role: oneOf('controllers', 'scheduler') }),
   fork: rejects({ options: options({ seed: number }) }),
   sleep: rejects({ durationMs: number }),

@@ -152,7 +152,7 @@ export class Cluster implements AsyncDisposable {
     return this.#running.services('joinToken').joinToken(this.#running);
   }
 
-  /** What experiments use besides the public calls. @internal */
+  /** The internal interface that the lab and the CLI use in addition to the public methods. @internal */
   get inspection(): Inspection<Cluster> {
     this.#inspection ??= inspectCluster(this.#running, this.#client, (running, client) => new Cluster(running, client));
     return this.#inspection;

@@ -1,4 +1,7 @@
-/** All that the lab and the command use of a cluster, besides its public calls. */
+/**
+ * The internal interface through which the lab and the CLI observe and control a cluster, in addition to its public
+ * methods. They get it from `cluster.inspection`, so they need not know `RunningCluster`.
+ */
 
 import type { Observable } from 'rxjs';
 import type { ServerVersions } from '../kubernetes/ports/server-catalog.ts';
@@ -66,7 +69,7 @@ export interface ClusterView {
   readonly marks$: Observable<ReachedMark>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
-  /** Emits each replica that believes that it leads, even if it has a successor. */
+  /** Emits each replica that believes that it leads, even if another one has been elected since. */
   readonly leaderClaims$: Observable<Leadership>;
   /** Returns the names of the spawned actors. */
   spawned(): readonly string[];
@@ -84,7 +87,7 @@ export interface ClusterView {
   onCall(listener: CallListener): () => void;
 }
 
-/** The view, and the means to arrange an experiment. */
+/** Adds the operations with which the lab sets up an experiment to the read-only view. */
 export interface Inspection<Cluster> extends ClusterView {
   readonly historyReaders: HistoryReaders;
   /** Sets whether simulated processes start without taking time. */
@@ -96,7 +99,10 @@ export interface Inspection<Cluster> extends ClusterView {
   /** Resolves as soon as the client of this `Cluster` is not paused. */
   whenRunning(): Promise<void>;
   isClientPaused(): boolean;
-  /** Returns the way of this client to pods in simulation, or undefined if no pod in simulation runs a program. */
+  /**
+   * Returns the connection of this client to the simulated pod network, or undefined if no simulated pod runs a
+   * program.
+   */
   sockets(): ClientSockets | undefined;
   /** Forks a cluster whose messages an inspector has changed. `inspector` must change them in the same way. */
   fork(inspector: Inspector): Promise<Cluster>;

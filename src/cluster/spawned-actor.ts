@@ -1,4 +1,7 @@
-/** The handle of an actor of user code: messages to it, its faults, and its end. */
+/**
+ * The handle that `cluster.spawn` returns for an actor of user code. With it, the program sends the actor messages,
+ * injects faults into it, and stops it.
+ */
 
 import type { Observable } from 'rxjs';
 import type { ActorStatus } from '../runtime/actor/failure.ts';
@@ -38,8 +41,8 @@ export class SpawnedActor extends Member {
   }
 
   /**
-   * Sends the actor a message, which arrives in its `tells$(type)`. Delivery is not acknowledged, so the message can be
-   * lost.
+   * Sends the actor a message, which the handler for `type` in its `tells` receives. Delivery is not acknowledged, so
+   * the message can be lost.
    */
   tell(type: string, message?: unknown): void {
     this.#ref.tell(type, message);
@@ -54,8 +57,8 @@ export class SpawnedActor extends Member {
   }
 
   /**
-   * Sends the actor a request and resolves with the reply from its `answers$(type)`. Rejects with AskFailedError if no
-   * reply arrives in time. After a crash of the actor, the request waits for its restart.
+   * Sends the actor a request and resolves with the reply of the handler for `type` in its `asks`. Rejects with
+   * AskFailedError if no reply arrives in time. After a crash of the actor, the request waits for its restart.
    */
   ask<Reply>(type: string, request?: unknown, options?: AskOptions): Promise<Reply> {
     return this.#ref.ask(type, request, options) as Promise<Reply>;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseCommandLine } from '../../src/cli/core/command-line.ts';
 import type { StartRequest } from '../../src/cli/core/start-request.ts';
-import { type KeptOptions, keptOptions, transientOptions } from '../../src/cli/kept-options.ts';
+import { type SavedOptions, savedOptions, transientOptions } from '../../src/cli/saved-options.ts';
 import { clusterOptions } from '../../src/cluster/options/core/table.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../src/cluster/options/options.ts';
 import { defaultReplicaSettings } from '../../src/store/replica/replica-options.ts';
@@ -57,11 +57,11 @@ function request(line: string): StartRequest {
 }
 
 test('a start keeps its options with absolute paths, until another start changes or removes them', () => {
-  const usual: KeptOptions = { masters: 3, nodes: 3, profile: 'fast', dataDirectory: null, kubeconfigFile: null };
+  const usual: SavedOptions = { masters: 3, nodes: 3, profile: 'fast', dataDirectory: null, kubeconfigFile: null };
   const asked = request(
     'start --nodes 0 --port 6443 --stages s --serve-etcd --registry --cni-conf-dir c --etcd-servers http://a --etcd-cafile ca',
   );
-  const first = keptOptions(asked, undefined);
+  const first = savedOptions(asked, undefined);
   expect(first).toEqual({
     ...usual,
     nodes: 0,
@@ -72,9 +72,9 @@ test('a start keeps its options with absolute paths, until another start changes
     etcd: { servers: ['http://a'], caFile: resolve('ca') },
   });
   expect(transientOptions(asked)).toEqual({ port: 6443 });
-  expect(keptOptions(request('start'), first)).toEqual(first);
+  expect(savedOptions(request('start'), first)).toEqual(first);
   const removing = request('start --nodes 3 --stages= --no-serve-etcd --no-registry --no-cni-conf-dir --etcd-servers=');
-  expect(keptOptions(removing, first)).toEqual(usual);
+  expect(savedOptions(removing, first)).toEqual(usual);
 });
 
 test('the flag of a field is refused without the main flag of its option', () => {
@@ -82,15 +82,15 @@ test('the flag of a field is refused without the main flag of its option', () =>
 });
 
 test('a flag that turns off what is on by default is kept', () => {
-  const kept = keptOptions(request('start --no-pre-vote --no-check-quorum'), undefined);
-  expect(keptOptions(request('start'), kept)).toMatchObject({ preVote: false, checkQuorum: false });
+  const kept = savedOptions(request('start --no-pre-vote --no-check-quorum'), undefined);
+  expect(savedOptions(request('start'), kept)).toMatchObject({ preVote: false, checkQuorum: false });
 });
 
 test('a config file replaces the options of earlier starts, except for the place of the data', () => {
-  const first = keptOptions(request('start --nodes 7 --serve-etcd --data-dir d --apply a --apply b'), undefined);
+  const first = savedOptions(request('start --nodes 7 --serve-etcd --data-dir d --apply a --apply b'), undefined);
   expect(first).toMatchObject({ apply: [resolve('a'), resolve('b')] });
   const written = { controlPlane: [{ count: 2 }], scheduler: false, etcd: { endpoints: ['http://a'] } };
-  expect(keptOptions({ ...written, ...request('start --config c') }, first)).toEqual({
+  expect(savedOptions({ ...written, ...request('start --config c') }, first)).toEqual({
     ...written,
     masters: 2,
     nodes: 3,

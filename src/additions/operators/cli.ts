@@ -1,4 +1,7 @@
-/** Runs `threemaster lab operator`: tests a program with faults, and prints the report. */
+/**
+ * Runs `threemaster lab operator`, which tests an operator process with injected faults and prints the report, and
+ * `threemaster lab replay` for a failure of such a test.
+ */
 
 import { existsSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
@@ -21,10 +24,15 @@ import type { ProgramCrashOptions } from './program-options.ts';
 import { exploreOperator, type Presenter, replayProgram } from './search/explore-operator.ts';
 import { spareSearchPath } from './search/search-file.ts';
 
-/** A signal often arrives twice: for the process group, and from a parent such as npx. */
+/**
+ * A second signal within this time is ignored, because a signal often arrives twice: for the process group, and from a
+ * parent such as npx.
+ */
 const echoMs = 2_000;
 
-/** Returns 0 only if the program survives. A signal ends the test, with a report until then. */
+/**
+ * Returns 0 only if the operator survives all faults. A signal ends the test early, with a report of the runs so far.
+ */
 export async function testOperator(request: OperatorRequest, terminal: Terminal): Promise<number> {
   if (request.only !== null) checkFaults(request.only);
   const options = { ...(await optionsOf(request)), signal: interruption(), onProgress: showingProgress(terminal) };
@@ -119,7 +127,10 @@ export async function replayOperator(failure: Failure, request: ReplayRequest, t
   return report.ok ? 0 : 1;
 }
 
-/** A later signal ends the process at once. The report is written by then. */
+/**
+ * Returns an AbortSignal that the first termination signal aborts. A later signal ends the process at once; the report
+ * is written by then.
+ */
 function interruption(): AbortSignal {
   const interrupt = new AbortController();
   let firstMs = Infinity;

@@ -1,4 +1,7 @@
-/** `exploreCrashes`, which tests an operator in another process, or hands a controller to the lab. */
+/**
+ * The public function `exploreCrashes`. It passes a test of an operator process to search/explore-operator.ts, and one
+ * of a JavaScript controller to the lab, which runs it in simulation.
+ */
 
 import { fields, optional, pathOrUrl } from '../../base/argument-checks.ts';
 import { checkArguments } from '../../lab/common/argument-checks.ts';

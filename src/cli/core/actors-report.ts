@@ -1,4 +1,4 @@
-/** The tree of actors for people. `--output json` prints the same facts for programs. */
+/** Formats the output of `threemaster actors` as a table. `--output json` prints the same facts for programs. */
 import { alignedColumns } from '../../base/aligned-columns.ts';
 import type { ActorInfo } from '../../cluster/reports/core/actor-tree.ts';
 

@@ -1,4 +1,7 @@
-/** The commands with which a shell completes the others. */
+/**
+ * Declares the commands for shell completion: `completion`, which prints the script, and the hidden `complete`, which
+ * that script calls.
+ */
 import { Argument, type Command } from 'commander';
 import type { Invocation } from './invocation.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Commands for a running cluster, sent to its control address. Each command and each response is one JSON object. The
- * address is only for the cluster's own user, but its input is checked like any input from outside.
+ * The protocol between the CLI and the control server of a running cluster (../control-server.ts), and the parser of
+ * its commands. Each command and each response is one JSON object. Only the cluster's own user can reach the server,
+ * but its input is checked like any input from outside.
  */
 import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 

@@ -1,4 +1,4 @@
-/** `threemaster demo`. */
+/** Declares the command `threemaster demo` and its flags. ../demo runs it. */
 import type { Command } from 'commander';
 import { startOptions } from '../../cluster/options/core/table.ts';
 import { choice, count } from '../../cluster/options/core/value-types.ts';

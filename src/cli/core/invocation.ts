@@ -1,4 +1,7 @@
-/** The commands of the command line, with their arguments. */
+/**
+ * The result of parsing the command line: an `Invocation` names one command of the CLI, with its arguments.
+ * command-line.ts produces it, and ../run-command.ts runs it.
+ */
 
 import { type RecoveryOptions } from '../../cluster/reports/core/recovery-report.ts';
 import type { StandbyRequest } from '../standby/core/standby-command.ts';

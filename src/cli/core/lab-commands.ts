@@ -1,4 +1,7 @@
-/** The command line of experiments: `threemaster lab ...`. */
+/**
+ * Declares the subcommands of `threemaster lab` and their flags, and parses them into a `LabRequest`, which
+ * ../lab/lab.ts runs. The lab is the part of Threemaster that runs tests and experiments on clusters of its own.
+ */
 
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
@@ -164,7 +167,10 @@ it compares any number of simulated designs under the same load and faults.
 Example:
   threemaster lab compare masters=3 masters=5 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:10 --seeds 20`;
 
-/** Two setups without an option of designs are compared by their failovers. */
+/**
+ * Declares `lab compare`. Exactly two setups without `--seeds`, `--seconds`, `--clients` or `--regions` are compared by
+ * their failover times; anything else is compared as designs under load.
+ */
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
     .description('compare failovers of two setups, or any number of designs under load')

@@ -1,4 +1,7 @@
-/** The command line of `threemaster lab operator`, which tests a program with faults. */
+/**
+ * Declares the flags of `threemaster lab operator`, which tests an operator process with injected faults, and builds
+ * the command line that repeats one of its failures.
+ */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { clusterOptions } from '../../cluster/options/core/table.ts';

@@ -1,4 +1,7 @@
-/** Parses one setup of a comparison, such as `masters=5,learners=2,election=150`. */
+/**
+ * Parses a setup, which is the configuration of one cluster in `threemaster lab compare`, such as
+ * `masters=5,learners=2,election=150`.
+ */
 import { InvalidArgumentError } from 'commander';
 import { wholeNumber } from './option-flags.ts';
 

@@ -1,4 +1,7 @@
-/** Which members and components a log knows, and which of its entries concern one of them. */
+/**
+ * Supports `threemaster logs MEMBER`: collects the names of the members (masters and nodes) and components that occur
+ * in a cluster's log, and decides which entries concern one of them.
+ */
 
 interface SourcedEntry {
   readonly actor: string;

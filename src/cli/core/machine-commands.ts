@@ -1,4 +1,4 @@
-/** The commands with which other machines join a cluster. */
+/** Declares the command `threemaster join`, with which another machine joins a cluster. */
 import type { Command } from 'commander';
 import { startOptions } from '../../cluster/options/core/table.ts';
 import { count } from '../../cluster/options/core/value-types.ts';

@@ -1,4 +1,7 @@
-/** Commands that affect members of a running cluster, or the links between them. */
+/**
+ * Declares the CLI commands that inject faults into the members (masters and nodes) of a running cluster or into the
+ * network between them, and those that add and remove members.
+ */
 import type { Command } from 'commander';
 import type { LinkDisturbance, PlainCommand } from './control.ts';
 import { duration, probability } from './option-flags.ts';

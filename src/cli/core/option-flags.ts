@@ -1,4 +1,7 @@
-/** Turns types of values into parsers of arguments, and rows of the table of options into flags of a command. */
+/**
+ * Generates the flags of a CLI command from rows of the option table (src/cluster/options/core/table.ts), and
+ * commander's argument parsers from their value types.
+ */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
 import { collect, type FlagValues, helpText, type Row, type Rows } from '../../cluster/options/core/row.ts';

@@ -1,4 +1,7 @@
-/** Reports about clusters for people. `--output json` prints the same facts for programs. */
+/**
+ * Formats the output of `threemaster list` and `threemaster status` as text. `--output json` prints the same facts for
+ * programs.
+ */
 import { alignedColumns } from '../../base/aligned-columns.ts';
 import type {
   ClusterStatus,

@@ -1,4 +1,4 @@
-/** Commands that show a running cluster. */
+/** Declares the CLI commands that inspect a running cluster: `status`, `actors`, `why`, `logs` and `dashboard`. */
 
 import type { Invocation } from './invocation.ts';
 import type { AddCommand, Common } from './member-commands.ts';

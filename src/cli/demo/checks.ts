@@ -1,4 +1,7 @@
-/** The checks of the demo. A check that fails or that cannot be made does not end the others. */
+/**
+ * Runs the checks of `threemaster demo`, and prints and collects their results. A check that fails or throws does not
+ * stop the others.
+ */
 import { availableParallelism, loadavg } from 'node:os';
 
 export interface DemoCheck {
@@ -7,7 +10,7 @@ export interface DemoCheck {
   readonly detail: string;
 }
 
-/** With more waiting threads than this for each processor, what takes too long says little about the cluster. */
+/** With a load average above this for each CPU, a timeout says little about the cluster. */
 const busyLoad = 2;
 const detailMax = 300;
 

@@ -43,12 +43,12 @@ export async function startShop(cluster: Cluster, { manifest, runtime, print }: 
     applied.filter(({ object }) => object.kind === kind).map(({ object }) => object.metadata.name ?? '');
   const deployments = namesOf('Deployment');
   const sets = namesOf('StatefulSet');
-  const patience = { namespace, timeoutMs: maxWaitMs[runtime] };
-  const telling = tellTroubles(cluster, print);
+  const waitOptions = { namespace, timeoutMs: maxWaitMs[runtime] };
+  const telling = printPodWarnings(cluster, print);
   try {
     await Promise.all([
-      ...deployments.map((name) => cluster.waitFor(`deployment/${name}`, 'Available', patience)),
-      ...sets.map((name) => cluster.waitFor(`pod/${name}-0`, 'Ready', patience)),
+      ...deployments.map((name) => cluster.waitFor(`deployment/${name}`, 'Available', waitOptions)),
+      ...sets.map((name) => cluster.waitFor(`pod/${name}-0`, 'Ready', waitOptions)),
     ]);
   } finally {
     telling.unsubscribe();
@@ -104,7 +104,7 @@ function isRolledOut(object: AnyObject): boolean {
 }
 
 /** Prints why pods do not start, once for each reason. */
-function tellTroubles(cluster: Cluster, print: (line: string) => void): Subscription {
+function printPodWarnings(cluster: Cluster, print: (line: string) => void): Subscription {
   const messages$ = cluster.api.watch<PodEvent>('events', { namespace }).pipe(
     filter(({ object }) => object.type === 'Warning' && troubles.has(object.reason ?? '')),
     map(({ object }) => object.message ?? ''),

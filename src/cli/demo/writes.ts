@@ -1,4 +1,7 @@
-/** Writes of the demo that go on while the leader is killed. */
+/**
+ * The write load of `threemaster demo`: creates ConfigMaps while the leader is killed, and afterwards checks that no
+ * acknowledged one is lost.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';

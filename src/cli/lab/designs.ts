@@ -1,4 +1,7 @@
-/** `threemaster lab compare` with designs: runs them under the same load and faults, and prints a row for each. */
+/**
+ * Runs `threemaster lab compare` for designs, which are cluster configurations that are simulated under the same load
+ * and faults, and prints a row for each.
+ */
 
 import { documentCharactersMax, SingleDocument } from '../../cluster/options/yaml-file.ts';
 import { masterName } from '../../cluster/topology/member-list.ts';

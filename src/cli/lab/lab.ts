@@ -35,7 +35,7 @@ export async function runLab(request: LabRequest, plain: Terminal): Promise<numb
   if (request.type === 'operator') return cliAdditions.get('lab operator').testOperator(request, terminal);
   if (request.type === 'score') return runScore(request, terminal);
   if (request.type === 'designs') return runDesigns(request, terminal);
-  // What a test has left behind can fail at any time until the process ends.
+  // Code that a test has left running can throw at any time until the process ends.
   containTests();
   if (request.type === 'fuzz') return runFuzz(request, terminal).finally(exitSoon);
   if (request.type === 'replay') return runReplay(request, terminal).finally(exitSoon);

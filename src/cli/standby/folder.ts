@@ -1,5 +1,6 @@
 /**
- * The folder `.standby` in the home folder. Only its owner can enter it.
+ * Locates the folder `.standby` in the home folder, where `threemaster prewarm` keeps its files. Only its owner can
+ * enter it.
  *
  *   on            exists from `prewarm on` until `prewarm off`
  *   NAME.notice   describes the waiting process (pid-files.ts)

@@ -1,4 +1,7 @@
-/** Offers a command to the waiting process. This runs before the program is loaded, so it imports little. */
+/**
+ * Hands `threemaster start` or `demo` over to the standby process of `threemaster prewarm`, if one is waiting, because
+ * its code is already warm. This runs before the rest of the CLI is loaded, so it imports little.
+ */
 
 import { type Taken, take } from '../waiting/handshake.ts';
 import { ownFingerprint } from '../waiting/own-fingerprint.ts';

@@ -1,4 +1,7 @@
-/** The messages between a command and the waiting process that runs its cluster. */
+/**
+ * The messages between a CLI command and the standby process (see `threemaster prewarm`) that runs the cluster on its
+ * behalf.
+ */
 
 import { Channel } from '../waiting/channel.ts';
 import type { Variables } from './core/fingerprint.ts';

@@ -1,6 +1,7 @@
 /**
- * A command whose cluster runs in another process. It prints the output of that process, passes signals on to it, and
- * ends as that process ends.
+ * Represents a CLI command in the terminal after it has handed its cluster over to the standby process of
+ * `threemaster prewarm` (hand-over.ts). It prints the output of that process, forwards signals to it, and ends as that
+ * process ends, so the user sees no difference.
  */
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';

@@ -1,4 +1,7 @@
-/** Starts the process that waits for the next start, if the user has switched prewarm on. */
+/**
+ * Launches a new standby process for the next `threemaster start`, if the user has switched `prewarm` on. A standby
+ * process waits in the background with warm code, and each start uses one up.
+ */
 
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -17,14 +20,14 @@ export function launchWaiting(folder: string): ChildProcess {
 }
 
 /**
- * Is called before this process starts a cluster. If another process is still waiting, it was of no use for this start,
- * and may be busy with warming up. So it ends, and gets a successor when this process ends, at the latest.
+ * Is called before this process starts a cluster. If a standby process is still waiting, it was of no use for this
+ * start, and its warm-up may be using the CPU. So it is stopped, and replaced when this process ends, at the latest.
  */
 export function beginRespawn(): void {
   withFolder((folder) => {
-    for (const notice of pidFilesIn(folder)) stopWaiting(folder, notice);
+    for (const pidFile of pidFilesIn(folder)) stopWaiting(folder, pidFile);
   });
-  process.on('exit', succeed);
+  process.on('exit', launchUnlessWaiting);
 }
 
 /** Is called when the cluster is ready. Warming up takes processors, so it waits until the cluster has little work. */
@@ -32,16 +35,16 @@ export function respawnWhenQuiet(): void {
   withFolder(() => {
     const before = process.cpuUsage();
     const beganMs = performance.now();
-    const look = (): void => {
+    const checkLoad = (): void => {
       const { user, system } = process.cpuUsage(before);
-      if (isQuiet((user + system) / 1_000, performance.now() - beganMs)) succeed();
+      if (isQuiet((user + system) / 1_000, performance.now() - beganMs)) launchUnlessWaiting();
       else respawnWhenQuiet();
     };
-    setTimeout(look, quietMs).unref();
+    setTimeout(checkLoad, quietMs).unref();
   });
 }
 
-function succeed(): void {
+function launchUnlessWaiting(): void {
   withFolder((folder) => {
     if (livingPidFilesIn(folder).length === 0) launchWaiting(folder);
   });

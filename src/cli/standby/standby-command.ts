@@ -1,4 +1,7 @@
-/** `threemaster prewarm`: shows the waiting processes, starts one, or ends all. */
+/**
+ * Implements `threemaster prewarm`: lists the standby processes, starts one, or ends all. A standby process waits in
+ * the background with warm code, so that the next cluster starts sooner.
+ */
 
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,15 +39,15 @@ export async function manageStandby(
 }
 
 function summariesOf(purpose: WaitingSummary['purpose'], folder: string): readonly WaitingSummary[] {
-  const stateOf = (notice: PidFile): WaitingSummary['state'] => {
-    if (notice.fingerprint !== ownFingerprint()) return 'different';
-    return existsSync(join(folder, socketOf(notice))) ? 'ready' : 'warming';
+  const stateOf = (pidFile: PidFile): WaitingSummary['state'] => {
+    if (pidFile.fingerprint !== ownFingerprint()) return 'different';
+    return existsSync(join(folder, socketOf(pidFile))) ? 'ready' : 'warming';
   };
-  return livingPidFilesIn(folder).map((notice) => ({
-    pid: notice.process.pid,
+  return livingPidFilesIn(folder).map((pidFile) => ({
+    pid: pidFile.process.pid,
     purpose,
-    state: stateOf(notice),
-    leftMs: Math.max(0, notice.endsAtMs - Date.now()),
+    state: stateOf(pidFile),
+    leftMs: Math.max(0, pidFile.endsAtMs - Date.now()),
   }));
 }
 
@@ -57,9 +60,9 @@ async function switchOn(folder: string): Promise<void> {
   writeFileSync(switchIn(folder), '');
   if (folderInUse() === null)
     throw new CommandError(`prewarm cannot be switched on: ${folder} is not private to your user`);
-  const isOfUse = (notice: PidFile): boolean =>
-    notice.fingerprint === ownFingerprint() && isProcessRunning(notice.process);
-  for (const notice of pidFilesIn(folder)) if (!isOfUse(notice)) stopWaiting(folder, notice);
+  const isOfUse = (pidFile: PidFile): boolean =>
+    pidFile.fingerprint === ownFingerprint() && isProcessRunning(pidFile.process);
+  for (const pidFile of pidFilesIn(folder)) if (!isOfUse(pidFile)) stopWaiting(folder, pidFile);
   const states = (): readonly string[] => summariesOf('start', folder).map(({ state }) => state);
   const child = states().length === 0 ? launchWaiting(folder) : null;
   const isWarming = (): boolean =>
@@ -73,9 +76,9 @@ async function switchOn(folder: string): Promise<void> {
 async function switchOff(folder: string): Promise<void> {
   rmSync(switchIn(folder), { force: true });
   const dismissed = [folder, socketFolder()].flatMap((each) =>
-    pidFilesIn(each).filter((notice) => stopWaiting(each, notice)),
+    pidFilesIn(each).filter((pidFile) => stopWaiting(each, pidFile)),
   );
-  const left = (): PidFile | undefined => dismissed.find((notice) => isProcessRunning(notice.process));
+  const left = (): PidFile | undefined => dismissed.find((pidFile) => isProcessRunning(pidFile.process));
   await waitUntil(new Deadline(realTime, endTimeoutMs), () => left() === undefined);
   const pid = left()?.process.pid;
   if (pid !== undefined) throw new CommandError(`process ${pid} did not end within ${endTimeoutMs / 1_000} s`);

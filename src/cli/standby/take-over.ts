@@ -1,4 +1,7 @@
-/** Makes the waiting process what the process of a command would have been, and runs the command. */
+/**
+ * The standby process's side of a hand-over (see hand-over.ts). It adopts the arguments, working directory and
+ * environment of the user's command, redirects its output to that command, and runs the command in its place.
+ */
 
 import { closeSync, openSync } from 'node:fs';
 import { redirectOutput } from '../../platform/nodejs/output.ts';
@@ -48,7 +51,8 @@ function adopt({ argv, folder, variables }: Call): void {
 }
 
 /**
- * Sends all output to the command, and ties the incarnation of this process to it. Returns a function that undoes both.
+ * Sends all output to the command, and makes this process die when the command does. Returns a function that undoes
+ * both.
  */
 function enterForeground(channel: CommandChannel): () => void {
   const die = (): void => void process.kill(process.pid, 'SIGKILL');
@@ -69,8 +73,8 @@ function enterForeground(channel: CommandChannel): () => void {
 /** Returns `start --detach` for a process that is in the background already. */
 function detachedStart(channel: CommandChannel, leaveForeground: () => void): Start {
   const end = (exitCode: number, last: Output): void => channel.send({ type: 'done', exitCode, ...last });
-  return async (surroundings, order, output) => {
-    const { home } = surroundings;
+  return async (context, order, output) => {
+    const { home } = context;
     const logPath = home.logPath(order.name);
     await home.makeFolder(order.name);
     // An error must reach the command, so the log is tried while the output still goes there.
@@ -78,11 +82,11 @@ function detachedStart(channel: CommandChannel, leaveForeground: () => void): St
     leaveForeground();
     writeOutputTo(logPath);
     channel.send({ type: 'detached', logPath });
-    return serveReporting(surroundings, order, (report) => {
+    return serveReporting(context, order, (report) => {
       if (report.type === 'progress') return channel.send({ type: 'output', ...lineTo('stderr', report.text) });
       if (report.type === 'failed') return end(1, lineTo('stderr', `threemaster: ${report.message}`));
       const print = (line: string): void => end(0, lineTo('stdout', line));
-      printResult({ ...surroundings.terminal, print }, output, startedText(report.started), report.started);
+      printResult({ ...context.terminal, print }, output, startedText(report.started), report.started);
     });
   };
 }
@@ -92,8 +96,8 @@ function lineTo(stream: Output['stream'], line: string): Output {
 }
 
 /**
- * Replaces standard output and standard error, so that the log also gets the last words of Node.js itself. Node.js has
- * no `dup2`, but a new file gets the lowest free descriptor, and no other thread is working yet.
+ * Replaces standard output and standard error, so that the log also gets the fatal errors that Node.js itself prints.
+ * Node.js has no `dup2`, but a new file gets the lowest free descriptor, and no other thread is working yet.
  */
 function writeOutputTo(path: string): void {
   for (const descriptor of [1, 2]) {

@@ -1,4 +1,7 @@
-/** A connection between two processes of the command. Each message is one line of JSON. */
+/**
+ * A connection over a Unix socket between two Threemaster processes, such as a CLI command and a standby process. Each
+ * message is one line of JSON.
+ */
 import { closeSync, openSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * How a caller takes a process that waits with warm code: `threemaster start` one that `prewarm` has left, or the
- * program `etcd` one for envtest. The process belongs to one caller only, and both agree on that:
+ * The handshake by which a caller claims a process that waits in the background with warm code: `threemaster start`
+ * claims one that `prewarm` has left, and our `etcd` for envtest claims a spare cluster process. The process belongs to
+ * one caller only, and both sides agree on that:
  *
  *   caller                         process
  *     request              ---->   closes the connection, unless it accepts the request and can remove its pid file
@@ -33,20 +34,23 @@ export async function take<Incoming, Outgoing>(
   const pidFile = livingPidFilesIn(folder).find((each) => each.key === key);
   const channel = pidFile === undefined ? null : await connectIn(folder, socketOf(pidFile));
   if (pidFile === undefined || channel === null) return null;
-  const impatience = setTimeout(() => {
+  const timeout = setTimeout(() => {
     channel.socket.destroy();
     // Otherwise the next caller would wait for it, too.
     stopWaiting(folder, pidFile);
   }, responseMs);
   channel.send(request);
   const response = await channel.next();
-  clearTimeout(impatience);
+  clearTimeout(timeout);
   if (response === null) return null;
   channel.send('confirmed');
   return { channel: channel as Channel<Incoming, Outgoing>, pid: pidFile.process.pid };
 }
 
-/** This process, while it waits in its working folder. It ends when it is dismissed, or after `waitMs`. */
+/**
+ * Offers this process to callers, while it waits in its working directory. The process ends when its pid file is
+ * removed, or after `waitMs`.
+ */
 export class Offer {
   readonly #pidFile: OwnPidFile;
 
@@ -67,7 +71,7 @@ export class Offer {
     accept: (request: Request) => Accepted | null,
   ): Promise<{ readonly accepted: Accepted; readonly channel: Channel<Incoming, Outgoing> }> {
     return new Promise((resolve) => {
-      const attend = async (channel: Channel<unknown, unknown>): Promise<void> => {
+      const handleCaller = async (channel: Channel<unknown, unknown>): Promise<void> => {
         const request = await channel.next();
         const accepted = request === null || !server.listening ? null : accept(request as Request);
         if (accepted === null) return void channel.socket.destroy();
@@ -77,7 +81,7 @@ export class Offer {
         if ((await channel.next()) === null) leave();
         resolve({ accepted, channel: channel as Channel<Incoming, Outgoing> });
       };
-      const server = createServer((socket) => void attend(new Channel(socket))).listen(socketOf(this.#pidFile));
+      const server = createServer((socket) => void handleCaller(new Channel(socket))).listen(socketOf(this.#pidFile));
     });
   }
 }

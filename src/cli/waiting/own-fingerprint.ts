@@ -1,4 +1,7 @@
-/** Reads the facts by which this process is compared with a waiting one. */
+/**
+ * Reads the properties of this process from which its fingerprint is computed. A command only uses a prewarmed process
+ * that has the same fingerprint; see ../standby/core/fingerprint.ts.
+ */
 import { readFileSync, readlinkSync, statSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';

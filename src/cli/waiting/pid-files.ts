@@ -1,7 +1,8 @@
 /**
- * The files by which waiting processes are found. Each has one, and ends when that file is removed: by `prewarm off`,
- * by a start that cannot use it, or together with the home folder. A process removes its notice itself before it runs
- * the cluster of a user. Only one removal can succeed, so such a cluster is never ended by mistake.
+ * The pid files by which callers find the processes that wait in the background for `threemaster start` or envtest.
+ * Each process has one, and ends when that file is removed: by `prewarm off`, by a start that cannot use it, or
+ * together with the home folder. A process removes its pid file itself before it runs the cluster of a user. Only one
+ * removal can succeed, so such a cluster is never ended by mistake.
  */
 
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, unlinkSync, watch, writeFileSync } from 'node:fs';
@@ -32,18 +33,18 @@ export function socketOf({ name }: Pick<PidFile, 'name'>): string {
   return `${name}.socket`;
 }
 
-/** Returns the notices in a folder, also those of processes that were killed. */
+/** Returns the pid files in a folder, including those of processes that were killed. */
 export function pidFilesIn(folder: string): readonly PidFile[] {
   const names = existsSync(folder) ? readdirSync(folder) : [];
-  return names.filter((name) => name.endsWith(ending)).flatMap((name) => readNotice(join(folder, name)) ?? []);
+  return names.filter((name) => name.endsWith(ending)).flatMap((name) => readPidFile(join(folder, name)) ?? []);
 }
 
 export function livingPidFilesIn(folder: string): readonly PidFile[] {
-  return pidFilesIn(folder).filter((notice) => isProcessRunning(notice.process));
+  return pidFilesIn(folder).filter((pidFile) => isProcessRunning(pidFile.process));
 }
 
 /** Returns null if the file has just been removed, or if a crash of the machine has damaged it. */
-function readNotice(path: string): PidFile | null {
+function readPidFile(path: string): PidFile | null {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as PidFile;
   } catch {
@@ -52,18 +53,18 @@ function readNotice(path: string): PidFile | null {
 }
 
 /** Tells a waiting process to end. Returns false if a command or a test has taken it in the meantime. */
-export function stopWaiting(folder: string, notice: PidFile): boolean {
-  if (!remove(folder, notice)) return false;
+export function stopWaiting(folder: string, pidFile: PidFile): boolean {
+  if (!remove(folder, pidFile)) return false;
   // A process that was stopped by a signal must run to end.
-  signalProcess(notice.process, 'SIGCONT');
+  signalProcess(pidFile.process, 'SIGCONT');
   return true;
 }
 
-/** Returns false if another process has removed the notice. */
-function remove(folder: string, notice: PidFile): boolean {
+/** Returns false if another process has removed the pid file. */
+function remove(folder: string, pidFile: PidFile): boolean {
   try {
-    rmSync(join(folder, socketOf(notice)), { force: true });
-    unlinkSync(join(folder, notice.name + ending));
+    rmSync(join(folder, socketOf(pidFile)), { force: true });
+    unlinkSync(join(folder, pidFile.name + ending));
     return true;
   } catch {
     return false;
@@ -76,18 +77,27 @@ export interface OwnPidFile {
   withdraw(): boolean;
 }
 
-/** Writes the notice of this process. Calls `end` when it is dismissed, or after `waitMs`, unless it has withdrawn. */
+/**
+ * Writes the pid file of this process. Calls `end` when another process removes it, or after `waitMs`, unless
+ * `withdraw` was called.
+ */
 export function announce(folder: string, key: string, waitMs: number, end: () => void): OwnPidFile {
   const nowMs = Date.now();
   // Containers that share a home folder can have the same process ids.
   const name = `${process.pid}-${nowMs.toString(36)}`;
-  const notice: PidFile = { name, process: ownProcess(), fingerprint: ownFingerprint(), key, endsAtMs: nowMs + waitMs };
+  const pidFile: PidFile = {
+    name,
+    process: ownProcess(),
+    fingerprint: ownFingerprint(),
+    key,
+    endsAtMs: nowMs + waitMs,
+  };
   const path = join(folder, name + ending);
   const withdraw = (): boolean => {
     clearTimeout(expiry);
     stopWatching();
     process.off('exit', withdraw);
-    return remove(folder, notice);
+    return remove(folder, pidFile);
   };
   const leave = (): void => {
     withdraw();
@@ -98,22 +108,22 @@ export function announce(folder: string, key: string, waitMs: number, end: () =>
     if (!existsSync(path)) leave();
   });
   process.on('exit', withdraw);
-  writeFileSync(`${path}.draft`, JSON.stringify(notice), { mode: 0o600 });
+  writeFileSync(`${path}.draft`, JSON.stringify(pidFile), { mode: 0o600 });
   renameSync(`${path}.draft`, path);
   return { name, withdraw };
 }
 
 /** How often a folder is looked at if it cannot be watched. */
-const lookMs = 1_000;
+const pollMs = 1_000;
 
-/** Calls `look` when files of the folder may have changed. Returns a function that ends this. */
-function onChange(folder: string, look: () => void): () => void {
+/** Calls `listener` when files of the folder may have changed. Returns a function that ends this. */
+function onChange(folder: string, listener: () => void): () => void {
   try {
-    const watcher = watch(folder, look).on('error', look);
+    const watcher = watch(folder, listener).on('error', listener);
     return () => watcher.close();
   } catch {
     // The number of watchers of a user is limited.
-    const timer = setInterval(look, lookMs);
+    const timer = setInterval(listener, pollMs);
     return () => clearInterval(timer);
   }
 }

@@ -1,4 +1,7 @@
-/** The API servers and the stores get only requests that they understand, also from the `ask$` of a spawned actor. */
+/**
+ * Validates the requests that a spawned actor (an actor of user code) sends with `ask$` to a built-in actor. API
+ * servers and store replicas trust their senders, so a malformed request must be refused before it reaches them.
+ */
 import { describeProblem, plainData } from '../../base/argument-checks.ts';
 import { anyRequest } from '../../kubernetes/protocol/request-check.ts';
 import type { Body } from '../../runtime/actor/protocol.ts';

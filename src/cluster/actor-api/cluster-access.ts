@@ -1,6 +1,7 @@
 /**
- * The Kubernetes API, the store and the locks of a spawned actor. Each connects at its first use, so an actor that only
- * exchanges messages takes little memory and no time while it is idle.
+ * Gives a spawned actor (an actor of user code) its clients for the Kubernetes API and the store, and its locks and
+ * elections. Each client connects at its first use, so an actor that only exchanges messages takes little memory and no
+ * time while it is idle.
  */
 import { filter, map, type Observable } from 'rxjs';
 import { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
@@ -72,7 +73,7 @@ class ClusterAccess {
   #connected(): ApiConnection {
     this.#connection ??= this.#connect();
     if (this.#connection.hasServers) return this.#connection;
-    // An actor that tries again after each error would otherwise fail in silence.
+    // The error is also logged, because an actor that retries after each error would otherwise fail silently.
     this.#host.emit({ type: 'log', level: 'error', message: noApiServer, fields: {} });
     throw new Error(noApiServer);
   }
@@ -97,7 +98,7 @@ class ClusterAccess {
   }
 }
 
-/** `mergeMap(lock$)` passes an index as the second argument. */
+/** Ignores a number in place of the options, because `mergeMap(lock$)` passes an index as the second argument. */
 function withoutIndex<Options>(options: Options | number): Options | undefined {
   return typeof options === 'number' ? undefined : options;
 }

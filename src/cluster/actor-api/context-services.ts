@@ -1,4 +1,7 @@
-/** The members that a cluster adds to the context of a spawned actor. */
+/**
+ * Declares the members that a cluster adds to the context of a spawned actor (an actor of user code): the Kubernetes
+ * API, the store, locks and elections. cluster-access.ts implements them.
+ */
 import type { Observable } from 'rxjs';
 import type { ActorApi } from '../../kubernetes/actor-api/actor-api.ts';
 import type { ActorHold, ActorLockOptions } from '../../store/client/actor-locks.ts';

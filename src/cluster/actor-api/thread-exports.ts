@@ -1,6 +1,7 @@
 /**
- * The exports of `threemaster` that the thread of a spawned actor has anyway. Its module gets these copies, so
- * `instanceof` recognizes the errors of its context, and the library is loaded only if the module needs more.
+ * Lists the exports of `threemaster` that the thread of a spawned actor has already loaded. The actor's module gets
+ * these copies when it imports them, so `instanceof` recognizes the errors that its context throws, and the whole
+ * library is loaded only if the module imports something else.
  */
 import { StatusError } from '../../kubernetes/api/status.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';

@@ -1,4 +1,7 @@
-/** The arguments of the balancer. */
+/**
+ * The start arguments of the balancer, the actor that listens at the cluster's address and forwards each connection to
+ * the gateway (the HTTPS server) of a master. ../topology/machine.ts builds them.
+ */
 
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { GatewayProtocol } from '../../kubernetes/protocol/gateway.ts';
@@ -16,16 +19,19 @@ export interface Master {
 export interface BalancerArgs {
   readonly host: string;
   readonly port: number;
-  /** Another address of this machine at which it listens, for other machines. */
+  /** A second address of this machine at which the balancer listens, so that other machines can connect. */
   readonly also?: string;
-  /** The only master gets the port when it is ready, and serves clients without a relay. */
+  /**
+   * If true, the balancer hands its port to the gateway of the only master once that is ready, so that connections need
+   * no proxying.
+   */
   readonly lendsPort?: boolean;
   /** A gateway may still have the port from an earlier incarnation, so the balancer retries until it is free. */
   readonly waitsForPort?: boolean;
   readonly masters: readonly Master[];
   /** The interval of the readiness checks. */
   readonly probeMs: number;
-  /** With these, the balancer works like HAProxy. */
+  /** Health checks. If they are set, the balancer works like HAProxy. */
   readonly checks?: Required<LoadBalancerOptions>;
 }
 

@@ -1,4 +1,8 @@
-/** The arguments of a master's controllers. */
+/**
+ * The start arguments of a master's `controllers` actor, which takes part in the leader election like
+ * kube-controller-manager, and of the child actor that it spawns for each controller. ../topology/masters.ts builds
+ * them.
+ */
 
 import type { ShortcutSettings } from '../../base/shortcuts.ts';
 import type { ControllerSettings } from '../../control-plane/controllers/registry.ts';
@@ -32,7 +36,7 @@ export interface ControllerArgs extends CertificateArgs, ShortcutSettings {
   readonly controller: string;
   readonly servers: readonly ApiServerRef[];
   readonly settings: ControllerSettings;
-  /** Every write carries this fence. */
+  /** The fencing token of the leadership, which every write carries. */
   readonly fence: Fence;
   /** The actor that is informed if a write shows that the leadership was lost. */
   readonly parent: ActorPath<ControllersProtocol>;

@@ -1,4 +1,7 @@
-/** The arguments of a master's store if an etcd has the data. */
+/**
+ * The start arguments of a master's store actor in a cluster that keeps its data in an external etcd. The actor then
+ * forwards requests to that etcd instead of running a Raft replica. ../topology/masters.ts builds them.
+ */
 import type { GrpcCredentials } from '../../runtime/ports/grpc-client-port.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
 

@@ -1,4 +1,7 @@
-/** The arguments of the server of etcd's API. */
+/**
+ * The start arguments of the actor that serves etcd's API on a master (the option `serveEtcd`). ../topology/etcd-api.ts
+ * builds them.
+ */
 
 import type { MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { ActorPath } from '../../runtime/actor/protocol.ts';

@@ -1,4 +1,7 @@
-/** The arguments of a gateway. */
+/**
+ * The start arguments of a gateway, the actor that serves HTTPS for the API server of a master. ../topology/masters.ts
+ * builds them.
+ */
 
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 

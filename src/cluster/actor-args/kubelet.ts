@@ -1,4 +1,4 @@
-/** The arguments of a kubelet. */
+/** The start arguments of a node's kubelet and of its container runtime. ../topology/nodes.ts builds them. */
 
 import type { ShortcutSettings } from '../../base/shortcuts.ts';
 import type { ProgramsArgs } from '../../kubernetes/ports/programs-port.ts';
@@ -13,13 +13,16 @@ import type { NodeDescription } from '../../node/kubelet/node/node-object.ts';
 
 export interface KubeletArgs extends ShortcutSettings {
   readonly node: Partial<NodeDescription> & Pick<NodeDescription, 'name' | 'address'>;
-  /** Paths of API servers. The kubelet starts with a random one, and moves on as its shortcuts allow. */
+  /**
+   * Paths of API servers. The kubelet starts with a random one. The shortcut settings (see docs/reference/profiles.md)
+   * decide how quickly it fails over to another.
+   */
   readonly apiServers: readonly ApiServerRef[];
   /** The path of the node's container runtime. */
   readonly runtime: RuntimeRef;
   readonly limits?: Partial<KubeletLimits>;
   readonly resolver?: NodeResolver;
-  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  /** Additional files for the service account token volume of each pod: their contents by path. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   readonly notSimulated?: NotSimulated;
   /** The stages that fake pods follow instead of running containers. */

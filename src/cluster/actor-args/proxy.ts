@@ -10,7 +10,7 @@ import type { EtcdRoute } from '../../node/network/etcd-routes.ts';
 import type { ProxyLocation, PublishedPort, RouteOptions } from '../../node/network/service-routes.ts';
 import type { Input } from '../../runtime/actor/input.ts';
 
-/** The events of the ports of a proxy. */
+/** The events that the I/O ports of a proxy actor emit. */
 export interface ProxyEvents {
   readonly forward: ForwardEvent;
   readonly dialer: DialerEvent;
@@ -18,7 +18,10 @@ export interface ProxyEvents {
 
 export type ProxyInput = Input<ProxyProtocol, ProxyEvents>;
 
-/** `nodeName` is empty for the proxy of the machine's own programs. */
+/**
+ * The start arguments of a proxy, which routes connections to Services as kube-proxy does. Each node has one, and so
+ * does the machine, for the user's own programs; `nodeName` is empty for that one.
+ */
 export interface ProxyArgs extends ShortcutSettings, ProxyLocation, RouteOptions {
   readonly apiServers: readonly ApiServerRef[];
   /**
@@ -28,7 +31,7 @@ export interface ProxyArgs extends ShortcutSettings, ProxyLocation, RouteOptions
   readonly balancer?: BalancerRef;
   /** This machine in a cluster of several. Absent if the cluster has only this one. */
   readonly machine?: MachineAddress;
-  /** What this machine shows to the others. */
+  /** The credentials that this machine presents to the tunnels of other machines. */
   readonly tunnel?: TunnelCredentials;
   /** Real programs still reach a pod for a moment after it has left its Service. */
   readonly removesEndpointsLate?: true;

@@ -1,4 +1,4 @@
-/** The arguments of the registry. */
+/** The start arguments of the actor that serves the cluster's image registry. ../topology/machine.ts builds them. */
 
 import type { BlobServerArgs } from '../../kubernetes/ports/blob-server-port.ts';
 import type { RegistrySettings } from '../../node/images/registry-settings.ts';

@@ -1,4 +1,4 @@
-/** The arguments of a scheduler. */
+/** The start arguments of a master's scheduler. ../topology/masters.ts builds them. */
 
 import type { SchedulerConfiguration } from '../../control-plane/scheduler/configuration.ts';
 import type { SchedulerLimits } from '../../control-plane/scheduler/limits.ts';
@@ -7,7 +7,7 @@ import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 
-/** The arguments of a scheduler. Paths are in order of preference: those of the same master come first. */
+/** Paths are in order of preference: those of the same master come first. */
 export interface SchedulerArgs extends LeaderSettings {
   readonly apiServers: readonly ApiServerRef[];
   readonly replicas: readonly StoreRef[];

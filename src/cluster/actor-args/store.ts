@@ -1,4 +1,6 @@
-/** The arguments of a store replica. */
+/**
+ * The start arguments of a store replica, which is one member of the Raft group. ../topology/masters.ts builds them.
+ */
 
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { ReplicaId } from '../../store/raft/message.ts';
@@ -24,7 +26,7 @@ export interface StoreArgs {
   readonly cutsDamage?: boolean;
   /** The minimum time for which the history is kept. */
   readonly retentionMs: number;
-  /** The quota for entries that record none. The data directory has it. */
+  /** The quota for log entries that record none, because an earlier version wrote them. The data directory saves it. */
   readonly formerQuotaBytes?: number;
   readonly settings?: Partial<ReplicaSettings>;
 }

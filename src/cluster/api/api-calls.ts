@@ -1,4 +1,7 @@
-/** The arguments of the methods of `cluster.api`. */
+/**
+ * Describes the arguments of each method of `cluster.api`, so that `checkCalls` can validate them at run time.
+ * `rejects` and `emits` say how a method reports an invalid argument: through its Promise or through its Observable.
+ */
 import { type Check, callback, either, listOf, number, object, oneOf, text } from '../../base/argument-checks.ts';
 import { argumentChecks } from '../../kubernetes/client/operations.ts';
 import { requestForResource } from '../../kubernetes/protocol/request-check.ts';

@@ -110,7 +110,7 @@ export interface ApiClientParts {
   readonly fabric: Fabric;
   readonly environment: Environment;
   readonly random: Random;
-  /** See `outageAdvice`. */
+  /** Returns the masters whose disks are full, which the error of a failed request mentions; see `outageAdvice`. */
   readonly fullDisks?: () => readonly string[];
 }
 
@@ -140,9 +140,9 @@ export class ApiClient {
   /**
    * Begins with the same server as `former` and knows the same kinds, so that equal calls have equal effects. @internal
    */
-  inherit(former: ApiClient): void {
+  restoreFrom(former: ApiClient): void {
     this.#servers.follow(former.#servers);
-    this.#kinds.inherit(former.#kinds);
+    this.#kinds.restoreFrom(former.#kinds);
   }
 
   /** @internal */

@@ -1,6 +1,6 @@
 /**
- * A layer between a program and the API servers. Normally it does nothing. Experiments use it to inject errors into
- * requests and watches.
+ * A hook between the user's program and the API servers, through which `ApiClient` passes each request and watch. The
+ * default, `openGate`, does nothing. The lab uses other gates to inject errors.
  */
 import type { Observable } from 'rxjs';
 import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserver.ts';
@@ -8,7 +8,10 @@ import type { ApiRequest, ApiResponse } from '../../kubernetes/protocol/apiserve
 export interface ApiGate {
   /** Responds to a request of the program. `send` sends it to an API server. */
   call(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse>;
-  /** Returns the items of a watch of `resource` that the program receives. A plain one ends with its connection. */
+  /**
+   * Returns the items of a watch of `resource` that the program receives. `isPlain` is true for a watch that ends with
+   * its connection instead of resuming on another server.
+   */
   watch<Item extends { readonly type: string }>(
     resource: string,
     items$: Observable<Item>,

@@ -1,6 +1,7 @@
 /**
- * What `apply` records in an object, so that the next one knows which fields to remove. That is the annotation of
- * kubectl, with a copy of the manifest. Many CRDs are too large for it, and get an outline without the values.
+ * Records in an annotation which fields `apply` has set on an object, so that the next `apply` knows which fields to
+ * remove. The record is normally kubectl's last-applied annotation, with a copy of the manifest. Many CRDs are too
+ * large for that, so they get an outline instead, which has the field names without the values.
  */
 import { utf8 } from '../../base/bytes.ts';
 import { isJsonObject, type Json, type JsonObject, sortedJson } from '../../kubernetes/api/json/json.ts';
@@ -22,7 +23,10 @@ export function withRecord(manifest: JsonObject, shape: PatchShape | null): Json
   return fits(outlined) ? outlined : annotated(manifest, { [outlineAnnotation]: '{}' });
 }
 
-/** Returns the fields of the last apply. They include its record, so that one of the other form replaces it. */
+/**
+ * Returns the fields that the last apply has set. They include the annotation of its record, so that this is removed if
+ * the next record uses the other annotation.
+ */
 export function recordIn(live: JsonObject): JsonObject {
   for (const annotation of [lastAppliedAnnotation, outlineAnnotation]) {
     const fields = lastApplied(live, annotation);

@@ -1,4 +1,7 @@
-/** Applies the objects of a manifest on the client's side, as `kubectl apply` does. */
+/**
+ * Applies the objects of a manifest with a client-side three-way merge, as `kubectl apply` does. It implements
+ * `cluster.api.apply`.
+ */
 
 import { must } from '../../base/assert.ts';
 import { duplicateKeysText } from '../../kubernetes/api/body.ts';

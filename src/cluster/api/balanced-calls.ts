@@ -1,22 +1,32 @@
-/** Sends requests and watches to the API server that the load balancer has chosen for their connection. */
+/**
+ * Sends the requests and watches of `cluster.api` to the API server that the load balancer has chosen for their
+ * connection. It is used if the cluster has the option `loadBalancer`. The requests are actor messages, so a connection
+ * is only a record of that choice; see persistent-connections.ts.
+ */
 import { defer, filter, switchMap, take, takeUntil } from 'rxjs';
 import { type ActorPath, actorAt, type Protocol } from '../../runtime/actor/protocol.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ActorCalls } from '../fabric/client-bridge.ts';
 import { apiServerPath, balancerPath } from '../topology/names.ts';
-import type { KeptConnection, KeptConnections } from './kept-connections.ts';
+import type { PersistentConnection, PersistentConnections } from './persistent-connections.ts';
 
-/** The address of all API servers. No actor has it, so a request that the balancer does not pass on is refused. */
+/**
+ * The virtual address that stands for all API servers. No actor has it, so a request that the balancer does not route
+ * is refused.
+ */
 export const balancedAddress = apiServerPath(balancerPath);
 
 const connectTimeoutMs = 5_000;
 
-/** `bridge` tells when an API server ends, which closes its connections. */
+/**
+ * Wraps `calls` so that they go through the balancer. `bridge` reports when an API server ends, which closes its
+ * connections.
+ */
 export function balancedCalls(
   calls: ActorCalls,
   clock: WaitClock,
-  kept: KeptConnections,
+  kept: PersistentConnections,
   bridge: Pick<Bridge, 'watch'>,
 ): ActorCalls {
   const watched = new Set<string>();
@@ -31,7 +41,7 @@ export function balancedCalls(
   };
   const connect = async <P extends Protocol>(
     to: ActorPath<P>,
-    connection: KeptConnection,
+    connection: PersistentConnection,
     timeoutMs: number,
   ): Promise<ActorPath<P>> => {
     if (connection.server !== null) return actorAt(connection.server);

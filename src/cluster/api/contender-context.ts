@@ -1,6 +1,7 @@
 /**
- * Lets a program run the same code for locks and elections as actors do. Flows, streams and timers go through the
- * program's client, so they stand still while it is paused, and time out while it is cut off.
+ * Lets the user's program run `Contender`, the code with which actors compete for locks and elections. It builds the
+ * context that this code expects from an actor. Requests, streams and timers go through the program's client, so they
+ * are held while a fault pauses that client, and time out while it is partitioned.
  */
 import { defer, Observable, type SchedulerLike } from 'rxjs';
 import { assert } from '../../base/assert.ts';
@@ -15,8 +16,8 @@ import { requestProblem } from '../../store/replica/request-shape.ts';
 import type { StoreReply, StoreRequest } from '../../store/replica/store-request.ts';
 import type { ProgramClient } from './program-client.ts';
 
-/** The shortest time between two looks at a clock that stands still. */
-const standstillLookMs = 10;
+/** The shortest interval at which a timer checks the cluster's clock while that clock is paused. */
+const pausedClockPollMs = 10;
 
 export function contenderContext(client: ProgramClient): ContenderContext {
   const { bridge, fabric } = client.parts;
@@ -35,7 +36,10 @@ export function contenderContext(client: ProgramClient): ContenderContext {
   };
 }
 
-/** Leases stand still while the whole cluster does, so these timers follow its clock, and not that of the machine. */
+/**
+ * Leases do not expire while the whole cluster is paused, so these timers follow the cluster's clock, and not that of
+ * the machine.
+ */
 function timersOf(client: ProgramClient): Timers {
   const { fabric } = client.parts;
   return {
@@ -43,7 +47,7 @@ function timersOf(client: ProgramClient): Timers {
       const dueMs = fabric.monotonicMs() + delayMs;
       const fire = (): void => {
         const remainingMs = dueMs - fabric.monotonicMs();
-        if (remainingMs >= 1) cancel = fabric.after(Math.max(remainingMs, standstillLookMs), fire);
+        if (remainingMs >= 1) cancel = fabric.after(Math.max(remainingMs, pausedClockPollMs), fire);
         else void client.whenRunning().then(work);
       };
       let cancel = fabric.after(delayMs, fire);

@@ -134,7 +134,7 @@ class ProgramHold {
   readonly #contender: Contender;
   readonly #lost$ = new AsyncSubject<void>();
   readonly #validMs$ = new ReplaySubject<number>(1);
-  /** Emits when the program has the lock, and when it has it no longer. */
+  /** `#won$` emits when the program holds the lock, and `#over$` when it no longer does. */
   readonly #won$ = new Subject<void>();
   readonly #over$ = new Subject<void>();
   readonly #ending = new AbortController();

@@ -1,4 +1,4 @@
-/** The handle of a dashboard. src/additions/pages/dashboard serves it. */
+/** The options and the result of `cluster.dashboard()`. The server itself is in src/additions/pages/dashboard. */
 
 export interface DashboardOptions {
   /** The port on the loopback address. Default, and for 0: any free port. */

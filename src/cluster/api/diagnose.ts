@@ -15,7 +15,10 @@ import type { LogClock } from './pod-log.ts';
 import { describePods, diagnosisMs, isTroubled, readSecretValues } from './pod-reports.ts';
 import { explain } from './why.ts';
 
-/** Resolves with what `why` knows of an object and with the state and logs of its pods, or with undefined. */
+/**
+ * Resolves with the cause that `cluster.why` finds for an object, followed by the state and logs of its pods. Resolves
+ * with undefined if there is nothing to report.
+ */
 export async function diagnoseObject(
   api: ApiClient,
   clock: LogClock,
@@ -32,7 +35,10 @@ export async function diagnoseObject(
   return [await headlineOf(why, api, deadline), ...(await describePods(api, clock, pods, deadline))].join('\n');
 }
 
-/** Resolves with lines about the pods that are in trouble. If `orAny` is true, healthy pods stand in for them. */
+/**
+ * Resolves with lines that describe the failing pods. If none is failing and `orAny` is true, it describes healthy pods
+ * instead.
+ */
 export async function diagnosePods(api: ApiClient, clock: LogClock, orAny: boolean): Promise<readonly string[]> {
   const deadline = new Deadline(clock, diagnosisMs);
   const pods = await api.list<Pod>('pods', { namespace: '', ...remainderOf(deadline) }).catch(() => []);
@@ -45,7 +51,10 @@ export async function diagnosePods(api: ApiClient, clock: LogClock, orAny: boole
   return [...headline, ...(await describePods(api, clock, troubled, deadline))];
 }
 
-/** The status of a container can quote its command, and so the value of a Secret. */
+/**
+ * Returns the first line of an explanation, redacted, because the status of a container can quote its command, and so
+ * the value of a Secret.
+ */
 async function headlineOf({ text }: { readonly text: string }, api: ApiClient, deadline: Deadline): Promise<string> {
   return (await readSecretValues(api, deadline)).redact(text.slice(0, text.indexOf('\n')));
 }

@@ -1,6 +1,7 @@
 /**
- * Lets only some callers of a program join locks and elections at the same time, in the order of their calls. The
- * requests of a thousand would wait for each other for so long that they are sent again, and their leases expire.
+ * Limits how many callers in the user's program join the queue of a lock or election at the same time, and admits them
+ * in the order of their calls. Without this limit, the requests of a thousand callers would delay each other for so
+ * long that they would be retried, and their leases would expire.
  */
 import { Observable, tap } from 'rxjs';
 
@@ -10,7 +11,7 @@ export class JoinQueue {
   readonly #waiting = new Set<() => void>();
   readonly #joining = new Set<() => void>();
 
-  /** Subscribes to `events$` when there is room. It takes that room until its first event. */
+  /** Subscribes to `events$` as soon as a slot is free. The subscription keeps that slot until its first event. */
   admit$<Event>(events$: Observable<Event>): Observable<Event> {
     return new Observable((subscriber) => {
       const join = (): void => void events$.pipe(tap(leave)).subscribe(subscriber);

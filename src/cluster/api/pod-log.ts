@@ -28,7 +28,7 @@ export type LogClock = Pick<Fabric, 'after' | 'drive' | 'monotonicMs' | 'sleep'>
 
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
 /** How long a kubelet may be down or silent, unless the caller says how long it can wait. That covers a restart. */
-const kubeletPatienceMs = 5_000;
+const kubeletTimeoutMs = 5_000;
 
 /** Rejects with StatusError, for example if the container has not started yet. */
 export async function readPodLog(
@@ -48,11 +48,12 @@ export async function readPodLog(
   const tail = tailLines === undefined ? {} : { tailLines: String(tailLines) };
   const parameters = { container, previous: String(previous), ...tail };
   const request = buildRequest('get', info, { namespace }, { name, subresource: 'log', parameters });
-  const patience = new Deadline(clock, options.timeoutMs ?? kubeletPatienceMs);
+  const kubeletDeadline = new Deadline(clock, options.timeoutMs ?? kubeletTimeoutMs);
   const isFinal = ({ message }: Error): boolean =>
-    message === stoppedText(`the log of pod/${name}`) || (patience.hasPassed && message.endsWith(silentKubeletText));
+    message === stoppedText(`the log of pod/${name}`) ||
+    (kubeletDeadline.hasPassed && message.endsWith(silentKubeletText));
   const isRetryable = (error: unknown): boolean => isOutage(error) && !isFinal(error as Error);
-  const attempt = () => readOnce(api, clock, request, deadline, patience.timeoutMs);
+  const attempt = () => readOnce(api, clock, request, deadline, kubeletDeadline.timeoutMs);
   return clock.drive(retry(deadline, attempt, { isRetryable, minMs: retryDelayMs, maxMs: 1_000 }));
 }
 

@@ -1,4 +1,7 @@
-/** A client in this program: its access to the store and the API servers, and its pauses. */
+/**
+ * One client of the cluster in the user's program, with its own `store` and `api`. The program has one by default, and
+ * a stress test opens more. Faults can pause or partition each client separately, which its `ClientBridge` enforces.
+ */
 
 import type { Random } from '../../base/random.ts';
 import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
@@ -18,7 +21,7 @@ import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
 import { buildRequest } from './build-request.ts';
 import { JoinQueue } from './join-queue.ts';
-import { KeptConnections } from './kept-connections.ts';
+import { PersistentConnections } from './persistent-connections.ts';
 
 export interface ProgramClientParts {
   readonly bridge: Bridge;
@@ -28,7 +31,7 @@ export interface ProgramClientParts {
   /** Return the paths of the servers that accept connections, the preferred one first. */
   readonly replicas: () => readonly StoreRef[];
   readonly apiServers: () => readonly ApiServerRef[];
-  /** See `outageAdvice`. */
+  /** Returns the masters whose disks are full, which the error of a failed request mentions; see `outageAdvice`. */
   readonly fullDisks: () => readonly string[];
   readonly settings: Pick<CheckedOptions, 'kubernetes' | 'loadBalancer' | 'apiServer'>;
 }
@@ -63,7 +66,7 @@ export class ProgramClient {
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica), fullDisks);
     const { loadBalancer, apiServer } = settings;
     const kept =
-      loadBalancer && new KeptConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);
+      loadBalancer && new PersistentConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);
     this.api = kept
       ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric, kept, bridge) }, () => [
           balancedAddress,
@@ -72,12 +75,12 @@ export class ProgramClient {
   }
 
   /** Begins with the same servers as `former`, so that equal calls have equal effects. */
-  inherit(former: ProgramClient): void {
-    this.store.inherit(former.store);
-    this.api.inherit(former.api);
+  restoreFrom(former: ProgramClient): void {
+    this.store.restoreFrom(former.store);
+    this.api.restoreFrom(former.api);
   }
 
-  /** Sends the next requests to this master, as far as it has the servers for them. */
+  /** Sends the next requests to the store replica and the API server of this master, if it has them. */
   prefer(master: string): void {
     this.store.prefer(storePath(master));
     if (this.#hasKubernetes) this.api.prefer(apiServerPath(master));

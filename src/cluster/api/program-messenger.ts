@@ -1,4 +1,8 @@
-/** Lets a client of the program reach spawned actors. */
+/**
+ * Implements `Messenger`, the interface on which actor references send their messages, for a client in the user's
+ * program. The handles that `cluster.spawn` returns use it. `program` is the bridge, the actor that sends messages on
+ * behalf of the program.
+ */
 import { takeUntil } from 'rxjs';
 import { type AnyProtocol, actorAt } from '../../runtime/actor/protocol.ts';
 import type { Messenger } from '../../runtime/spawned/actor-ref.ts';

@@ -1,4 +1,7 @@
-/** Ports of this machine that lead to Services. The proxy of the machine listens at them. */
+/**
+ * Keeps the list of Services that `cluster.publish` has published on local ports. The machine's proxy actor gets this
+ * list in its arguments, and listens at the ports.
+ */
 import type { PublishedPort } from '../../node/network/service-routes.ts';
 import type { PublishOptions } from '../options/core/publish-request.ts';
 import type { OperatingSystem } from '../options/environment.ts';

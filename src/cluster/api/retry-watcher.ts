@@ -1,6 +1,6 @@
 /**
- * Watches for user code. `eventsFrom` watches at one API server. `watchOver` continues at the next one when a server
- * fails.
+ * Implements the watches of `cluster.api`. `eventsFrom` watches at a single API server. `watchOver` resumes at the next
+ * server when one fails, like the RetryWatcher of client-go.
  */
 import { Observable, Subscription, takeUntil, tap } from 'rxjs';
 import { backoffMs } from '../../base/backoff.ts';
@@ -51,7 +51,10 @@ export interface RetryWatcher {
   readonly first: () => ApiServerRef | undefined;
   readonly info: ResourceInfo;
   readonly selection: Omit<WatchSelection, 'resource'>;
-  /** At each item, the watch leaves a server that no longer runs. Otherwise it waits long for one that is paused. */
+  /**
+   * Whenever this emits, the watch checks that its server still runs, and fails over if it does not. Without it, the
+   * watch notices a paused server only after a long timeout.
+   */
   readonly recheck$?: Observable<unknown>;
 }
 

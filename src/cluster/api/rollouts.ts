@@ -1,4 +1,4 @@
-/** Finds workloads whose rollout is not complete. */
+/** Finds the workloads whose rollout is not complete, for the status of a cluster. */
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import { allUnsettled } from '../../kubernetes/kinds/unsettled.ts';
 import type { ApiClient } from './api-client.ts';
@@ -13,7 +13,7 @@ export async function rolloutsOf(api: ApiClient): Promise<readonly string[]> {
   return rolloutsIn((resource) => lists[workloads.indexOf(resource)] as readonly KubeObject[]);
 }
 
-/** Does the same for objects that are at hand. */
+/** Does the same as `rolloutsOf` for objects that the caller has already listed. */
 export function rolloutsIn(listed: (resource: (typeof workloads)[number]) => readonly KubeObject[]): readonly string[] {
   return workloads.flatMap((resource) => allUnsettled(resource, listed(resource), countMax));
 }

@@ -1,4 +1,7 @@
-/** Runs a flow with Promises, so that the library shares it with actors. */
+/**
+ * Runs a flow with Promises. A flow is a generator that yields requests and sleeps, and receives their results. Actors
+ * run the same flows, so the library and the actors share logic such as retries.
+ */
 import { assert } from '../../base/assert.ts';
 import type { Flow, FlowStep } from '../../runtime/actor/flow.ts';
 import type { AskStep } from '../../runtime/actor/messages.ts';

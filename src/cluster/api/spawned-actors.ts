@@ -1,4 +1,7 @@
-/** The supervisor of the top-level spawned actors, which run on threads of their own or on shared ones. */
+/**
+ * Starts, stops and restarts the actors that the user spawns with `cluster.spawn`, and records their crashes. They run
+ * on threads of their own or on shared ones. Their children are supervised by the host of their thread, and not here.
+ */
 
 import type { Observable } from 'rxjs';
 import { memberOf } from '../../runtime/actor/address.ts';
@@ -61,7 +64,7 @@ export interface SpawnedActorsParts {
 const machineForm = /^(master|node)-\d+$/;
 
 const crashesMax = 100;
-/** A host ends an actor after the grace period, unless its thread is blocked. */
+/** The host of a thread ends an actor after the grace period, so a stop takes longer only if the thread is blocked. */
 const stopTimeoutMs = stopGraceMs + 1_000;
 
 interface Spawned {
@@ -84,11 +87,20 @@ export class SpawnedActors {
   readonly #spawned = new Map<string, Spawned>();
   readonly #drains: ThreadDrains;
   readonly #removals = new Map<string, Promise<void>>();
-  /** The last actors that actors have stopped. The program may not know that yet, so it can still get their handles. */
+  /**
+   * The most recent actors that were stopped by an actor, and not by the program. The program may not know that yet, so
+   * it can still get their handles.
+   */
   readonly #stopped = new Map<string, Spawned>();
-  /** The recent crashes of the actors whose limit is final. A host forgets them when its thread dies. */
+  /**
+   * The recent crashes of the actors that stay down at their restart limit. They are counted here, because a host loses
+   * its count when its thread dies.
+   */
   readonly #recentCrashes = new Map<string, readonly Crash[]>();
-  /** By the name of a spawned actor, and then by its path or that of a descendant. */
+  /**
+   * The errors that have crashed actors: by the name of the top-level actor, and then by its own path or that of a
+   * descendant.
+   */
   readonly #crashes = new Map<string, Map<string, readonly Error[]>>();
 
   constructor(parts: SpawnedActorsParts) {
@@ -131,7 +143,9 @@ export class SpawnedActors {
     if (!this.#spawned.has(name)) this.#stopped.delete(name);
   }
 
-  /** Stops an actor for itself or for another one. Does not let simulated time pass. */
+  /**
+   * Stops an actor at its own request or at that of another actor. Unlike `stop`, it does not let simulated time pass.
+   */
   retire(name: string): Promise<void> {
     const spawned = this.#spawned.get(name);
     if (spawned !== undefined && !this.#removals.has(name)) this.#stopped.set(name, spawned);
@@ -140,7 +154,10 @@ export class SpawnedActors {
     return this.#remove(name);
   }
 
-  /** Restarts an actor, also one that has ended. `restart` does so for one that still has its place on a thread. */
+  /**
+   * Restarts an actor, even one that has been stopped. The callback `restart` is used for an actor that is still in the
+   * topology.
+   */
   async restart(name: string, restart: () => Promise<void>): Promise<void> {
     const { fabric, launcher } = this.#parts;
     const removal = this.#removals.get(name);
@@ -169,7 +186,7 @@ export class SpawnedActors {
     return this.#spawned.has(name);
   }
 
-  /** Also includes the actors that actors have stopped. */
+  /** Like `has`, but also true for an actor that was recently stopped by an actor. */
   knows(name: string): boolean {
     return this.#spawned.has(name) || this.#stopped.has(name);
   }
@@ -193,7 +210,7 @@ export class SpawnedActors {
   }
 
   /** Takes over the actors of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: SpawnedActors): void {
+  restoreFrom(former: SpawnedActors): void {
     for (const [name, source] of former.#spawned) this.#spawned.set(name, source);
     for (const [name, crashes] of former.#crashes) this.#crashes.set(name, new Map(crashes));
     for (const [name, spawned] of former.#stopped) this.#stopped.set(name, spawned);
@@ -268,7 +285,10 @@ export class SpawnedActors {
     return this.#parts.launcher.holds(name) && this.#parts.faults.isRunning(name);
   }
 
-  /** Keeps an actor down if its crashes exceed a final limit, together with those of its thread. */
+  /**
+   * Counts a crash, and keeps the actor down if its own crashes and those of its thread together exceed its restart
+   * limit.
+   */
   #countCrash(name: string, { supervision, thread }: Spawned, isOfThread: boolean): void {
     const { fabric, launcher } = this.#parts;
     if (supervision.type === 'stop' && isOfThread) launcher.retired.add(name);
@@ -282,7 +302,9 @@ export class SpawnedActors {
     if (!isOfThread) fabric.killActor(thread, name).catch(() => {});
   }
 
-  /** Active link faults have to know the member of each actor. */
+  /**
+   * Updates the active network faults, because a fault of a member also applies to the spawned actors that it hosts.
+   */
   async #refreshHomes({ member }: Spawned): Promise<void> {
     const { faults } = this.#parts;
     if (member !== undefined && faults.rules().length > 0) await faults.links.refresh();

@@ -1,6 +1,6 @@
 /**
- * Waits for changes in the store. They continue when a replica dies or is cut off from the others. A watch alone does
- * not notice the second case.
+ * Follows the value of one store key, for `cluster.leaderOf$` and `roleLeader$`. It continues when a replica dies or is
+ * partitioned from the others. A watch alone does not notice a partition, so the key is also read periodically.
  */
 import { Observable } from 'rxjs';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
@@ -14,11 +14,11 @@ import { retry } from '../../waiting/retry.ts';
 
 const retryMs = 20;
 /** The key is read again after this time, in case the watched replica is cut off from the others. */
-const lookAgainMs = 1_000;
+const rereadMs = 1_000;
 
 /**
- * Emits what `read` makes of a key, which is undefined if it does not exist: now, and whenever that is not the same as
- * before. Completes if a read finds the cluster stopped.
+ * Emits the current value of a key, as converted by `read`, and then each different value. `read` gets undefined if the
+ * key does not exist. Completes if a read finds the cluster stopped.
  */
 export function valueOf$<Value>(
   store: StoreClient,
@@ -41,26 +41,26 @@ export function valueOf$<Value>(
         through = revision;
         if (isNew) subscriber.next(value);
       };
-      const look = async (): Promise<void> => {
+      const reread = async (): Promise<void> => {
         const reply = await retry(new Deadline(fabric, Infinity), () => store.range(singleKey(key)), {
           isRetryable: (error) => !subscriber.closed && isTemporary(error),
           minMs: retryMs,
         });
-        // A read skips changes, so it only counts after a watch has had its time to deliver them. A recovery can take
-        // the revision back.
+        // A read can skip changes, so its result is emitted only at the next read, after the watch has had time to
+        // deliver them. The exceptions are the first read, and a lower revision, which a disaster recovery can cause.
         const known = formerRead === undefined || reply.revision < formerRead.revision ? reply : formerRead;
         if (known === reply || known.revision > through) show(known.keyValues[0], known.revision);
         formerRead = reply;
         cancel();
-        if (!subscriber.closed) cancel = follow(store.watch(singleKey(key), through + 1), fabric, show, lookOn);
+        if (!subscriber.closed) cancel = follow(store.watch(singleKey(key), through + 1), fabric, show, startRead);
       };
       const fail = (error: unknown): void => {
         if (subscriber.closed) return;
         if (error instanceof StoreRequestError && error.code === 'cancelled') subscriber.complete();
         else subscriber.error(error);
       };
-      const lookOn = (): void => void look().catch(fail);
-      lookOn();
+      const startRead = (): void => void reread().catch(fail);
+      startRead();
       return () => cancel();
     }),
   );
@@ -72,28 +72,28 @@ function isTemporary(error: unknown): boolean {
   );
 }
 
-/** Shows each change until the returned function is called. Calls `look` once, when the next read is due. */
+/** Passes each change to `show` until the returned function is called. Calls `reread` once, when the next read is due. */
 function follow(
   events$: Observable<Event>,
   fabric: FabricClock,
   show: (found: KeyValue | undefined, revision: Revision) => void,
-  look: () => void,
+  reread: () => void,
 ): () => void {
   let isDue = true;
-  const lookOnce = (): void => {
+  const rereadOnce = (): void => {
     isDue = false;
-    look();
+    reread();
   };
-  let cancelTimer = fabric.after(lookAgainMs, lookOnce);
+  let cancelTimer = fabric.after(rereadMs, rereadOnce);
   // The history that the watch needs may have been compacted.
-  const lookSoon = (): void => {
+  const rereadSoon = (): void => {
     cancelTimer();
-    if (isDue) cancelTimer = fabric.after(retryMs, lookOnce);
+    if (isDue) cancelTimer = fabric.after(retryMs, rereadOnce);
   };
   const watching = events$.subscribe({
     next: ({ type, keyValue }) => show(type === 'put' ? keyValue : undefined, keyValue.modRevision),
-    error: lookSoon,
-    complete: lookSoon,
+    error: rereadSoon,
+    complete: rereadSoon,
   });
   return () => {
     cancelTimer();

@@ -121,7 +121,7 @@ interface Blocker {
   readonly last?: KubernetesObject;
 }
 
-/** Resolves when `find` finds no blocker. An unavailable API is one, too. */
+/** Polls `find` until it returns no blocker. An unavailable API also counts as a blocker. */
 async function waitWhileObstructed(
   { parts: { fabric, bridge } }: ProgramClient,
   what: string,

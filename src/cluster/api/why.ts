@@ -1,4 +1,7 @@
-/** Asks an API server why an object is in its current state. */
+/**
+ * Implements `cluster.why`: requests the subresource `why` of an object, in which an API server explains how the object
+ * reached its current state.
+ */
 import type { Why } from '../../control-plane/why/why.ts';
 import { Deadline, type WaitClock } from '../../waiting/deadline.ts';
 import type { ApiClient } from './api-client.ts';

@@ -1,8 +1,14 @@
-/** An actor that never yields can only be killed with its thread. */
+/**
+ * Handles the kill of a spawned actor that blocks its thread, for example in an endless loop. Such an actor never
+ * yields, so the only way to kill it is to replace the whole thread.
+ */
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 
-/** Replaces a blocked thread of spawned actors, if that hits no other actor than `path` and its children. */
+/**
+ * Kills and restarts a blocked thread of spawned actors, unless that would affect other actors than `path` and its
+ * children.
+ */
 export async function unblockThread(
   fabric: Pick<Fabric, 'isBlocked'>,
   launcher: Launcher,

@@ -28,7 +28,7 @@ const streamCredit = 256;
 /** The credit of a stream from a spawned actor, which user code grants as it consumes the items. */
 export type Pacing = Omit<StreamSource<unknown>, 'to' | 'body'>;
 
-/** The effects that user code causes arrive as events of a port. */
+/** The effects (messages to send) that user code causes reach the bridge actor as events of its I/O port `code`. */
 interface BridgeEvents {
   readonly code: readonly Effect[];
 }
@@ -55,7 +55,9 @@ export class Bridge {
   removeActor: (name: string) => Promise<void> = () => new Promise(() => {});
   /** The name of the client that has sent each request, for the traces of simulated runs. */
   readonly senders = new WeakMap<object, string>();
-  /** Is told of each request or reply that a fault of its client hits, for the traces of simulated runs. */
+  /**
+   * Is called for each request or reply that a fault of its client delays or drops, for the traces of simulated runs.
+   */
   onClientFault: ClientFaultListener = () => {};
   readonly #closed$ = new AsyncSubject<void>();
   readonly #exchanges = new Exchanges();
@@ -131,9 +133,9 @@ export class Bridge {
   }
 
   /**
-   * Repeats the effects of the bridge in another cluster, when this cluster is a fork of that one. The requests and
-   * subscriptions are sent again, but no user code waits for them. Replies are processed in the same way as there, so
-   * that the actors see no difference.
+   * Replays effects that the bridge of the original cluster has sent, while this cluster is being forked from it. The
+   * requests and subscriptions are sent again, but no user code waits for them. Replies are processed in the same way
+   * as in the original, so that the actors see no difference.
    */
   emittedBefore(effects: readonly Effect[]): void {
     for (const effect of effects) this.#openAgain(effect);

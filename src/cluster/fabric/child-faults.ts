@@ -1,6 +1,7 @@
 /**
- * Faults of actors that other actors spawn: single controllers, and the children of spawned actors. Such actors come
- * and go, so a fault belongs to the path. It applies to each actor at that path until it is ended.
+ * Injects faults into child actors, which are actors that other actors spawn: single controllers, and the children of
+ * spawned actors. Children come and go, so a fault belongs to a path, and applies to each actor at that path until it
+ * is ended. `Faults` in faults.ts owns this class.
  */
 
 import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
@@ -29,7 +30,7 @@ export interface ChildFaultSources {
   };
 }
 
-/** The holds of one fault, and the name of its target. */
+/** One injected fault: the name of its target, and the rules with which hosts keep its actors killed or paused. */
 interface Holds {
   readonly name: string;
   readonly actors: readonly ActorFaultRule[];
@@ -47,8 +48,8 @@ export class ChildFaults {
     this.#sources = sources;
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: ChildFaults): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: ChildFaults): void {
     for (const holds of former.#called) this.#called.add(holds);
   }
 
@@ -77,7 +78,10 @@ export class ChildFaults {
     throw new ClusterOptionsError(`no actor ${path}; ${root} has ${shown === '' ? 'no children' : shown}`);
   }
 
-  /** Explains why a name below an actor is no member or component. */
+  /**
+   * Throws a ClusterOptionsError with an explanation if a name refers to a child actor, or to an unknown controller,
+   * where a member or component is required.
+   */
   assertNoChild(name: string): void {
     if (this.isChild(name))
       throw new ClusterOptionsError(`${name} is the child of another actor, and has no clock or disk of its own`);
@@ -126,17 +130,20 @@ export class ChildFaults {
     await this.#inject(holds);
   }
 
-  /** Ends the pauses of calls for `name`. */
+  /** Ends the pauses that `cluster.pause` has begun for `name`. */
   resume(name: string): Promise<void> {
     return this.#release((holds) => holds.name === name && holds.actors.every(({ type }) => type === 'pause'));
   }
 
-  /** Ends the kills and pauses of calls for these names and those below them. */
+  /** Ends the kills and pauses that direct calls have begun for these names and for the paths below them. */
   release(scopes: readonly string[]): Promise<void> {
     return this.#release(({ name }) => scopes.some((scope) => isWithin(name, scope)));
   }
 
-  /** Returns the children of a target that run on other threads, and so do not share its faults by themselves. */
+  /**
+   * Returns the children of a target that run on other threads, which a fault of the target's own threads does not
+   * reach.
+   */
   elsewhere(target: MemberTarget): readonly string[] {
     const designs = target.type === 'threads' ? target.threads : [target.thread];
     const paths =

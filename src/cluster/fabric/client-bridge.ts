@@ -1,8 +1,10 @@
 /**
- * The connection of one client to the actors. A client is a part of the program that can have faults of its own, or the
- * whole program. While it is paused, its calls do not leave and replies do not arrive, but time passes. For the cluster
- * this looks the same as a process that sleeps, whether the cluster is simulated or not. While it is cut off, its
- * messages wait as in a TCP connection, but it runs, and its requests time out.
+ * Applies the faults of one client to its messages on their way to and from the bridge (bridge.ts). A client is the
+ * user's whole program, or a part of it that can have faults of its own.
+ *
+ * While a client is paused, its calls do not leave and replies do not arrive, but time passes, so the cluster sees the
+ * same as with a suspended process, whether it is simulated or not. While it is cut off, its messages wait as in a TCP
+ * connection, but it keeps running, and its requests time out.
  */
 
 import { concatMap, from, map, Observable, of } from 'rxjs';
@@ -23,7 +25,7 @@ export interface ClientOptions {
   readonly name?: string;
   /** Is called with each reply. */
   readonly onReply?: (reply: unknown) => void;
-  /** Default: the same place as all members, of which the client uses any. */
+  /** Where the client is in the network. Default: it has no latency to any member, and uses any of them. */
   readonly location?: {
     /** Returns how long a message travels between the client and an actor, in milliseconds. */
     readonly delayMs: (path: string) => number;
@@ -120,8 +122,9 @@ export class ClientBridge implements ActorCalls {
   }
 
   /**
-   * Returns the servers that this client uses. With a place, that is the nearest one that it does not avoid. During an
-   * election healthy servers fail too, so `probe` sends a read through `ask` to each avoided one, one at a time.
+   * Returns the servers that this client uses. With a `location`, that is the nearest one that it does not avoid.
+   * During an election healthy servers fail too, so `probe` sends a read through `ask` to each avoided server, one read
+   * at a time, to find out when it serves again.
    */
   usable<Path extends string>(servers: readonly Path[], probe: (server: Path) => Promise<unknown>): readonly Path[] {
     const { location } = this.#options;
@@ -139,7 +142,10 @@ export class ClientBridge implements ActorCalls {
     return [nearest[location.number % nearest.length] as Path];
   }
 
-  /** Puts the faults of this client between its sockets and the network of pods in simulation. */
+  /**
+   * Wraps the sockets that `open` returns, so that the faults of this client also apply to its connections to pods in a
+   * simulation.
+   */
   socketsIn(open: (name: string) => ClientSockets | undefined): ClientSockets | undefined {
     const sockets = open(this.#options.name ?? 'bridge');
     return sockets && ((receive) => this.#carrying(true, sockets(this.#carrying(false, receive))));

@@ -1,9 +1,16 @@
-/** What a cluster adds to the fabric of the actor runtime: its own delayed tasks, and the faults of pods. */
+/**
+ * Extends the `Fabric` of the actor runtime, which runs threads and actors and provides their clock, with what a
+ * cluster needs: its own delayed tasks, and the faults of pods. It has one implementation for worker threads and one
+ * for simulation.
+ */
 
 import type { PodFaults, RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { Fabric, RuntimeTask } from '../../runtime/fabric/fabric.ts';
 
-/** The end of the `forMs` of a pause or slowdown. `timer` tells it from those of other calls. */
+/**
+ * The task that ends a pause or slowdown after its `forMs`. `timer` identifies the call, because a later call can
+ * replace the fault.
+ */
 export interface FaultExpiry {
   readonly type: 'expireFault';
   readonly fault: 'pause' | 'slow';
@@ -11,7 +18,10 @@ export interface FaultExpiry {
   readonly timer: number;
 }
 
-/** A delayed task of a cluster, as data, so that forks of the cluster can do it; see RunningCluster.run. */
+/**
+ * A delayed task of a cluster. It is data instead of a closure, so that a fork of the cluster can run it too; see
+ * RunningCluster.run.
+ */
 export type ScheduledTask =
   | RuntimeTask
   | FaultExpiry

@@ -1,4 +1,8 @@
-/** Finds the faults that can reach nothing in the current cluster, and says why. */
+/**
+ * Determines whether a fault can have any effect on the cluster as it is now, and explains why if it cannot, for
+ * example because its target is already down. Fault plans put that reason into their report, and `cluster.partition`
+ * warns with it.
+ */
 import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
@@ -12,7 +16,7 @@ import { processOf } from './link-ends.ts';
 import type { LinkFaults } from './link-faults.ts';
 import type { PodFaults } from './pod-faults.ts';
 
-/** The other parts of `Faults`. */
+/** The parts of `Faults` (faults.ts) that this class uses. */
 interface Others {
   readonly children: ChildFaults;
   readonly links: LinkFaults;
@@ -112,7 +116,10 @@ export class FaultReach {
     return false;
   }
 
-  /** A thread replies for its killed actors, too. */
+  /**
+   * The host of a thread still rejects messages to its killed actors, so an actor is reachable as long as its thread is
+   * up.
+   */
   #isReachable(path: string): boolean {
     const thread = this.#launcher.topology.actorAt(this.#ownerOf(path, path))?.thread.name;
     return this.#onStandby(path) === null && (thread === undefined || this.#launcher.isUp(thread));

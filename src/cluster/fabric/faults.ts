@@ -1,4 +1,9 @@
-/** Injects faults: kills, pauses and restarts members or parts of them, partitions and disturbs links. */
+/**
+ * The entry point for all fault injection: kills, pauses and restarts members or their components, and partitions and
+ * disturbs the network. `Cluster` and fault plans call it, and it delegates to one class for each kind of target. A
+ * member is a master or a node, a part is one of its actors, such as `master-0/store`, and a host is the runtime that
+ * runs the actors of one thread.
+ */
 
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
@@ -57,7 +62,10 @@ export class Faults {
   readonly pods: PodFaults;
   readonly links: LinkFaults;
   readonly reach: FaultReach;
-  /** When the last delayed request arrives. It is on its way, so the end of its fault cannot release it. */
+  /**
+   * The time at which the last request that a fault has delayed arrives. The request is already in transit, so the end
+   * of its fault cannot deliver it earlier.
+   */
   heldUntilMs = 0;
   readonly #members: MemberFaults;
   readonly #queue: LifecycleQueue;
@@ -84,12 +92,12 @@ export class Faults {
     this.#hasReplicas = hasReplicas;
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: Faults): void {
-    this.children.inherit(former.children);
-    this.pods.inherit(former.pods);
-    this.links.inherit(former.links);
-    this.#members.inherit(former.#members);
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: Faults): void {
+    this.children.restoreFrom(former.children);
+    this.pods.restoreFrom(former.pods);
+    this.links.restoreFrom(former.links);
+    this.#members.restoreFrom(former.#members);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
@@ -113,7 +121,7 @@ export class Faults {
 
   async #resume(name: string, work: () => Promise<void>): Promise<void> {
     await this.#unlessStopping('resume', name, work);
-    for (const path of this.#members.doubted()) await this.revive(path);
+    for (const path of this.#members.pendingRevivals()) await this.revive(path);
   }
 
   /** Restarts an actor if it has ended by itself. For a paused actor, this happens at the end of the pause. */
@@ -130,7 +138,7 @@ export class Faults {
     if (options.stop !== undefined && !this.children.isChild(name) && !this.pods.isPod(name)) {
       await this.#step('restart', name, () => this.#members.prepareRestart(name));
       this.#shutdowns += 1;
-      // This waits for the cluster, so it is no step.
+      // A graceful stop waits for the cluster, so it must not run as a step of the `LifecycleQueue`.
       await this.#queue.run('restart', options.stop).finally(() => {
         this.#shutdowns -= 1;
       });
@@ -143,18 +151,20 @@ export class Faults {
     return this.#shutdowns > 0;
   }
 
-  /** A cluster that stops leaves such a call nothing to do. */
+  /** Runs a step, and ignores its error if the cluster is stopping, because the call then has nothing left to do. */
   #unlessStopping(call: string, name: string, work: () => Promise<void>): Promise<void> {
     return this.#step(call, name, work).catch((error: unknown) => {
       if (!this.#queue.isClosed) throw error;
     });
   }
 
-  /** Runs `work` as a step of all members and spawned actors that `name` hits. */
+  /**
+   * Runs `work` as a step of the `LifecycleQueue`, for all members and spawned actors that a fault of `name` affects.
+   */
   #step(call: string, name: string, work: () => Promise<void>): Promise<void> {
     // Only the API knows the pods, and a step must not wait for it.
     if (this.pods.isPod(name)) return this.#queue.run(call, work);
-    const names = [name, ...this.residentsOf(name)];
+    const names = [name, ...this.hostedThreadsOf(name)];
     const targets = names.flatMap((each) => findTarget(this.#launcher.topology, each) ?? []);
     return this.#queue.step(call, [...names, ...targets.flatMap(pathsOfTarget)].map(memberOf), work);
   }
@@ -164,8 +174,8 @@ export class Faults {
     return slowdown(names, slowness, (name) => {
       if (this.children.isChild(name)) return { threads: [], actors: [name] };
       const target = this.target(name);
-      const residents = this.residentsOf(name).map((actor) => this.target(actor));
-      const all = [target, ...residents];
+      const hosted = this.hostedThreadsOf(name).map((actor) => this.target(actor));
+      const all = [target, ...hosted];
       return {
         threads: all.flatMap((each) => (each.type === 'threads' ? each.threads.map((thread) => thread.name) : [])),
         actors: all.flatMap((each) => (each.type === 'threads' ? this.children.elsewhere(each) : each.paths)),
@@ -198,13 +208,15 @@ export class Faults {
     await this.#applyToHosts();
   }
 
-  /** Returns the threads of the spawned actors that live on a member. One that is not shared has its actor's name. */
-  residentsOf(member: string): readonly string[] {
+  /**
+   * Returns the threads of the spawned actors that a member hosts. A thread that is not shared has its actor's name.
+   */
+  hostedThreadsOf(member: string): readonly string[] {
     return this.#launcher.topology.residentsOf(member);
   }
 
-  /** Returns whether a spawned actor, or a thread of such actors, lives on a member. */
-  livesOn(name: string, member: string): boolean {
+  /** Returns whether a member hosts a spawned actor, or a thread of such actors. */
+  isHostedOn(name: string, member: string): boolean {
     const { topology } = this.#launcher;
     return (topology.actorAt(memberOf(name))?.thread ?? topology.threads.get(name))?.home === member;
   }
@@ -214,7 +226,7 @@ export class Faults {
     return this.links.rules();
   }
 
-  /** Returns rules with the ends that hosts understand, which `isCut` needs. */
+  /** Returns the rules with their names resolved to actor paths, which is the form that `isCut` needs. */
   resolved(rules?: readonly FaultRule[]): readonly FaultRule[] {
     return this.links.resolved(rules);
   }
@@ -271,7 +283,10 @@ export class Faults {
     );
   }
 
-  /** True while an API server refuses writes. Its clients take that for a reply, and do not go elsewhere. */
+  /**
+   * True while a fault makes an API server refuse writes. Its clients treat the refusal as a normal reply, and do not
+   * fail over.
+   */
   get refusesWrites(): boolean {
     return [...this.#hostFaults].some(({ refusals = [] }) => refusals.length > 0);
   }
@@ -327,7 +342,7 @@ export class Faults {
     );
   }
 
-  /** Throws ClusterOptionsError if `name` can be no end of a link. An etcd outside of the cluster can be one. */
+  /** Throws ClusterOptionsError if `name` cannot be one side of a network link. An external etcd can be one. */
   assertEnd(name: string): void {
     if (name !== etcdMember || this.#hasReplicas) this.assertKnown(name);
   }

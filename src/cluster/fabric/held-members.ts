@@ -1,6 +1,7 @@
 /**
- * Kills and pauses that overlap. A member that is killed or paused twice returns when both faults have ended. If a part
- * has its own fault, the part stays down or paused when its member returns.
+ * Counts the kills and pauses of fault plans, so that they can overlap. A member that is killed or paused twice returns
+ * only when both faults have ended. If one of its components (parts) has a fault of its own, that component stays down
+ * or paused when the member returns.
  */
 
 import { isWithin } from '../../runtime/actor/address.ts';
@@ -11,21 +12,24 @@ export class HeldMembers {
   /** Contains each name once for each kill that is active. */
   readonly #killed: string[] = [];
   readonly #paused: string[] = [];
-  /** The pauses that have ended, but are within one that has not. */
+  /** The names whose own pause has ended, but which a pause of an enclosing member still covers. */
   readonly #ended = new Set<string>();
 
   constructor(faults: Faults) {
     this.#faults = faults;
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: HeldMembers): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: HeldMembers): void {
     this.#killed.push(...former.#killed);
     this.#paused.push(...former.#paused);
     for (const name of former.#ended) this.#ended.add(name);
   }
 
-  /** Kills a member or part until `endKill`, after `stop`. Throws if it is down already for another reason. */
+  /**
+   * Kills a member or part until `endKill`. If `stop` is given, it first shuts the target down gracefully. Throws if
+   * the target is already down for another reason.
+   */
   async kill(name: string, stop?: (name: string) => Promise<void>): Promise<void> {
     this.assertKillable(name);
     const isOurs = this.#holdsDown(name);
@@ -78,19 +82,19 @@ export class HeldMembers {
   }
 
   #covers(whole: string, part: string): boolean {
-    return isWithin(part, whole) || this.#faults.livesOn(part, whole);
+    return isWithin(part, whole) || this.#faults.isHostedOn(part, whole);
   }
 
   async #startAgain(name: string): Promise<void> {
     const isHeld = (path: string): boolean => this.#holdsDown(path);
     const due = this.#faults.downParts(name).filter((path) => !isHeld(path));
     if (due.length === this.#faults.partsOf(name).length) return this.#faults.restart(name);
-    const threads = isHeld(name) ? [] : this.#faults.residentsOf(name);
+    const threads = isHeld(name) ? [] : this.#faults.hostedThreadsOf(name);
     // A thread that has only children has no parts.
     const partsOf = (thread: string) =>
       this.#faults.partsOf(thread).length > 0 ? this.#faults.partsOf(thread) : [thread];
-    const residents = threads.flatMap(partsOf).filter((actor) => !isHeld(actor));
-    for (const path of [...due, ...residents]) await this.#faults.restart(path);
+    const hosted = threads.flatMap(partsOf).filter((actor) => !isHeld(actor));
+    for (const path of [...due, ...hosted]) await this.#faults.restart(path);
   }
 
   async #pauseAgain(name: string): Promise<void> {

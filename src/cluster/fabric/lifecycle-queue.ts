@@ -11,10 +11,13 @@ import type { WaitClock } from '../../waiting/deadline.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { ClusterFabric, ScheduledTask } from './cluster-fabric.ts';
 
-/** The name of a call, or a function that returns its error if the cluster stops. */
+/**
+ * What determines the error of a call that is refused because the cluster stops: the name of the call, or a function
+ * that returns the error.
+ */
 type Refusal = string | (() => Error);
 
-/** For each key, the end of its last work. */
+/** For each key, a promise that resolves when the last work in its queue has ended. */
 type Queues = Map<string, Promise<void>>;
 
 export class LifecycleQueue implements WaitClock {
@@ -22,7 +25,7 @@ export class LifecycleQueue implements WaitClock {
   readonly #steps: Queues = new Map();
   readonly #changes: Queues = new Map();
   readonly #calls = new Set<Promise<unknown>>();
-  /** Each ends one timer. */
+  /** The functions that cancel the pending timers at `close`. */
   readonly #interrupts = new Set<() => void>();
   #isClosed = false;
 
@@ -64,7 +67,7 @@ export class LifecycleQueue implements WaitClock {
     }
   }
 
-  /** Lets `ended` wait for a call that a stopped cluster answers, too. */
+  /** Registers a call, so that `ended` waits for it. Unlike `run`, it also accepts calls after `close`. */
   track<Result>(call: Promise<Result>): Promise<Result> {
     this.#calls.add(call);
     return call.finally(() => this.#calls.delete(call));

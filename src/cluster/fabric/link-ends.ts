@@ -1,4 +1,8 @@
-/** Translates the names in fault rules into the paths of actors, by which hosts judge messages. */
+/**
+ * Translates the names in network fault rules, such as `master-0` or `*`, into actor paths. The host of each thread
+ * compares these paths with the sender and receiver of a message. An end is one side of a link. link-faults.ts calls
+ * this before it distributes the rules.
+ */
 import { kubeletOf } from '../../kubernetes/protocol/kubelet.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
@@ -13,7 +17,10 @@ export interface LinkEnds {
   readonly isChild: (name: string) => boolean;
 }
 
-/** Returns the actor that stands for a process: no link lies between a server and the actor that has its port. */
+/**
+ * Returns the actor that represents the process of `path`. A server and the actor that listens on its port count as one
+ * process, so no network fault can come between them.
+ */
 export function processOf(path: string): string {
   const member = memberOf(path);
   if (path === gatewayPath(member)) return apiServerPath(member);
@@ -58,7 +65,7 @@ export function resolveForPods(
   );
 }
 
-/** Returns each process once, and a node as a whole if the paths have all of it. */
+/** Reduces paths to one for each process, and to the name of a node if they include all of that node. */
 function outermost(paths: readonly string[]): readonly string[] {
   const all = new Set(paths);
   const isWholeNode = (member: string): boolean => all.has(kubeletOf(member)) && all.has(runtimeOf(member));

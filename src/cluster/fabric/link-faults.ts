@@ -1,4 +1,7 @@
-/** The active faults of links: the partition, the rules of `disturb`, and those of fault plans. */
+/**
+ * Keeps the active network faults: the partition, the rules of `cluster.disturb`, and those of fault plans. After each
+ * change, it sends the combined rules to all threads and to the sockets of pods. `Faults` in faults.ts owns this class.
+ */
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
@@ -15,11 +18,11 @@ interface LinkFaultSources {
   readonly emit: (event: ClusterEvent) => void;
   readonly warn: (message: string) => void;
   readonly clients: FaultyClients;
-  /** Returns the members between which packet loss is delay. */
+  /** Returns the members whose links behave like TCP, so that a lost packet delays a message instead of dropping it. */
   readonly tcpMembers: () => readonly string[];
 }
 
-/** The other parts of `Faults`. */
+/** The parts of `Faults` (faults.ts) that this class uses. */
 interface Others {
   readonly children: ChildFaults;
   readonly pods: PodFaults;
@@ -47,8 +50,8 @@ export class LinkFaults {
     this.#faults = faults;
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: LinkFaults): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: LinkFaults): void {
     this.#partition = former.#partition;
     this.#disturbances = former.#disturbances;
     for (const [rules, fault] of former.#added) this.#added.set(rules, fault);
@@ -97,8 +100,8 @@ export class LinkFaults {
   }
 
   /**
-   * Adds rules until `end` is called with them. `heal` and other partitions do not affect them. The pods that they name
-   * must be bound.
+   * Adds rules until `end` is called with them. `heal` and other partitions do not affect them. The caller must have
+   * bound the pod names in them with `PodFaults.bind`.
    */
   async add(rules: readonly FaultRule[], fault?: PlacedRule['fault']): Promise<void> {
     const pods = this.#podsIn(rules);
@@ -126,14 +129,14 @@ export class LinkFaults {
     return this.#lists().flatMap(([rules]) => rules);
   }
 
-  /** Returns rules with the ends that hosts understand, which `isCut` needs. */
+  /** Returns the rules with their names resolved to actor paths, which is the form that `isCut` needs. */
   resolved(rules: readonly FaultRule[] = this.rules()): readonly FaultRule[] {
     const { children, pods } = this.#faults;
     const ends = { topology: this.#sources.launcher.topology, isChild: (name: string) => children.isChild(name) };
     return rules.flatMap((rule) => (pods.isPod(rule.from) || pods.isPod(rule.to) ? [] : resolveRule(rule, ends)));
   }
 
-  /** Returns rules as hosts get them. */
+  /** Returns the rules in the form in which the hosts of threads receive them. */
   placed(rules: readonly FaultRule[]): readonly PlacedRule[] {
     const tcpMembers = this.#sources.tcpMembers();
     const placed = withHomes(this.resolved(rules), this.#sources.launcher.topology);
@@ -172,7 +175,10 @@ export class LinkFaults {
     await pods.assertReached(this.forPods(rules), names);
   }
 
-  /** Rules that have ended are looked at again, because pods can have started while they lasted. */
+  /**
+   * Warns of the pods that a fault cannot reach. Rules that have ended are checked again, because pods can have started
+   * while they were active.
+   */
   #warnOfMisses(fault: string, lists: readonly (readonly FaultRule[])[]): void {
     const { pods } = this.#faults;
     for (const rules of lists.filter(({ length }) => length > 0)) {

@@ -1,6 +1,7 @@
 /**
- * Kills, pauses, throttles and restarts members, their parts and the actors that live on them. `Faults` runs each of
- * these calls as a step of the `LifecycleQueue`.
+ * Kills, pauses, throttles and restarts members (masters and nodes), their parts (single actors, such as
+ * `master-0/store`) and the spawned actors that they host. `Faults` runs each of these calls as a step of the
+ * `LifecycleQueue`, so the calls for one member never overlap.
  */
 
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
@@ -52,8 +53,8 @@ export interface MemberFaultSources {
 }
 
 export interface KillOptions {
-  /** Leaves the spawned actors that live on the member alone. */
-  readonly sparesResidents?: boolean;
+  /** Leaves the spawned actors that the member hosts running. */
+  readonly sparesHostedActors?: boolean;
 }
 
 export interface RestartOptions extends KillOptions {
@@ -63,13 +64,13 @@ export interface RestartOptions extends KillOptions {
   readonly reportedName?: string;
 }
 
-/** The other parts of `Faults`, which describes these methods. */
+/** The parts of `Faults` (faults.ts) that this class uses. The methods are documented there. */
 interface Others {
   readonly children: ChildFaults;
   readonly pods: PodFaults;
   target(name: string): MemberTarget;
   partsOf(name: string): readonly string[];
-  residentsOf(member: string): readonly string[];
+  hostedThreadsOf(member: string): readonly string[];
   nodesIn(names: readonly string[]): readonly string[];
   isRunning(name: string): boolean;
   hasEnded(path: string): Promise<boolean>;
@@ -91,8 +92,11 @@ export class MemberFaults {
    * when it is resumed, because masters join and leave.
    */
   readonly #paused = new Map<string, readonly MemberTarget[]>();
-  /** The actors that may have ended by themselves. While they are paused, nobody can tell. */
-  readonly #doubted = new Set<string>();
+  /**
+   * The actors that may have ended by themselves. This cannot be checked while they are paused, so it is checked after
+   * the resume.
+   */
+  readonly #pendingRevivals = new Set<string>();
   /** The members that `slow` made slow. */
   readonly #slow = new Map<string, Partial<HostFaults>>();
   /** For each name, the timer that will end its fault. A later fault of the same kind replaces it. */
@@ -106,12 +110,12 @@ export class MemberFaults {
     this.#launcher = sources.launcher;
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: MemberFaults): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: MemberFaults): void {
     for (const [name, targets] of former.#paused)
       if (!former.#sources.clients.has(name)) this.#paused.set(name, targets);
     for (const [name, faults] of former.#slow) this.#slow.set(name, faults);
-    for (const path of former.#doubted) this.#doubted.add(path);
+    for (const path of former.#pendingRevivals) this.#pendingRevivals.add(path);
     for (const pause of former.#podPauses) this.#podPauses.add(pause);
     for (const fault of ['pause', 'slow'] as const)
       for (const [name, timer] of former.#timers[fault]) this.#timers[fault].set(name, timer);
@@ -123,14 +127,14 @@ export class MemberFaults {
     return this.#paused.has(name);
   }
 
-  async kill(name: string, { sparesResidents = false }: KillOptions = {}): Promise<void> {
+  async kill(name: string, { sparesHostedActors = false }: KillOptions = {}): Promise<void> {
     if (this.#faults.children.isChild(name)) return this.#faults.children.kill(name);
     if (this.#faults.pods.isPod(name)) return this.#killPods(name);
     this.#assertReplica(name);
     const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
     this.#announce('killed', name);
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
-    if (!sparesResidents) for (const actor of this.#faults.residentsOf(name)) await this.kill(actor);
+    if (!sparesHostedActors) for (const actor of this.#faults.hostedThreadsOf(name)) await this.kill(actor);
     if (target.type === 'actors') {
       await this.#killActors(name, target);
       return;
@@ -140,7 +144,7 @@ export class MemberFaults {
 
   async #killActors(name: string, { thread, paths }: Extract<MemberTarget, { type: 'actors' }>): Promise<void> {
     const whole = this.#faults.target(name);
-    // A thread that is spared has to run to end its actors.
+    // If only the actors of a thread are killed, the thread must be resumed, because its host has to end them.
     if (whole.type === 'threads') await resumeTargets(this.#fabric, this.#launcher, [whole]);
     await this.#launcher.killActors(thread.name, paths);
     if (thread.entry === spawnedEntry) await unblockThread(this.#fabric, this.#launcher, thread.name, name);
@@ -183,7 +187,7 @@ export class MemberFaults {
   async #pauseMember(name: string): Promise<void> {
     this.#assertReplica(name);
     const target = this.#faults.target(name);
-    for (const actor of this.#faults.residentsOf(name)) await this.pause(actor);
+    for (const actor of this.#faults.hostedThreadsOf(name)) await this.pause(actor);
     const targets = [...this.#frontsOf(name), target];
     this.#paused.set(name, [...(this.#paused.get(name) ?? []), ...targets]);
     // A paused thread could not pause the programs of its nodes.
@@ -215,7 +219,7 @@ export class MemberFaults {
   }
 
   async resume(name: string): Promise<void> {
-    for (const each of [...this.#faults.residentsOf(name), name]) await this.#endSlowness(each);
+    for (const each of [...this.#faults.hostedThreadsOf(name), name]) await this.#endSlowness(each);
     await this.#endPause(name);
   }
 
@@ -236,10 +240,10 @@ export class MemberFaults {
       return;
     }
     if (this.#faults.pods.isPod(name)) return this.#resumePods(name);
-    const residents = this.#faults.residentsOf(name);
-    for (const actor of residents) await this.#endPause(actor);
+    const hosted = this.#faults.hostedThreadsOf(name);
+    for (const actor of hosted) await this.#endPause(actor);
     // The actors of a removed member are still resumed by its name.
-    const isRemoved = residents.length > 0 && findTarget(this.#launcher.topology, name) === undefined;
+    const isRemoved = hosted.length > 0 && findTarget(this.#launcher.topology, name) === undefined;
     const own = isRemoved || this.#faults.children.isChild(name) ? [] : [this.#faults.target(name)];
     const targets = [...(this.#paused.get(name) ?? []), ...own];
     this.#paused.delete(name);
@@ -293,7 +297,7 @@ export class MemberFaults {
   async #pauseAll(): Promise<void> {
     this.#paused.set(wholeCluster, []);
     await this.#faults.pods.setPaused(this.#sources.nodes(), 'cluster', true);
-    // A stop needs time to pass.
+    // A cluster that is stopping must not be paused, because its shutdown needs the clock to advance.
     this.#sources.queue.assertOpen('pause');
     this.#fabric.pauseAll();
     if (this.#fabric.pausesTaken !== undefined) await this.#fabric.pausesTaken(this.#fabric.threads());
@@ -308,15 +312,18 @@ export class MemberFaults {
     if (this.#paused.has(name)) await resumeTargets(this.#fabric, this.#launcher, this.#frontsOf(name));
   }
 
-  /** The caller has run `stop`, except for a child or a pod. */
+  /**
+   * Kills and starts the target again. The caller has already run `options.stop`, unless the target is a child or a
+   * pod.
+   */
   async restart(name: string, options: RestartOptions = {}): Promise<void> {
-    const { stop, reportedName = name, sparesResidents = false } = options;
+    const { stop, reportedName = name, sparesHostedActors = false } = options;
     this.#assertNotRetired(name);
     if (this.#faults.children.isChild(name)) return this.#faults.children.restart(name, stop !== undefined);
     if (this.#faults.pods.isPod(name)) return this.#killPods(name);
     await this.prepareRestart(name);
     const target = this.#faults.pods.sparingSockets(this.#faults.target(name));
-    for (const path of pathsOfTarget(target)) this.#doubted.delete(path);
+    for (const path of pathsOfTarget(target)) this.#pendingRevivals.delete(path);
     await this.#faults.children.release([name, ...this.#faults.partsOf(name)]);
     if (target.type === 'actors') {
       await this.#killActors(name, target);
@@ -328,21 +335,23 @@ export class MemberFaults {
       await Promise.all(target.threads.map((thread) => this.#launcher.startAgain(thread.name)));
     }
     await this.#resumePrograms([target]);
-    if (!sparesResidents) for (const actor of this.#faults.residentsOf(name)) await this.restart(actor);
+    if (!sparesHostedActors) for (const actor of this.#faults.hostedThreadsOf(name)) await this.restart(actor);
     this.#announce('restarted', reportedName);
   }
 
-  /** Restarts an actor if it has ended by itself. If it is paused, `doubted` returns it instead. */
+  /**
+   * Restarts an actor if it has ended by itself. If it is paused, this is postponed, and `pendingRevivals` returns it.
+   */
   async revive(path: string): Promise<void> {
-    this.#doubted.delete(path);
+    this.#pendingRevivals.delete(path);
     // Its master has been removed.
     if (!this.#launcher.holds(path)) return;
-    if (this.isPaused(wholeCluster) || !this.#faults.isRunning(path)) this.#doubted.add(path);
+    if (this.isPaused(wholeCluster) || !this.#faults.isRunning(path)) this.#pendingRevivals.add(path);
     else if (await this.#faults.hasEnded(path)) await this.restart(path);
   }
 
-  doubted(): readonly string[] {
-    return [...this.#doubted];
+  pendingRevivals(): readonly string[] {
+    return [...this.#pendingRevivals];
   }
 
   #assertNotRetired(name: string): void {

@@ -1,6 +1,6 @@
 /**
- * The addresses of the nodes that fault rules name, and the ranges of their pods. They come from the API, which a fault
- * can make unavailable, so they are kept, and missing ones are requested again in the background.
+ * Caches the addresses and pod CIDRs of the nodes that network faults name, for `PodFaults`. They come from the API,
+ * which a fault can make unavailable, so missing ones are requested again in the background.
  */
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
@@ -22,7 +22,10 @@ const retryMs = 1_000;
 export class NodeAddresses {
   readonly #sources: AddressSources;
   readonly #changed: () => Promise<void>;
-  /** By the plan of the node's runtime, because a later node with the same name can have another range. */
+  /**
+   * The key is the object that describes the node's runtime in the topology, because a later node with the same name
+   * can have another range.
+   */
   readonly #known = new WeakMap<object, readonly string[]>();
   #needed: readonly string[] = [];
   #cancelRetry = (): void => {};

@@ -1,4 +1,7 @@
-/** Makes the fault rules of partitions. */
+/**
+ * Turns the groups of a network partition into fault rules that drop all messages between them. `cluster.partition` and
+ * fault plans use it.
+ */
 import { isWithin } from '../../runtime/actor/address.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import { ClusterOptionsError } from '../options/options.ts';

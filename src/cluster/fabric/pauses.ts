@@ -1,4 +1,7 @@
-/** Pauses and resumes the targets of faults. */
+/**
+ * Pauses and resumes the threads or single actors that the name in a fault resolves to. member-faults.ts calls these
+ * functions.
+ */
 
 import type { FabricFaults } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
@@ -19,8 +22,8 @@ export async function pauseTargets(
 }
 
 /**
- * Returns the pauses that other threads must know of: those of the target's `children` on other threads, and that of a
- * balancer whose port a gateway may have.
+ * Returns the pauses that other threads must enforce: those of the target's `children` on other threads, and that of a
+ * balancer that may have handed its port to a gateway.
  */
 export function sharedPauses(
   { topology }: Launcher,

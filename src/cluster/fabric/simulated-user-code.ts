@@ -1,7 +1,8 @@
 /**
- * The Promises of the user's code inside of a simulated cluster: modules that load, and actors that await. They settle
- * between two events of the simulation. Their results enter it just before the next event and in a fixed order, so
- * real time has no effect on a run.
+ * Keeps a simulation deterministic although the user's code in it uses real Promises: modules that load, and actors
+ * that await. `SimulatedFabric` lets these Promises settle between two events, and their results enter the simulation
+ * just before the next event and in a fixed order, so real time has no effect on a run. A leak is a use of real I/O
+ * that escapes the simulation.
  */
 
 import type { SimulatedPods } from '../../kubernetes/ports/simulated-pods.ts';
@@ -54,14 +55,20 @@ export class SimulatedUserCode {
     this.pods = openPods?.(simulation);
   }
 
-  /** Passes the leaks so far to `listener`, and shows no further one. Returns a function that ends this. */
+  /**
+   * Passes all past and future leaks to `listener`, instead of showing them as warnings. Returns a function that
+   * removes the listener.
+   */
   takeLeaks(listener: (leak: Leak) => void): () => void {
     this.#listener = listener;
     for (const leak of this.#leaks.values()) listener(leak);
     return () => (this.#listener = null);
   }
 
-  /** Must be called when the program has waited for virtual time. During a test, real timers belong to its runner. */
+  /**
+   * Warns if virtual time has overtaken a real timer of the program. Must be called when the program has waited for
+   * virtual time. There is no warning during a test, because real timers then belong to the test runner.
+   */
   checkRealTimers(): void {
     const warning = this.#realTimers?.takeOutrun();
     if (typeof warning === 'string' && this.#listener === null) this.warn(warning);

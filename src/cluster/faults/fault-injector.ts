@@ -1,5 +1,7 @@
 /**
- * Injects the faults of a plan. Each fault is added to those that are already active, and ends independently of them.
+ * Injects the action of one step of a fault plan into the cluster, and returns an `Injection`, with which `FaultRun`
+ * later heals it. Each fault is added to those that are already active, and ends independently of them. A fault is
+ * futile if it cannot have any effect, for example because its target is already down.
  */
 
 import { InvariantError, must } from '../../base/assert.ts';
@@ -80,8 +82,8 @@ export class FaultInjector {
   readonly #sources: InjectorSources;
   readonly #world: World;
   /**
-   * The active faults that have had no effect so far, with the reason. They are injected all the same, because their
-   * target can return, take over or get a peer while they last.
+   * The active faults that have had no effect so far, with the reason. They are injected anyway, because their target
+   * can be restarted, become the leader or get a peer while they last.
    */
   readonly #futile = new Map<Injection, string>();
   /** The partitions that are not yet in force. */
@@ -95,9 +97,9 @@ export class FaultInjector {
     this.#world = { faults, clients, api, fabric, queue, masters, held: new HeldMembers(faults) };
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: FaultInjector): void {
-    this.#world.held.inherit(former.#world.held);
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: FaultInjector): void {
+    this.#world.held.restoreFrom(former.#world.held);
     for (const [injection, reason] of former.#futile) this.#futile.set(injection, reason);
   }
 
@@ -119,25 +121,31 @@ export class FaultInjector {
 
   /** Returns why an active fault has had no effect so far, or null. */
   futilityOf(injection: Injection): string | null {
-    this.#review();
+    this.#recheckFutility();
     return this.#futile.get(injection) ?? null;
   }
 
-  /** Looks at the pods that run now. Resolves with a sentence about all that a fault has missed, or with null. */
+  /**
+   * Checks the pods that run now. Resolves with a sentence that lists all pods that the fault could not reach so far,
+   * or with null.
+   */
   async missedBy(fault: string, injection: Injection): Promise<string | null> {
     const { pods } = this.#world.faults;
     if (injection.onPods === undefined) return null;
     await pods.inspect();
     const missed = this.#missed.get(injection) ?? new Map<string, string>();
     const added = new Map([...pods.missesOf(injection.onPods)].filter(([name]) => !missed.has(name)));
-    // A pause has warned by itself.
+    // For a pause, `Faults` has already shown this warning.
     if (fault !== 'pause') pods.warn(`${fault} of ${injection.targets.join(', ')}`, added);
     this.#missed.set(injection, new Map([...missed, ...added]));
     return missed.size + added.size === 0 ? null : missesText(new Map([...missed, ...added]));
   }
 
-  /** Must be called before each change that can take the target of a fault away again. */
-  #review(): void {
+  /**
+   * Forgets the futility of the faults that can now have an effect. Must be called before each change that can take the
+   * target of a fault away again.
+   */
+  #recheckFutility(): void {
     for (const injection of this.#futile.keys())
       if (injection.futility?.(this.#world.faults.reach) === null) this.#futile.delete(injection);
   }
@@ -146,7 +154,7 @@ export class FaultInjector {
    * Injects a fault into targets that `random` chooses. If that fails, rejects and undoes the parts that were injected.
    */
   async inject(action: PlannedAction, random: Random, hasDuration: boolean): Promise<Injection> {
-    this.#review();
+    this.#recheckFutility();
     const injecting = this.#inject(action, random, hasDuration);
     if (action.type === 'isolate' || action.type === 'partition') {
       this.#cutting.add(injecting);
@@ -389,7 +397,8 @@ export class FaultInjector {
   #threadsOf(name: string): readonly string[] {
     const { faults } = this.#sources;
     const target = faults.target(name);
-    if (target.type === 'threads') return [...target.threads.map((thread) => thread.name), ...faults.residentsOf(name)];
+    if (target.type === 'threads')
+      return [...target.threads.map((thread) => thread.name), ...faults.hostedThreadsOf(name)];
     const option = target.thread.entry === 'node' ? 'nodesPerThread' : 'mastersPerThread';
     const ofMember = name.includes('/')
       ? `choose that thread or ${memberOf(name)}`
@@ -447,7 +456,10 @@ export class FaultInjector {
     return choice.type === 'pods' || (choice.type === 'name' && this.#world.faults.pods.isPod(choice.name));
   }
 
-  /** Binds the names of all pods that can be chosen. Resolves with those of each selector. */
+  /**
+   * Resolves the names of all pods that can be chosen to their uids (see `PodFaults.bind`). Resolves with the
+   * candidates of each selector.
+   */
   async #bindPods(choices: readonly TargetChoice[]): Promise<NonNullable<Membership['pods']>> {
     const { pods } = this.#world.faults;
     const candidates = new Map<PodChoice, readonly string[]>();

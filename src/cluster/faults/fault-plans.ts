@@ -1,4 +1,8 @@
-/** `cluster.faults`: runs fault plans against a cluster. */
+/**
+ * Implements `cluster.faults`, which runs fault plans: lists of steps that say which faults to inject and when
+ * (core/plan.ts). It validates each plan, starts a `FaultRun` for it, and supplies that run with the cluster's members
+ * and events.
+ */
 
 import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
@@ -225,7 +229,8 @@ export class FaultPlans {
     };
     const follow: Follow = { leader };
     const run = new FaultRun({ plan, number, fabric, injector: this.#injector, occurrences$, emit, onFault }, former);
-    // A fork that follows the leadership sends other messages than its original.
+    // The events are only followed if a step needs them, because following the leader sends messages, which would make
+    // a fork differ from its original.
     const listening = run.needsMoments ? this.#moments(follow).subscribe(moments$) : null;
     const report = run.run().finally(() => {
       this.#running.delete(number);
@@ -247,8 +252,8 @@ export class FaultPlans {
   }
 
   /** Continues the plans of `former`, when this cluster is a fork of its cluster. @internal */
-  inherit(former: FaultPlans): void {
-    this.#injector.inherit(former.#injector);
+  restoreFrom(former: FaultPlans): void {
+    this.#injector.restoreFrom(former.#injector);
     this.#lastNumber = former.#lastNumber;
     for (const [number, { run, follow }] of former.#running) {
       const { report } = this.#begin(number, { plan: run.plan, onFault: () => {}, leader: follow.leader }, run);
@@ -257,9 +262,9 @@ export class FaultPlans {
     }
   }
 
-  /** A wait is over that the original of this fork had begun. @internal */
-  goOn(plan: number, wait: string): void {
-    this.#running.get(plan)?.run.goOn(wait);
+  /** In a fork, ends a wait that a plan had begun in the original cluster, because its timer has fired. @internal */
+  endWait(plan: number, wait: string): void {
+    this.#running.get(plan)?.run.endWait(wait);
   }
 
   /** Ends all plans without healing their faults, because the cluster stops. @internal */

@@ -43,7 +43,7 @@ interface BegunFault {
 
 type Outcome = Pick<InjectedFault, 'prevented' | 'healError' | 'missed'>;
 
-/** One time that the anchor of a step has happened. */
+/** One time that the anchor of a step has happened. The anchor is what the step waits for, such as its `when`. */
 interface Round extends Pick<Occurrence, 'member'> {
   readonly beganMs: number;
 }
@@ -80,9 +80,9 @@ export class FaultRun {
   /** The number of faults that are just being injected or healed. */
   #changing = 0;
   #cancelTimeout: () => void = () => {};
-  /** The end of the current time for events. */
+  /** The time at which steps stop waiting for their triggers. */
   #deadlineMs = 0;
-  /** When this run continued that of the original, and the end of the time for events there. */
+  /** In a fork: when this run took over from that of the original, and the `#deadlineMs` that it had there. */
   readonly #takenOver: { readonly atMs: number; readonly deadlineMs: number } | null = null;
 
   /** `former` is the run that this one continues in a fork of its cluster. */
@@ -132,8 +132,8 @@ export class FaultRun {
     return { seed: plan.seed, fromMs: this.#startedMs, untilMs: fabric.trueMs(), isAborted: this.#isAborted, faults };
   }
 
-  /** A wait is over that the original of this fork had begun. */
-  goOn(wait: string): void {
+  /** In a fork, ends a wait that this run had begun in the original cluster, because its timer has fired. */
+  endWait(wait: string): void {
     this.#waits.end(wait);
   }
 
@@ -274,7 +274,7 @@ export class FaultRun {
     this.#note(step, number, { targets: injection.targets, fromMs, ...outcome, ...(missed !== null && { missed }) });
   }
 
-  /** Takes the steps of a fault until its duration is over and nothing is missing. */
+  /** Advances a rollout or drain periodically, until its duration is over and it has nothing left to wait for. */
   async #advanceToEnd(
     name: string,
     injection: Injection,
@@ -292,7 +292,7 @@ export class FaultRun {
     for (let pauseMs = 0; ; pauseMs = advanceEveryMs) {
       await this.#wait(`${name} advances`, fabric.trueMs() + pauseMs);
       if (this.#isAborted) return outcome;
-      // Even the shortest fault takes one step in time.
+      // The first pass is never due, so even the shortest fault gets to act once.
       const isDue = pauseMs > 0 && fabric.trueMs() >= dueMs;
       const missing = await this.#change(() => injector.advance(injection, isDue));
       if (isDue && missing === null)
@@ -379,8 +379,8 @@ export class FaultRun {
   }
 
   /**
-   * Changes the number of steps and faults in progress. While it is zero, the time for events that have not happened
-   * runs out.
+   * Changes the number of steps and faults in progress. While it is zero, the plan's `timeout` runs, after which steps
+   * stop waiting for their triggers.
    */
   #setBusy(change: 1 | -1): void {
     const { fabric, plan } = this.#sources;

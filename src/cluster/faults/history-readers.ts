@@ -1,4 +1,7 @@
-/** The checks that must see every change of the store. No fault compacts what one of them has yet to read. */
+/**
+ * Tracks how far the lab's checks have read the history of the store. They must see every change, so the fault
+ * `compact` never compacts a revision that one of them has yet to read.
+ */
 
 interface HistoryReader {
   /** The revision that it has reached. */

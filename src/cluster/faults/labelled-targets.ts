@@ -1,4 +1,6 @@
-/** Nodes and pods that faults find through the API. */
+/**
+ * Finds the nodes and pods that faults select, through the Kubernetes API, and deletes pods for the fault `deletePods`.
+ */
 
 import { must } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';

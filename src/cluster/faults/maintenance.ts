@@ -1,4 +1,7 @@
-/** Rollouts and drains. They use only the API, as kubectl does. */
+/**
+ * Implements the faults `rollout` and `drain` of fault plans. They use only the Kubernetes API, as kubectl does, and
+ * take time, so `FaultRun` calls their `advance` periodically until they are complete.
+ */
 
 import type { Random } from '../../base/random.ts';
 import {
@@ -31,7 +34,10 @@ export interface MaintenanceWorld {
   readonly queue: LifecycleQueue;
 }
 
-/** Its functions use only the world that they get, because a fork of the cluster continues them. */
+/**
+ * A rollout or drain in progress. Its functions use only the clients that they are passed, because a fork of the
+ * cluster continues it with its own clients.
+ */
 export interface Maintenance {
   readonly targets: readonly string[];
   /** Takes the next step, and resolves with what is still missing, or null. `isDue`: its duration is over. */

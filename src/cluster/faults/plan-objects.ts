@@ -1,6 +1,6 @@
 /**
- * Runs the fault plans that clients create as objects of the API. Each plan runs once, from its creation. If it is
- * deleted, its faults end. The status and events say what was done.
+ * Runs the fault plans that clients create as FaultPlan objects in the Kubernetes API (the option `serveFaultPlans`).
+ * Each plan runs once, from its creation, and its faults end if it is deleted. Its status and Events say what was done.
  */
 import type { Subscription } from 'rxjs';
 import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';

@@ -11,7 +11,7 @@ export function readFaultPlan(text: string): FaultPlan {
   try {
     parseFaultPlan(document.value);
   } catch (error: unknown) {
-    // What came can be the name of an unknown field.
+    // The actual value (`came`) can be the name of an unknown field, whose line is then the best one to report.
     if (error instanceof FaultPlanError && document.value !== undefined)
       error.message += ` (line ${document.lineOf(`${error.path}.${error.came}`)})`;
     throw error;

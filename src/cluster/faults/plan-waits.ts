@@ -1,6 +1,6 @@
 /**
- * The waits of a fault plan, by name. A fork of the cluster takes them over: their timers are part of the simulation,
- * so they end at the same moments as in the original.
+ * The timers of one running fault plan. Each has a name, so that a fork of the cluster can take it over: the timers are
+ * part of the replayed simulation, so they fire in the fork at the same moments as in the original.
  */
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
 import type { ScheduledTask } from '../fabric/cluster-fabric.ts';

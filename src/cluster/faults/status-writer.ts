@@ -1,7 +1,7 @@
 /**
- * Writes the status of an object whenever it changes. If it changes while a write is on its way, only the latest status
- * is written afterwards. While the cluster cannot write, the writer tries again. An object that was created again
- * under the same name is left alone.
+ * Writes the status of a FaultPlan object whenever it changes. If it changes while a write is in flight, only the
+ * latest status is written afterwards. While the cluster cannot write, the writer retries. An object that was created
+ * again under the same name is left alone.
  */
 import { isNotFound } from '../../kubernetes/api/status-errors.ts';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';

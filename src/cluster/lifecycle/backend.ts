@@ -1,4 +1,7 @@
-/** The steps of a start that differ between a simulated cluster and one on threads, in their order. */
+/**
+ * The steps of `startCluster` that differ between a simulated cluster and one on worker threads, in the order in which
+ * they run. simulated-backend.ts implements them for simulation, and the platform does so for threads.
+ */
 
 import type { FabricEvents } from '../../runtime/fabric/fabric.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
@@ -19,7 +22,7 @@ export interface Backend {
   /** True if this machine joins the cluster of another one. */
   readonly isInvited: boolean;
   openFabric(bridge: Bridge, events: FabricEvents): Promise<ClusterFabric>;
-  /** Takes what these masters need on a real machine. */
+  /** Acquires what these masters need on a real machine, such as certificates and ports. */
   claim?(roster: MemberList): Promise<MachineParts>;
   /** Waits for the listeners, and writes the kubeconfig. */
   serve?(cluster: RunningCluster, clock: StarvationClock): Promise<void>;

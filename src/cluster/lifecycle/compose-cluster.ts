@@ -1,6 +1,7 @@
 /**
- * Puts the parts of a cluster together, for a new cluster or for a fork. At this point, only the fabric's own thread is
- * running.
+ * Wires the parts of a cluster together into a `RunningCluster`, for a new cluster or for a fork. No master or node
+ * runs yet at this point. The fabric runs threads and actors, the bridge is the actor that sends the requests of user
+ * code, and the roster is the list of masters.
  */
 
 import { must } from '../../base/assert.ts';

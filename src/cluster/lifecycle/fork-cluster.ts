@@ -109,7 +109,7 @@ async function copy(
     roster: ownRoster,
     machine: null,
   });
-  cluster.inherit(original);
+  cluster.restoreFrom(original);
   if (seed !== from.universe.seed) {
     fabric.reseed(seed);
     cluster.parts.supervisor.reseed(seed);

@@ -1,6 +1,6 @@
 /**
- * Asks gateways, balancer and registry for their ports, and saves the ports in the data directory, so that they are the
- * same after a restart.
+ * Asks the actors that listen on a port (gateways, the balancer and the registry) which port they have got, and saves
+ * the ports in the data directory, so that they are the same after a restart.
  */
 
 import type { ListenerProtocol } from '../../kubernetes/protocol/gateway.ts';

@@ -1,6 +1,7 @@
 /**
- * All that a cluster asks of the place where it runs. `Cluster` imports nothing of Node.js, so a simulated cluster
- * runs wherever JavaScript does. src/platform has one platform for Node.js and one for browsers.
+ * The interface through which a cluster uses its JavaScript runtime. `Cluster` imports nothing from Node.js, so a
+ * simulated cluster runs wherever JavaScript does. src/platform has one implementation for Node.js and one for
+ * browsers.
  */
 
 import type { Inspector } from '../../runtime/host/inspector.ts';

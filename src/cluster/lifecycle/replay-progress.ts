@@ -1,5 +1,6 @@
 /**
- * Records the progress of stores that read their logs. With it, a slow start can be distinguished from one that hangs.
+ * Tracks the progress of store replicas that replay their write-ahead logs at startup, and reports it to the user. The
+ * waits of a start use it to tell a slow start from one that hangs.
  */
 
 import { memberOf } from '../../runtime/actor/address.ts';

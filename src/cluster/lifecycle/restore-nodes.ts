@@ -1,4 +1,7 @@
-/** Starts the nodes of a cluster whose store keeps a list of them. */
+/**
+ * Starts the nodes of a cluster that saves its list of nodes in the store, which is one with a data directory or an
+ * external etcd. `startCluster` calls it once the masters have been started, because only then can the list be read.
+ */
 import { Deadline } from '../../waiting/deadline.ts';
 import type { StarvationClock } from '../../waiting/starvation-clock.ts';
 import { waitUntil } from '../../waiting/wait-until.ts';
@@ -18,7 +21,7 @@ export interface Sizing {
 }
 
 /** The masters were started with the timings for another number of nodes, so the start has to begin again. */
-export class OtherSize extends Error {
+export class NodeCountMismatch extends Error {
   readonly nodes: number;
 
   constructor(nodes: number) {
@@ -29,7 +32,7 @@ export class OtherSize extends Error {
 
 const storeTimeoutMs = 30_000;
 
-/** Starts all nodes but the `laterNodes`. Rejects with OtherSize. */
+/** Starts the saved nodes, except those that node-waves.ts starts later. Rejects with NodeCountMismatch. */
 export async function restoreNodes(
   cluster: RunningCluster,
   folder: DataFolder,
@@ -49,13 +52,13 @@ export async function restoreNodes(
   const list = await nodes.restore({ count, hasData, timeoutMs: Math.round(timeoutMs * clock.slowdown), untilServing });
   const size = Math.min(ungroupedCount(list), nodesMax);
   if (count === undefined && sized(size).timing.heartbeatFactor !== options.timing.heartbeatFactor) {
-    throw new OtherSize(size);
+    throw new NodeCountMismatch(size);
   }
   if (count !== undefined && count !== ungroupedCount(list)) {
     options.progress(`keeping ${size} nodes instead of ${count}, because nodes were added or removed since`);
   }
   await keepFormerHostPaths(cluster, folder, untilServing);
-  nodes.plan(sized(Math.min(list.nodes.length, nodesMax)).nodesPerThread);
+  nodes.addToTopology(sized(Math.min(list.nodes.length, nodesMax)).nodesPerThread);
   const names = nodes.names();
   await launcher.startMembers(names.slice(0, names.length - laterNodes(names).length));
 }

@@ -1,4 +1,7 @@
-/** The part of the `Platform` that a cluster still uses after its start. `Running` is the type of that cluster. */
+/**
+ * The part of the `Platform` (platform.ts) that a cluster still uses after its start. `Running` is always
+ * `RunningCluster`; it is a type parameter so that the two files do not import each other.
+ */
 import type { BugName } from '../../base/bugs.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { SimulatedPods } from '../../kubernetes/ports/simulated-pods.ts';

@@ -1,8 +1,8 @@
 /**
- * Stops actors in the order of their dependencies. Spawned actors stop first, then the servers for clients. Controllers
- * and scheduler follow, and give up their leadership while the store is still running. The store stops last, and its
- * leader after its followers. This continues as long as one actor after another ends. Actors that take too long are
- * killed with their threads.
+ * Shuts actors down in the order of their dependencies, when a cluster stops or a master is stopped gracefully. Spawned
+ * actors stop first, then the servers for clients. Controllers and scheduler follow, and give up their leadership while
+ * the store is still running. The store stops last, and its leader after its followers. The shutdown waits as long as
+ * actors keep ending; those that take too long are killed with their threads.
  */
 import { filter, firstValueFrom, Subscription } from 'rxjs';
 import { stopGraceMs } from '../../runtime/actor/limits.ts';
@@ -24,7 +24,10 @@ export interface ShutdownOptions {
   readonly leader: () => Promise<string | null>;
 }
 
-/** The reports that actors have ended. Thousands of shutdowns can wait, so each hears only of its own actors. */
+/**
+ * Dispatches the reports that actors have ended. Listeners are kept by path, because thousands of them can wait at
+ * once.
+ */
 export class ActorEnds {
   /** The time of the last report. */
   lastAtMs = Number.NEGATIVE_INFINITY;
@@ -97,7 +100,10 @@ export async function shutDown(options: ShutdownOptions): Promise<void> {
   waits.unsubscribe();
 }
 
-/** Their hosts end them after the grace period, which their `stop` hooks can use up, unless a thread is blocked. */
+/**
+ * Stops the spawned actors. Their `stop` hooks can use the whole grace period, after which their hosts end them, unless
+ * a thread is blocked.
+ */
 async function stopSpawned(options: ShutdownOptions): Promise<void> {
   const spawned = reachableActors(options).filter(({ role }) => role === spawnedRoleName);
   if (spawned.length === 0) return;

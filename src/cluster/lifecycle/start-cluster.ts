@@ -1,6 +1,7 @@
 /**
- * Starts a cluster: opens its folder, chooses the fabric, starts the topology, and waits until the cluster is ready. If
- * that fails, everything that was started is stopped and removed.
+ * Implements `Cluster.start`: opens the cluster's folder, chooses the fabric (worker threads or simulation), starts the
+ * actors of all masters and nodes, and waits until the cluster is ready. If that fails, everything that was started is
+ * stopped and removed.
  */
 
 import { Random } from '../../base/random.ts';
@@ -27,7 +28,7 @@ import type { Backend } from './backend.ts';
 import { composeCluster } from './compose-cluster.ts';
 import { laterNodes, startLaterNodes } from './node-waves.ts';
 import type { Platform, StartVariant } from './platform.ts';
-import { OtherSize, restoreNodes, type Sizing } from './restore-nodes.ts';
+import { NodeCountMismatch, restoreNodes, type Sizing } from './restore-nodes.ts';
 import type { RunningCluster } from './running-cluster.ts';
 import { applyStartManifests, readStartManifests } from './start-manifests.ts';
 
@@ -97,7 +98,8 @@ export async function startCluster(
       await fabric.close();
       await folder.cleanUp();
     } else await cluster.stop();
-    if (error instanceof OtherSize) return startCluster(platform, options, { ...variant, defaultNodes: error.nodes });
+    if (error instanceof NodeCountMismatch)
+      return startCluster(platform, options, { ...variant, defaultNodes: error.nodes });
     throw explained;
   }
 }
@@ -216,7 +218,10 @@ async function adoptControlPlane(
   }
 }
 
-/** Each actor of such a file would start another cluster, and spawn itself there, without end. */
+/**
+ * Throws if a file that defines actors uses a cluster while an actor is loading it. Otherwise each of its actors would
+ * start another cluster and spawn itself there, without end.
+ */
 export function refuseInActorFile(): void {
   const url = reloadingActorFile();
   if (url === undefined) return;

@@ -1,4 +1,7 @@
-/** The manifests of the option `apply`. They are read before the cluster starts, so that a wrong one costs no start. */
+/**
+ * Reads and applies the manifests of the option `apply`. They are read before the cluster starts, so that an invalid
+ * one is reported without the delay of a start.
+ */
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { StatusError } from '../../kubernetes/api/status.ts';
 import type { ApiClient } from '../api/api-client.ts';

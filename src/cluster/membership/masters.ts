@@ -1,7 +1,7 @@
 /**
  * Adds masters to a running cluster and removes them, one at a time. src/store/replica/member-plan.ts decides which
- * request the store gets next. Each phase is saved in the roster before it begins, so that the next start can finish or
- * undo it.
+ * request the store gets next. Each phase is saved in the roster (the persistent list of masters,
+ * ../topology/member-list.ts) before it begins, so that the next start can finish or undo it.
  *
  * To join, a replica starts without a log, becomes a learner, catches up by snapshot and log, and becomes a voter. Then
  * the API server, controllers and scheduler start, and the other actors get the new list of masters. A master leaves in
@@ -71,10 +71,10 @@ export interface MasterResources {
   clear(master: string): Promise<void>;
 }
 
-type Planner = (statuses: readonly StoreStatus[]) => MemberStep;
+type StepChooser = (statuses: readonly StoreStatus[]) => MemberStep;
 type MemberStepRequest = Extract<MemberStep, { readonly type: 'request' }>['request'];
 
-interface CarryOutOptions {
+interface StoreChangeOptions {
   /** Completes "waiting for". */
   readonly what: string;
   readonly deadline: Deadline;
@@ -91,7 +91,7 @@ const leaveTimeoutMs = 15_000;
 const finishTimeoutMs = 3_000;
 const finishAgainMs = 1_000;
 const requestTimeoutMs = 1_000;
-/** The subject of all changes of the masters. */
+/** The key under which the `LifecycleQueue` runs all changes of the masters one at a time. */
 const subject = 'masters';
 
 export class Masters {
@@ -109,8 +109,8 @@ export class Masters {
     return this.#sources.queue.isChanging(subject);
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: Masters): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: Masters): void {
     this.#isFinishDue = former.#isFinishDue;
   }
 
@@ -141,9 +141,9 @@ export class Masters {
       this.#assertMember(name);
       this.#assertReplica(roster.optionsOf(name));
       await this.#assertQuorum();
-      const plan: Planner = (statuses) => joinStep(replicaIdOf(name), statuses);
+      const nextRequest: StepChooser = (statuses) => joinStep(replicaIdOf(name), statuses);
       const options = { what: `${name} to become a voter`, deadline: this.#deadline(joinTimeoutMs) };
-      await this.#carryOut(plan, options).finally(() => this.#finishLater());
+      await this.#changeStore(nextRequest, options).finally(() => this.#finishLater());
       await notePromotions(this.#sources);
     });
   }
@@ -162,12 +162,12 @@ export class Masters {
 
   /** Lets another replica lead in place of that of a master. As in etcd, nothing happens if none can do so in time. */
   async handOver(name: string): Promise<void> {
-    const plan: Planner = (statuses) => {
+    const nextRequest: StepChooser = (statuses) => {
       const step = handOverStep(replicaIdOf(name), statuses);
       return step.type === 'wait' ? { type: 'done' } : step;
     };
     const deadline = this.#deadline(this.#sources.options.timing.writeTimeoutMs);
-    await this.#carryOut(plan, { what: `${name} to transfer leadership`, deadline }).catch(ignoreRefusal);
+    await this.#changeStore(nextRequest, { what: `${name} to transfer leadership`, deadline }).catch(ignoreRefusal);
   }
 
   optionsOf(name: string): MasterOptions {
@@ -218,7 +218,9 @@ export class Masters {
     return this.#sources.queue.change(stoppingError, subject, work);
   }
 
-  /** Does the same for a recovery. Earlier changes then stop waiting for a majority that is not running. */
+  /**
+   * Like `change`, but for a disaster recovery. Earlier changes then stop waiting for a majority that is not running.
+   */
   recover<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#waitingRecoveries += 1;
     return this.change(() => {
@@ -277,7 +279,10 @@ export class Masters {
     });
   }
 
-  /** Waits a little, because there may be an election. */
+  /**
+   * Rejects unless the other masters are a majority without this one. It waits a little, because there may be an
+   * election.
+   */
   async #assertDispensable(name: string): Promise<void> {
     const { status, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
@@ -292,7 +297,7 @@ export class Masters {
     const what = `${name} to join`;
     const { store, api, control, others } = design(name);
     const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
-    const plan: Planner = (statuses) => {
+    const nextRequest: StepChooser = (statuses) => {
       const [failure] = this.#sources.refusals.diskFailures([name]);
       if (failure !== undefined) throw new Error(failure);
       return nextStep(replicaIdOf(name), statuses);
@@ -301,7 +306,7 @@ export class Masters {
       if (!launcher.holds(...pathsOf(store))) await this.#start(name, [store]);
       await launcher.reconfigure('replicas');
       if (roster.has(name, 'store'))
-        await this.#carryOut(plan, {
+        await this.#changeStore(nextRequest, {
           what,
           deadline,
           // The phase is saved first, because the replica may get a vote even if the request seems to fail.
@@ -378,10 +383,10 @@ export class Masters {
     for (const name of roster.in('leaving')) await attempt(name, () => this.#leave(name, finishTimeoutMs));
     for (const name of roster.in('abandoned')) await attempt(name, () => this.#finishRemoval(name, finishTimeoutMs));
     const known = roster.replicas().map(replicaIdOf);
-    const plan: Planner = (statuses) => strayStep(known, statuses);
+    const nextRequest: StepChooser = (statuses) => strayStep(known, statuses);
     const what = 'the removal of unknown replicas';
     if (!this.#isFinishDue)
-      await attempt('', () => this.#carryOut(plan, { what, deadline: this.#deadline(finishTimeoutMs) }));
+      await attempt('', () => this.#changeStore(nextRequest, { what, deadline: this.#deadline(finishTimeoutMs) }));
     // This comes last, because by now a leader has replied, or another attempt is due.
     await notePromotions(this.#sources);
   }
@@ -390,17 +395,20 @@ export class Masters {
   async #removeReplica(name: string, deadline: Deadline): Promise<void> {
     if (!this.#sources.roster.has(name, 'store')) return;
     const replica = replicaIdOf(name);
-    await this.#carryOut((statuses) => leaveStep(replica, statuses), {
+    await this.#changeStore((statuses) => leaveStep(replica, statuses), {
       what: `${name} to leave`,
       deadline,
       isLast: (reply) => reply.type === 'members' && !membersOf(reply.membership).includes(replica),
     });
   }
 
-  /** Rejects at the deadline. The replica then keeps running, and its removal is finished later. */
+  /**
+   * Waits until the other replicas have confirmed the removal. Rejects at the deadline; the replica then keeps running,
+   * and its removal is finished later.
+   */
   async #untilForgotten(name: string, deadline: Deadline): Promise<void> {
     if (!this.#sources.roster.has(name, 'store')) return;
-    await this.#carryOut(forgetPlan(replicaIdOf(name)), { what: `${name} to leave`, deadline });
+    await this.#changeStore(forgetPlan(replicaIdOf(name)), { what: `${name} to leave`, deadline });
   }
 
   #finishLater(): void {
@@ -419,21 +427,22 @@ export class Masters {
   }
 
   /**
-   * Sends the requests that `plan` returns, until it returns none, or until `isLast` returns true for a reply. Rejects
+   * Sends the requests that `nextRequest` returns, until it returns none, or until `isLast` returns true for a reply. Rejects
    * at the deadline.
    */
-  async #carryOut(plan: Planner, { what, deadline, before, isLast }: CarryOutOptions): Promise<void> {
+  async #changeStore(nextRequest: StepChooser, { what, deadline, before, isLast }: StoreChangeOptions): Promise<void> {
     const { status, store, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
     let silences = 0;
     await this.#until('timeout', what, deadline, async (remainingMs) => {
       const statuses = await status.storeStatuses();
-      const step = plan(statuses);
+      const step = nextRequest(statuses);
       if (step.type !== 'request') return step.type === 'done' ? null : step.reason;
       await before?.(step.request);
-      // Any replica accepts a transfer, even one that cannot pass it on.
+      // A transfer is sent to the leader, because any replica accepts one, even if it cannot pass it on.
       const leader = step.request.type === 'transferLeadership' ? leaderAmong(statuses) : undefined;
-      // The replica may be dead, or its disk slow.
+      // The timeout grows with each request that got no reply, because the replica may be dead, or its disk may only be
+      // slow.
       const timeoutMs = backoffMs(silences, requestTimeoutMs, remainingMs, 4);
       const options = { timeoutMs, ...(leader && { replica: storePath(leader.name) }) };
       const outcome = await store

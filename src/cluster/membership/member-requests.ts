@@ -1,4 +1,7 @@
-/** Changes the masters on behalf of clients of etcd's API. */
+/**
+ * Carries out the membership requests of etcd clients, such as `etcdctl member add`, by adding, promoting or removing
+ * masters. The actor that serves etcd's API forwards them to the main thread.
+ */
 import type { MemberChangeReply } from '../../kubernetes/protocol/membership.ts';
 import type { MemberChange, MemberRefusal } from '../../store/replica/member-change.ts';
 import { healthRefusal } from '../../store/replica/member-plan.ts';

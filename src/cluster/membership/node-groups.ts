@@ -34,7 +34,7 @@ export class NodeGroups {
   readonly #options: NodeGroupsOptions;
   #cancel: () => void = () => {};
   #isOver = false;
-  #isLooking = false;
+  #isReconciling = false;
 
   constructor(options: NodeGroupsOptions) {
     this.#options = options;
@@ -43,21 +43,21 @@ export class NodeGroups {
   start(): void {
     const { fabric, timing } = this.#options;
     if (this.#isOver) return;
-    this.#cancel = fabric.after(timing.intervalMs, () => this.look(), { type: 'lookAfterNodeGroups' });
+    this.#cancel = fabric.after(timing.intervalMs, () => this.reconcile(), { type: 'lookAfterNodeGroups' });
   }
 
   /** Carries out the plan now, and again at each interval. */
-  look(): void {
-    this.#isLooking = true;
-    void this.#look().then(() => {
-      this.#isLooking = false;
+  reconcile(): void {
+    this.#isReconciling = true;
+    void this.#reconcile().then(() => {
+      this.#isReconciling = false;
       this.start();
     });
   }
 
   /** Takes over the timing of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: NodeGroups): void {
-    if (former.#isLooking) this.start();
+  restoreFrom(former: NodeGroups): void {
+    if (former.#isReconciling) this.start();
   }
 
   /** Starts no more actions. */
@@ -66,7 +66,7 @@ export class NodeGroups {
     this.#cancel();
   }
 
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { groups, timing, fabric, api, members } = this.#options;
     try {
       const nodes = (await api.list('nodes')) as Node[];

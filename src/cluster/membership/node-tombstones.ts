@@ -1,6 +1,7 @@
 /**
- * Marks removed nodes in the store. A kubelet's registration can still be on its way when its node is removed, for
- * example in a paused master, and the store refuses it if the node has a tombstone.
+ * Writes a tombstone into the store for each removed node. A kubelet's registration can still be in flight when its
+ * node is removed, for example in a paused master, and would create the Node object again. The store refuses it if the
+ * node has a tombstone.
  */
 import { backoffMs } from '../../base/backoff.ts';
 import { majorityAdvice, timedOutText } from '../../base/wait-messages.ts';
@@ -43,7 +44,8 @@ export class NodeTombstones {
       await retry(new Deadline(this.#clock, requestTimeoutMs), put, { isRetryable, minMs: retryMs });
     } catch (error) {
       if (!(error instanceof StoreRequestError)) throw error;
-      // A full store still deletes, and refuses the registration, too.
+      // A full store needs no tombstone: it still allows the deletion of the Node, and refuses the late registration
+      // anyway.
       if (error.code === 'noSpace') return;
       const why = `${name} has been stopped, but still has its Node object. ${majorityAdvice}, and remove it again`;
       throw serviceUnavailable(timedOutText(requestTimeoutMs, 'the store to record the removal of a node', why));

@@ -70,14 +70,14 @@ export class Nodes {
   }
 
   /** Takes over the nodes of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: Nodes): void {
+  restoreFrom(former: Nodes): void {
     this.#groupOf = new Map(former.#groupOf);
     this.#list = former.#list;
   }
 
   /**
    * Reads the nodes of the last run, applies the options of this start, and saves the result. The store must have a
-   * leader. `plan` then adds the nodes to the topology.
+   * leader. `addToTopology` then adds the nodes.
    */
   async restore({ count, hasData, timeoutMs, untilServing }: NodesRestore): Promise<NodeList> {
     const { api, options } = this.#sources;
@@ -99,7 +99,7 @@ export class Nodes {
   }
 
   /** Adds the restored nodes to the topology, without starting them. */
-  plan(nodesPerThread: number): void {
+  addToTopology(nodesPerThread: number): void {
     this.#groupOf = groupsOf(this.#list);
     for (const design of sharingThreads(this.designs(), nodesPerThread)) this.#sources.launcher.plan(design);
   }
@@ -181,7 +181,7 @@ export class Nodes {
       else await launcher.removeActors(target.thread.name, target.paths);
     });
     await this.#tombstones.add(name);
-    // The Node object goes first, for the same reason.
+    // The Node object is deleted before the list is saved, so that a kill leaves no Node object without a node.
     await this.#deleteObject(name);
     this.#list = withoutNode(this.#list, nodeIndex(name));
     if (this.#saved === null) return;

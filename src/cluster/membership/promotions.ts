@@ -1,4 +1,7 @@
-/** Brings the roster up to date with the learners that the store has made voters. */
+/**
+ * Updates the roster (the saved list of masters) when the store has promoted Raft learners to voters. masters.ts calls
+ * it after each membership change.
+ */
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import type { StatusReader } from '../reports/status.ts';
 import type { MemberList } from '../topology/member-list.ts';

@@ -1,6 +1,7 @@
 /**
- * Store replicas that do not start because their logs are damaged or missing, so that votes or acknowledged writes may
- * be lost. The cluster continues if the other replicas are a majority. These replicas are not restarted automatically.
+ * Tracks the store replicas that refuse to start because their logs are damaged or missing, so that votes or
+ * acknowledged writes may be lost, and tells the user what to do about it. The cluster continues if the other replicas
+ * are a majority. These replicas are not restarted automatically.
  */
 
 import { firstValueFrom, Subject } from 'rxjs';
@@ -69,8 +70,8 @@ export class Refusals {
       .map((master) => `the store of ${master} has stopped, because its disk has failed: ${this.#stopped.get(master)}`);
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: Refusals): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: Refusals): void {
     for (const [master, refusal] of former.#refused) this.#refused.set(master, refusal);
   }
 
@@ -100,7 +101,7 @@ export class Refusals {
     if (reason === olderCopyReason) return `${damage}. Nothing was changed. ${this.#recovery()}`;
     const remedy = `${damage}. Nothing was changed. You can ${backup}`;
     if (remains === null) return remedy;
-    // A first start that fails keeps no options.
+    // The command repeats the data directory, because the CLI does not save the options of a first start that fails.
     const folder = this.#dataDirectory === null ? '' : ` --data-dir ${quoted(this.#dataDirectory, this.#shell)}`;
     const command = `threemaster start --name ${this.#cluster} --cut-damaged-log${folder}`;
     return `${remedy}. Or continue with what can be salvaged (${extentOf(remains)}): ${command}`;

@@ -1,4 +1,7 @@
-/** Checks the configuration of the scheduler. Loaded only if there is one, because it needs the scheduler's code. */
+/**
+ * Checks the configuration of the scheduler before a cluster starts. This module is loaded only if the user has
+ * configured the scheduler, because it imports the scheduler's code.
+ */
 import { compileProfiles, limitsOf } from '../../control-plane/scheduler/compile-profiles.ts';
 import { SchedulerConfigurationError } from '../../control-plane/scheduler/configuration.ts';
 import { registryWith } from '../../control-plane/scheduler/registry.ts';

@@ -23,7 +23,7 @@ const pathOptions =
   /^(dataDirectory|stages|apply(\.\d+)?|shareWithPods\.\d+|images\..+|cni\.\w+|apiServer\.(certificateFolder|audit\.file))$/;
 const moduleOptions = /^scheduler\.modules\.\d+$/;
 
-/** Returns all options of a start, given those of its file. */
+/** Takes the options in the file, and returns them combined with the other options of the start. */
 type Complete = (written: ClusterOptions) => ClusterOptions | Promise<ClusterOptions>;
 
 /**

@@ -9,7 +9,7 @@ import { machinesShape } from './machines.ts';
 import { nodeGroupsShape } from './node-group-options.ts';
 import { timingShape } from './timing.ts';
 
-/** The table checks only the outline of these options. */
+/** The full checks of the options for which the option table only checks the outer type. */
 const shapes: Readonly<Record<string, Check>> = {
   machines: machinesShape,
   nodeGroups: nodeGroupsShape,
@@ -31,7 +31,7 @@ export const configShape: Check = exactFields(
 export function configSchemaText(): string {
   const described = collect(rows, (row, name) => {
     const schema = configShape.schema?.properties?.[name];
-    // The CLI and the library have different defaults for some options.
+    // The CLI and the library have different defaults for some options, so the description omits the default of those.
     return schema && { description: row.flag?.default === undefined ? helpText(row) : row.help, ...schema };
   });
   const schema = {

@@ -1,4 +1,7 @@
-/** What the parts of a cluster ask of the JavaScript runtime around them. It is the lower half of a `Platform`. */
+/**
+ * The interface through which the parts of a cluster use the JavaScript runtime and the operating system, so that they
+ * need not import Node.js. `Platform` (../lifecycle/platform.ts) extends it with the ways to start a cluster.
+ */
 
 import type { Shell } from '../../base/shell-word.ts';
 import type { AcceptedKey, TokenKey } from '../../kubernetes/ports/crypto-port.ts';

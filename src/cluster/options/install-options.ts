@@ -1,4 +1,7 @@
-/** The arguments and the result of installing a server of the user's own process. */
+/**
+ * The arguments and the result of `cluster.webhooks.install` and `cluster.extensions.install`, which register a server
+ * that runs in the user's own process.
+ */
 
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { Manifest } from './manifest.ts';

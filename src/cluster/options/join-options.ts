@@ -2,7 +2,7 @@
 
 import type { ClusterOptions } from './options.ts';
 
-/** What the first machine decides for all. */
+/** The options that the first machine sets for the whole cluster, so that a joining machine cannot have them. */
 export const clusterWideOptions = [
   'name',
   'profile',

@@ -1,4 +1,7 @@
-/** The timings of a cluster with many nodes. With those of the profile, its masters would only handle heartbeats. */
+/**
+ * Scales the heartbeat intervals and timeouts of a cluster with its number of nodes. With the unchanged timings of the
+ * profile, the masters of a large cluster would do nothing but handle heartbeats.
+ */
 import { hasShortcut } from '../../base/shortcuts.ts';
 import { fastKubeletLimits, type KubeletLimits, kubeletLimits } from '../../node/kubelet/limits.ts';
 import { type ProfileName, type TimingOptions, type TimingProfile, timingProfiles } from './timing.ts';

@@ -1,4 +1,4 @@
-/** Checks the option `machines`. */
+/** Checks the option `machines`, which lists the properties of the nodes, such as their capacity, labels and taints. */
 
 import {
   accepting,

@@ -27,7 +27,10 @@ export function neededParts(options: CheckedOptions): readonly MasterPart[] {
   return parts;
 }
 
-/** With Kubernetes, only a simulated cluster can do without API servers, if no part is their client. */
+/**
+ * Returns whether the cluster needs no API server. With Kubernetes, that is only so for a simulated cluster in which
+ * nothing is a client of the API.
+ */
 function isStoreOnly(options: CheckedOptions): boolean {
   const { simulatedSeed, controlPlane, nodes, nodeGroups, controllers, scheduler, loadBalancer } = options;
   if (!options.kubernetes) return true;

@@ -1,4 +1,4 @@
-/** What all checks of options use. */
+/** The error for invalid options and arguments of a cluster, and a helper that throws it if a check fails. */
 import { argumentProblem, type Check } from '../../base/argument-checks.ts';
 
 /** An invalid option. The message says in one line what is allowed. */

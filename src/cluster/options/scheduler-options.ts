@@ -13,7 +13,7 @@ export interface SchedulerOptions extends SchedulerConfiguration {
 
 export interface CheckedScheduler {
   readonly configuration: SchedulerConfiguration;
-  /** They have their scripts once the cluster starts. */
+  /** Only the URLs are set at first. The compiled scripts are added when the cluster starts. */
   readonly modules: readonly CompiledModule[];
 }
 

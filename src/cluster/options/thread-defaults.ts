@@ -1,6 +1,6 @@
 /**
- * The numbers of threads and of containers that start at once, if the user does not choose them. They depend on the
- * processors of the machine. In a simulated cluster they must not, so that a seed gives the same run everywhere.
+ * Computes the defaults for how many threads masters and nodes use, and for how many containers start at once. They
+ * depend on the number of CPUs, except in a simulated cluster, where a seed must give the same run on every machine.
  */
 import type { ClusterOptions } from './options.ts';
 import { ClusterOptionsError } from './options-error.ts';

@@ -1,6 +1,7 @@
 /**
- * Profiles. `fast` suits tests and laptops. `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6), and takes
- * no shortcuts. TimingOptions replaces the timings that decide how long a failover takes.
+ * Defines the timing profiles of a cluster, and applies the option `timing` to them. `fast` suits tests and laptops.
+ * `kubernetes` has the real defaults (Kubernetes 1.36, etcd 3.6), and takes no shortcuts. A shortcut is a deviation
+ * from Kubernetes that speeds up recovery, such as taking over from a dead leader before its lease has expired.
  */
 
 import { argumentProblem, type Check, exactFields, number } from '../../base/argument-checks.ts';

@@ -1,11 +1,14 @@
-/** Prepares a module that the user has named. */
+/**
+ * Compiles and checks a module that the user has named, such as that of a spawned actor or of scheduler plugins. A
+ * module that cannot be imported is reported as ClusterOptionsError.
+ */
 
 import type { FabricEnvironment } from '../../runtime/fabric/environment.ts';
 import type { CompiledModule } from '../../runtime/ports/modules-port.ts';
 import { ClusterOptionsError } from './options-error.ts';
 
 export interface CheckedModule extends CompiledModule {
-  /** Those of an instance that is only for checks. */
+  /** The exports of an instance of the module that was loaded only to check it. */
   readonly exports: Readonly<Record<string, unknown>>;
 }
 

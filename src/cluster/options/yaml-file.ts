@@ -5,7 +5,10 @@ import { readStream, type StreamDocument } from '../../kubernetes/api/yaml/read-
 import { type SourceNode, sourceTreeOf, withoutSeparators } from '../../kubernetes/api/yaml/source-tree.ts';
 import { foreignSpaceText, yamlErrorText } from './yaml-error-text.ts';
 
-/** Parsing takes about a second for each MiB. A longer text is refused before that, and a larger file unread. */
+/**
+ * Parsing takes about a second for each MiB, so a longer string is refused before it is parsed, and a larger file
+ * before it is read.
+ */
 export const manifestCharactersMax = 32 * 1024 * 1024;
 export const documentCharactersMax = 8 * 1024 * 1024;
 

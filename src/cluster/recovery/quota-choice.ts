@@ -1,4 +1,8 @@
-/** Chooses the quota for the entries that versions up to 0.3.0 wrote, and says what depends on that choice. */
+/**
+ * Versions up to 0.3.0 did not record the store's quota in their log entries, although it decides which writes are
+ * refused when the log is replayed. This file chooses the quota with which such a log is replayed, and tells the user
+ * which writes depend on that choice.
+ */
 import { firstFew } from '../../base/first-few.ts';
 import { quotaBytesDefault } from '../../store/mvcc/limits.ts';
 import { findFormerQuota } from '../../store/replica/former-quota.ts';

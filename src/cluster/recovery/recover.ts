@@ -1,4 +1,7 @@
-/** Recovers a cluster that has lost its majority, while it runs. */
+/**
+ * Implements `cluster.recover`, the disaster recovery of a running cluster that has lost its quorum for good. It kills
+ * the old masters, and starts a single new one from the newest surviving log (survivor.ts).
+ */
 
 import type { ThreadDesign } from '../../runtime/fabric/topology.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';
@@ -41,7 +44,7 @@ export async function recoverRunning(
 async function replaceCluster(cluster: RunningCluster, candidates: readonly string[]): Promise<RecoveryReport> {
   const { roster, fabric } = cluster.parts;
   const former = roster.record.masters.map(({ name }) => name);
-  // Any refusal comes before the first master is ended.
+  // The recovery is planned once in advance, so that it is refused, if at all, before the first master is killed.
   await plan(cluster, candidates);
   const report = reportRecovery(await endOldCluster(cluster, candidates), false);
   cluster.reports.log('masters', 'warn', report.text, {});
@@ -100,8 +103,8 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
   // A majority that came back now would acknowledge writes that the new cluster lacks.
   roster.setRetiring(old);
   try {
-    for (const name of old) await faults.kill(name, { sparesResidents: true });
-    // A cluster that stops kills nothing.
+    for (const name of old) await faults.kill(name, { sparesHostedActors: true });
+    // `kill` does nothing in a cluster that is stopping, so the old masters could still be running.
     queue.assertOpen('recover');
     const final = await plan(cluster, candidates);
     await replaceMasters(oldCluster(cluster), final, () => {
@@ -113,7 +116,7 @@ async function endOldCluster(cluster: RunningCluster, candidates: readonly strin
   } catch (error) {
     roster.setRetiring([]);
     await launcher.removeDesigns(planned);
-    for (const name of living) await faults.restart(name, { sparesResidents: true });
+    for (const name of living) await faults.restart(name, { sparesHostedActors: true });
     throw error;
   } finally {
     roster.setRetiring([]);

@@ -1,6 +1,7 @@
 /**
- * Decides which keys a store gets from a snapshot. A file that `etcdctl` has saved from the masters has their keys as
- * they are. Other files have the keys and values of kube-apiserver below a prefix, and any keys beside it.
+ * Decides which keys a store gets when it is restored from an etcd snapshot. A file that `etcdctl` has saved from
+ * Threemaster's masters has their keys unchanged. A file from another etcd has the keys and values of kube-apiserver
+ * below a prefix, which must be translated, and can have any other keys outside of it.
  */
 import { binaryText } from '../../base/bytes.ts';
 import { kubernetesKeys, ownKeys } from '../../control-plane/apiserver/objects/storage/kubernetes-keys.ts';
@@ -42,7 +43,10 @@ export function restoredKeys(saved: readonly KeyValue[], prefix: string): Restor
   return { keyValues: keyValues.filter(({ key }) => !isElectionOfMasters(key)), clusterId, leftOut };
 }
 
-/** Returns whether an object has a key that only the masters give it. */
+/**
+ * Returns whether the snapshot has Threemaster's own key layout: some object has a key that kube-apiserver would not
+ * use.
+ */
 function hasOwnLayout(saved: readonly KeyValue[]): boolean {
   const toOwn = ownKeys();
   const toKubernetes = kubernetesKeys();

@@ -1,4 +1,7 @@
-/** Reads the logs of masters from their folders. */
+/**
+ * Reads the write-ahead logs of masters directly from their folders, so that a disaster recovery can choose the newest
+ * one.
+ */
 import { readSurvivingLog, type SurvivingLog } from '../../store/replica/surviving-log.ts';
 import type { ReplicaFiles } from '../topology/data-folder.ts';
 import { replicaIdOf } from '../topology/names.ts';

@@ -2,7 +2,8 @@
  * Makes a new cluster of one master from the log of a survivor, after the majority is lost for good.
  *
  * The new master has a new name, and so a folder and a replica id of its own. The old files are only read. One write of
- * the roster commits the recovery: before it, the old cluster is unchanged, and after it, no old master is a member.
+ * the roster (the saved list of masters) commits the recovery: before it, the old cluster is unchanged, and after it,
+ * no old master is a member.
  */
 
 import { assert, must } from '../../base/assert.ts';

@@ -1,4 +1,7 @@
-/** A cluster whose balancer has health checks is ready when they have found its API servers. */
+/**
+ * The load balancer's part of the readiness check in status.ts. If the balancer has health checks, the cluster is ready
+ * only when they have found all its API servers.
+ */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Bridge } from '../fabric/bridge.ts';

@@ -1,4 +1,7 @@
-/** Finds the single controllers that have a fault. Their masters count as ready all the same. */
+/**
+ * Finds the individual controllers that are killed, paused, blocked or partitioned, for the `problems` in the cluster's
+ * status. Their masters still count as ready.
+ */
 import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Topology } from '../../runtime/fabric/topology.ts';

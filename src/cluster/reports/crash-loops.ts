@@ -1,9 +1,12 @@
-/** Notices actors and threads that keep crashing. Between two crashes they run, so a look at them shows nothing. */
+/**
+ * Detects actors and threads that keep crashing, for the `problems` in the cluster's status. It counts crash events,
+ * because such an actor runs between two crashes, so its current state would look healthy.
+ */
 import { restartByDefault } from '../../runtime/actor/supervision.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { CrashLoop } from './core/problems.ts';
 
-/** Fewer crashes in a row are what supervision is for. */
+/** Fewer crashes in a row are not reported, because supervision is meant to recover from them. */
 const crashesMin = 3;
 /** The supervisor counts an actor as recovered after the same time. */
 const quietMs = restartByDefault.resetAfterMs;
@@ -18,8 +21,8 @@ export class CrashLoops {
     for (const path of this.#loops.keys()) if (`${path}/`.startsWith(`${event.name}/`)) this.#loops.delete(path);
   }
 
-  /** Takes over the state of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: CrashLoops): void {
+  /** In a fork, copies the state of `former`, which belongs to the original cluster. */
+  restoreFrom(former: CrashLoops): void {
     for (const [path, loop] of former.#loops) this.#loops.set(path, loop);
   }
 

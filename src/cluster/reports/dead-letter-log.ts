@@ -1,6 +1,6 @@
 /**
- * Counts the dead letters of all threads, and reports them as events and log entries: the first ones at once, and
- * later ones together once a second.
+ * Counts the dead letters (messages that could not be delivered) of all threads, and reports them as events and log
+ * entries: the first ones at once, and later ones together once a second.
  */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { FabricClock } from '../../runtime/fabric/fabric.ts';
@@ -50,7 +50,7 @@ export class DeadLetterLog {
   }
 
   /** Takes over the counts of `former`, when this cluster is a fork of its cluster. */
-  inherit(former: DeadLetterLog): void {
+  restoreFrom(former: DeadLetterLog): void {
     this.#total = former.#total;
     for (const [path, count] of former.#byReceiver) this.#byReceiver.set(path, count);
   }

@@ -1,4 +1,7 @@
-/** Follows the leader of the store by asking all replicas. */
+/**
+ * Tracks the leader of the store, for `cluster.storeLeader$`, fault plans and the lab. It subscribes to all replicas,
+ * because each can have a different view.
+ */
 import {
   catchError,
   distinct,

@@ -1,4 +1,4 @@
-/** The machines of a cluster, as its nodes show them. */
+/** Groups the Node objects of a cluster that spans several machines by their machine, for the cluster's status. */
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { machineLabel } from '../../kubernetes/kinds/node/machine-label.ts';
 import { hasCondition } from '../api/waits.ts';

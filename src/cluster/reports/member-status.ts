@@ -1,4 +1,7 @@
-/** Describes a member from the reports of its threads and of the store. */
+/**
+ * Builds the status of one member (a master or a node) for status.ts, from what its threads and the store have
+ * reported. A part is one actor of the member.
+ */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { actorsOf, type ThreadDesign } from '../../runtime/fabric/topology.ts';

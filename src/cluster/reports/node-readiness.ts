@@ -1,4 +1,4 @@
-/** Tells why nodes are not Ready. */
+/** Explains why nodes are not Ready, for the status of a cluster and for the errors of waits. */
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { hasCondition } from '../api/waits.ts';
 

@@ -1,4 +1,7 @@
-/** Waits for a leader of the store, and for a ready cluster. */
+/**
+ * Implements the waits behind `cluster.leader()` and `cluster.ready()`, which a start uses too. They poll the
+ * `StatusReader` of status.ts, and extend their timeouts while a store is still replaying its log.
+ */
 
 import { pollIntervalMs } from '../../base/poll-interval.ts';
 import { majorityAdvice, stoppedText } from '../../base/wait-messages.ts';

@@ -1,8 +1,8 @@
 /**
- * Finds out the state of a cluster. The cluster is ready if every member that was not stopped on purpose runs and
- * serves, the replicas of the store have caught up with the leader, controllers and scheduler have a leader, and each
- * node is Ready. All parts are asked each time. Parts that do not respond in time count as not ready, so that there is
- * a status even without a majority.
+ * Implements `cluster.status()` and the readiness check. The cluster is ready if every member that was not stopped on
+ * purpose runs and serves, the store replicas have caught up with the leader, the controllers and the scheduler have a
+ * leader, and each node is Ready. Nothing is cached between calls. Components that do not respond in time count as not
+ * ready, so that there is a status even without a majority.
  */
 
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
@@ -162,7 +162,7 @@ export class StatusReader {
    * store does not respond.
    */
   holders(): Promise<Omit<ClusterStatus['leaders'], 'store'>> {
-    return this.#look().holders();
+    return this.#observe().holders();
   }
 
   /**
@@ -215,7 +215,7 @@ export class StatusReader {
 
   /** Resolves with the first reason why the cluster is not ready, or null if it is. */
   async missing(): Promise<string | null> {
-    return this.#missingOf(this.#look({ needsStore: true }));
+    return this.#missingOf(this.#observe({ needsStore: true }));
   }
 
   /** Returns the API servers that run, without those whose only replica does not. */
@@ -245,13 +245,13 @@ export class StatusReader {
     );
   }
 
-  async status(look: Observation = this.#look()): Promise<ClusterStatus> {
+  async status(observation: Observation = this.#observe()): Promise<ClusterStatus> {
     const { topology, masters, faults, etcd, options, fabric } = this.#sources;
     const [stores, servers, holders, nodeTroubles, firstView, allNodes, controllers] = await Promise.all([
-      look.stores(),
-      look.servers(),
-      look.holders(),
-      look.nodes(),
+      observation.stores(),
+      observation.servers(),
+      observation.holders(),
+      observation.nodes(),
       this.#viewMembers(),
       this.#sources.hasMachines ? this.#listNodes() : null,
       troubledControllers(fabric, faults, topology()),
@@ -262,10 +262,10 @@ export class StatusReader {
     const divergence = reportDivergence(stores, this.#sources.name);
     // A store without space is the reason for much else, such as nodes that cannot report.
     const missing =
-      divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(look)) ?? machineTrouble(machines);
+      divergence?.trouble ?? storeTrouble(stores) ?? (await this.#missingOf(observation)) ?? machineTrouble(machines);
     const majorityNotes = await this.#majorityNotes(stores);
     let view = firstView;
-    // Without its reports, a master that has come meanwhile would have no part that can be down.
+    // A master that has joined meanwhile needs reports too, or it would be shown without any components.
     while (masters().some((name) => !view.masters.includes(name))) view = await this.#viewMembers();
     const { nodes, designs, reports } = view;
     const links = disturbedLinks(rulesOfMembers(faults), [...masters(), ...nodes]);
@@ -331,7 +331,7 @@ export class StatusReader {
     return { masters, nodes, starting, designs, reports: await this.#inspect(designs) };
   }
 
-  #look({ needsStore = false } = {}): Observation {
+  #observe({ needsStore = false } = {}): Observation {
     const { store } = this.#sources;
     const holderOf = async (key: string): Promise<string | null> => {
       const held = await store.get(key, { timeoutMs: replyTimeoutMs + this.#extraMs }).catch(() => undefined);
@@ -362,26 +362,26 @@ export class StatusReader {
     };
   }
 
-  async #missingOf(look: Observation): Promise<string | null> {
+  async #missingOf(observation: Observation): Promise<string | null> {
     const { faults, topology, masters, nodes, etcd } = this.#sources;
     const down = [...topology().threads.keys()].find((thread) => faults.isMissing(thread));
     if (down !== undefined) return `${down} is down`;
-    const stores = await look.stores();
+    const stores = await observation.stores();
     if (leaderAmong(stores) === undefined) {
       if (etcd === null) return noLeader;
       return `no etcd with a leader is reachable at ${etcd.join(', ')}${await this.#etcdProblem()}`;
     }
-    const servers = await look.servers();
+    const servers = await observation.servers();
     for (const master of masters()) {
       const trouble = this.#masterTrouble(master, stores, servers);
       if (trouble !== null) return trouble;
     }
-    const unused = await look.unused?.(servers);
+    const unused = await observation.unused?.(servers);
     if (unused !== undefined) return `the load balancer does not use ${unused} yet`;
     const roles = new Set([...topology().threads.values()].flatMap(({ actors }) => actors.map(({ role }) => role)));
-    for (const [role, holder] of Object.entries(await look.holders()))
+    for (const [role, holder] of Object.entries(await observation.holders()))
       if (holder === null && roles.has(role)) return `no master leads the ${role}`;
-    const troubles = await look.nodes();
+    const troubles = await observation.nodes();
     return missingNodes(
       nodes().filter((name) => faults.isRunning(name)),
       troubles,
@@ -416,7 +416,7 @@ export class StatusReader {
       bridge.ask(path, { type: 'readiness', request: null }, replyTimeoutMs + this.#extraMs),
     );
     if (outcome.type !== 'reply' || !outcome.reply.isReady) return false;
-    // Nobody waits for an API server to find the store while the user disturbs the network.
+    // While network faults are active, an API server counts as ready even if it cannot reach the store.
     return !needsStore || outcome.reply.hasStore || this.#sources.faults.rules().length > 0;
   }
 

@@ -57,7 +57,7 @@ export class ClusterExtensions {
       registrations.map(serviceNameOf).map((location) => [`${location.name}.${location.namespace}.svc`, location]),
     );
     const installed = await services.prepareServer(this.#running, options, extensionsFolder, [...locations.keys()]);
-    for (const location of locations.values()) await this.#lead(location, installed);
+    for (const location of locations.values()) await this.#routeService(location, installed);
     const caBundle = encodeBase64(utf8(identity.certificates.authority));
     for (const registration of registrations) {
       const service = { ...serviceNameOf(registration), port: installed.port };
@@ -86,7 +86,7 @@ export class ClusterExtensions {
     return fabric.servers.handleExtension(origin, extension);
   }
 
-  async #lead({ namespace, name }: ServiceName, { host }: InstalledServer): Promise<void> {
+  async #routeService({ namespace, name }: ServiceName, { host }: InstalledServer): Promise<void> {
     await this.#apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
     const spec = { type: 'ExternalName', externalName: host };
     await this.#apply({ apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec });

@@ -1,4 +1,7 @@
-/** Waits for all API servers. */
+/**
+ * Waits until every API server has seen an object, so that a webhook or extension API server that was just installed is
+ * used by all of them.
+ */
 
 import type { ApiClient } from '../api/api-client.ts';
 import type { RunningCluster } from '../lifecycle/running-cluster.ts';

@@ -1,4 +1,7 @@
-/** The settings and state from which the topology of a cluster is made. */
+/**
+ * The blueprint of a cluster: the options and state from which the files in this folder design its topology, which is
+ * the list of its threads with their actors and the arguments of each actor.
+ */
 
 import { hasShortcut } from '../../base/shortcuts.ts';
 import type { ResolverSettings } from '../../kubernetes/ports/resolver-settings.ts';
@@ -50,7 +53,10 @@ export function networksOfCluster({ options, clusterId, os }: BlueprintOptions):
   return serviceNetwork === null ? networks : { ...networks, services: serviceNetwork, hasAddresses: false };
 }
 
-/** Returns how a component imitates a process. `share` is its start-up time, as a share of that of an API server. */
+/**
+ * Returns the settings with which an actor behaves like an operating system process: a start-up delay and TCP
+ * connections. `share` is its start-up time as a fraction of that of an API server.
+ */
 export function processOf(timing: TimingProfile, share: number): NonNullable<ActorPlan['process']> {
   const startupMs = Math.round((timing.startupMs ?? 0) * share);
   return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { usesTcp: true }) };

@@ -32,8 +32,9 @@ export function designCluster(blueprint: BlueprintOptions): Topology {
 }
 
 /**
- * Moves masters to shared threads, if the user wants that, and the balancer to the first of these threads. Masters that
- * are joining or leaving keep their own thread, because their actors come and go separately.
+ * Moves masters to shared threads, if the option `mastersPerThread` asks for that, and the balancer to the first of
+ * these threads. Masters that are joining or leaving keep their own thread, because their actors come and go
+ * separately.
  */
 function sharing(
   { options: { mastersPerThread } }: BlueprintOptions,

@@ -1,4 +1,8 @@
-/** Lists which actors can send messages to each other. The args of an actor have the addresses that it uses. */
+/**
+ * Lists the pairs of actors that can send messages to each other, called conversations, so that
+ * ../fabric/fault-reach.ts can tell whether a network fault affects any. They are inferred from the start arguments of
+ * each actor, which contain the paths that it sends to.
+ */
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { machineProxyPath } from '../../kubernetes/protocol/proxy.ts';
 import { memberOf, parentOf } from '../../runtime/actor/address.ts';
@@ -64,12 +68,14 @@ function peersOf({ path, role, args }: ActorPlan, table: ThreadTable): readonly 
   const given = args('again') as ShortcutSettings;
   const peers = stringsIn(given).filter((text) => text !== path && table.actorAt(text) !== undefined);
   if (role === 'etcdStore') return [...peers, etcdMember];
-  // These two find each other through the Nodes.
+  // The proxy of a node and that of the machine find each other through the Node objects, and not through their
+  // arguments.
   if (role === 'proxy' && path !== machineProxyPath && table.actorAt(machineProxyPath))
     return [...peers, machineProxyPath];
   const isLocal = (role === 'controllers' || role === 'scheduler') && !hasShortcut(given, 'otherMasters');
   const ownStore = storePath(memberOf(path));
-  // They renew their fence at the replica beside them, and need the others only if that one fails.
+  // Controllers and scheduler renew their lease at the replica of their own master, and need the others only if that
+  // one fails.
   return isLocal && peers.includes(ownStore) ? peers.filter((peer) => peer === ownStore || !isStore(peer)) : peers;
 }
 

@@ -1,4 +1,7 @@
-/** Where a cluster keeps its files. src/platform/data-directory has the folders on real disks. */
+/**
+ * The interface to the folder in which a cluster keeps its logs and its list of masters (the roster).
+ * src/platform/data-directory implements it for real disks, and this file has the empty one of simulated clusters.
+ */
 
 import type { Membership } from '../../store/raft/message.ts';
 import type { DiskWrite } from '../../store/replica/disk-plan.ts';

@@ -1,4 +1,7 @@
-/** Where the masters serve etcd's API, and how pods reach it. */
+/**
+ * Designs the actors that serve etcd's API on each master (the option `serveEtcd`), and computes the addresses and
+ * credentials with which pods and other clients reach them.
+ */
 import { etcdPort } from '../../base/etcd-service.ts';
 import { addressAt, etcdAddress } from '../../base/service-network.ts';
 import type { SocketAddress } from '../../kubernetes/ports/routes.ts';
@@ -15,7 +18,10 @@ type Listening = Pick<BlueprintOptions, 'roster' | 'identity'>;
 /** The first two numbers of the addresses of masters in a simulation. */
 const simulatedNetwork = '10.3';
 
-/** A thread of its own, so that a cluster without it does not load what it needs. */
+/**
+ * Returns the thread that serves etcd's API for a master. It is a separate thread, so that a cluster without this
+ * option does not load its code.
+ */
 export function etcdThread(blueprint: BlueprintOptions, master: string): ThreadDesign[] {
   const { options, roster, clusterId } = blueprint;
   if (!options.serveEtcd) return [];

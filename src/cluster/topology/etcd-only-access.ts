@@ -1,4 +1,7 @@
-/** The access to a cluster that serves etcd's API and no other. The other members throw ClusterOptionsError. */
+/**
+ * Builds `cluster.access` for a cluster that serves etcd's API but not that of Kubernetes over the network. The
+ * properties that belong to the Kubernetes API throw ClusterOptionsError.
+ */
 import type { Access } from '../access.ts';
 import { ClusterOptionsError } from '../options/options-error.ts';
 import { assertKubernetes, needsKubernetes } from '../options/without-kubernetes.ts';

@@ -1,4 +1,7 @@
-/** The certificates, tokens and ports of a cluster that listens. */
+/**
+ * The identity of a cluster that listens on real ports: its certificates, tokens and port numbers. A data directory
+ * saves it, so that clients can use the same kubeconfig after a restart.
+ */
 
 import type { FrontProxy } from '../../control-plane/apiserver/objects/settings.ts';
 import { addressOfMaster } from '../../kubernetes/kinds/endpoints/server-addresses.ts';

@@ -1,4 +1,7 @@
-/** Which threads of a cluster are linked with each other. */
+/**
+ * Says which threads of a cluster get a direct message channel (a link) between them, by the kind of each thread. The
+ * `Launcher` asks this when it starts a thread.
+ */
 
 /** Kinds of threads that combine several others. */
 const kindsOf: Readonly<Record<string, readonly string[]>> = {

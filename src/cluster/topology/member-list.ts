@@ -1,7 +1,7 @@
 /**
- * The masters of a cluster, and the phase of each master that is joining or leaving. Each change is saved before it is
- * carried out, so that the next start can finish or undo an interrupted one. Names are never reused, and therefore
- * replica ids are not, either: a replica that has lost its log must not take part under its old id.
+ * The roster: the masters of a cluster, and the phase of each master that is joining or leaving. Each change is saved
+ * before it is carried out, so that the next start can finish or undo an interrupted one. Names are never reused, and
+ * therefore replica ids are not, either: a replica that has lost its log must not take part under its old id.
  *
  *   joining -> promoting -> member -> leaving -> abandoned -> (removed)
  *      \___________\_____________________/________^

@@ -1,4 +1,7 @@
-/** The names of members, and the addresses of their actors. */
+/**
+ * Defines the names of members (`master-0`, `node-1`) and the paths of their actors (`master-0/store`), which are the
+ * addresses of messages.
+ */
 
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { BalancerProtocol } from '../../kubernetes/protocol/balancer.ts';
@@ -23,7 +26,7 @@ export const electionKeys = {
 
 /** The thread of the program. */
 export const ownThread = 'main';
-/** The actor that speaks for the program. */
+/** The bridge, which is the actor that sends and receives messages on behalf of the user's program. */
 export const bridgePath = actorAt<MembershipProtocol>('main/bridge');
 
 export const balancerPath = actorAt<BalancerProtocol>('balancer');

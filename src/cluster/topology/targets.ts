@@ -1,4 +1,7 @@
-/** Finds what a name such as `master-0/store` means in a fault. */
+/**
+ * Resolves the name in a fault, such as `master-0` or `master-0/store`, to the threads or single actors that the fault
+ * must hit. The result depends on which actors share a thread in this cluster.
+ */
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { ThreadTable } from '../../runtime/fabric/thread-table.ts';
 import { isSharedThread, type ThreadDesign } from '../../runtime/fabric/topology.ts';
@@ -51,10 +54,13 @@ export function pathsOn(threads: readonly ThreadDesign[]): readonly string[] {
   return threads.flatMap(({ actors }) => actors.map(({ path }) => path));
 }
 
-/** The actors that have the sockets of another actor of their master. To clients, the two are one process. */
+/**
+ * For each server actor, its front: the actor of the same master that holds its sockets. To clients, the two are one
+ * process.
+ */
 const fronts: Readonly<Record<string, string>> = { apiserver: 'gateway', store: 'etcd' };
 
-/** Returns the actors outside of `paths` that have the sockets of those actors. */
+/** Returns the fronts of the actors at `paths`, except for those that are in `paths` themselves. */
 export function frontsOf(table: ThreadTable, paths: readonly string[]): readonly MemberTarget[] {
   return paths.flatMap((path) => {
     const member = memberOf(path);

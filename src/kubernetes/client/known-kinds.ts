@@ -29,7 +29,7 @@ export type Find<Argument, Found> = (kinds: KindRegistry, argument: Argument) =>
 export class KnownKinds {
   #registry = builtInRegistry();
 
-  inherit(former: KnownKinds): void {
+  restoreFrom(former: KnownKinds): void {
     this.#registry = former.#registry;
   }
 

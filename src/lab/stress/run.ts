@@ -7,7 +7,7 @@ import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
-import { isOutageForced } from '../../cluster/faults/forced-outage.ts';
+import { isOutageUnavoidable } from '../../cluster/faults/unavoidable-outage.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
@@ -392,16 +392,16 @@ export class StressRun {
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
       this.#podCrashes.noteLoad();
-      if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
+      if (this.#isOutageUnavoidable()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
       // A search only asks whether a run fails.
       if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
       unscoped(() => onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads }));
     });
   }
 
-  #isOutageForced(): boolean {
+  #isOutageUnavoidable(): boolean {
     const { faults, roster, options } = this.#cluster.inspection;
-    return isOutageForced(faults, roster.withPart('apiserver'), options.etcd === null ? roster.voters() : null);
+    return isOutageUnavoidable(faults, roster.withPart('apiserver'), options.etcd === null ? roster.voters() : null);
   }
 
   /**

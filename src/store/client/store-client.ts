@@ -93,7 +93,7 @@ export class StoreClient {
   }
 
   /** Begins with the same replica as `former`, so that equal calls have equal effects. @internal */
-  inherit(former: StoreClient): void {
+  restoreFrom(former: StoreClient): void {
     this.#replicas.follow(former.#replicas);
   }
 

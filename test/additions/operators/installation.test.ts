@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hasNeeded, unservedLines } from '../../../src/additions/operators/core/backends.ts';
+import { probesOf } from '../../../src/additions/operators/core/container-probes.ts';
 import { installationOf, withCertificate } from '../../../src/additions/operators/core/installation.ts';
-import { probesOf } from '../../../src/additions/operators/core/probe-plan.ts';
 import { parseManifest } from '../../../src/cluster/options/manifest.ts';
 
 const text = readFileSync('test/support/fixtures/shipped-operator/install.yaml', 'utf8');

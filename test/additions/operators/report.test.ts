@@ -86,7 +86,7 @@ test('a failure needs the same error twice, after its fault, and not in a contro
   const noise = new Noise();
   noise.add([{ type: 'status', name: 'site/a', path: 'status.tries', text: '', isWritten: true }]);
   const subjects = ['site/a:status.phase', 'site/a:spec.size', 'site/b:status.tries'];
-  expect(subjects.map((subject) => noise.strikeFrom(failing(subject)).failed)).toEqual([0, 1, 1]);
+  expect(subjects.map((subject) => noise.removeFrom(failing(subject)).failed)).toEqual([0, 1, 1]);
 });
 
 test('JUnit XML has a case for each fault, and no character that XML forbids', () => {
@@ -97,7 +97,7 @@ test('JUnit XML has a case for each fault, and no character that XML forbids', (
 });
 
 test('a fault that is untried, or whose failure a control run shares, is no pass in JUnit XML', () => {
-  const struck = new Noise().strikeFrom({ ...failing('a'), failed: 2 }, ['a']);
+  const struck = new Noise().removeFrom({ ...failing('a'), failed: 2 }, ['a']);
   expect(junitText(['cut short'], [struck], ['refusal'])).toContain('tests="3" failures="0" errors="1" skipped="2"');
   expect(reportOf([passed, struck]).text).toContain('with 1 of 2 faults, a difference also occurred without faults');
 });

@@ -1,7 +1,7 @@
 /** The loop of all searches, and the files of failures. */
 import { expect, test } from 'vitest';
+import { describeKinds, planOfEnteredFault } from '../../../src/cluster/faults/core/entered-fault.ts';
 import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';
-import { describeKinds, planOfTyped } from '../../../src/cluster/faults/core/typed-fault.ts';
 import { listed } from '../../../src/lab/engine/core/generator.ts';
 import { runEach, search } from '../../../src/lab/engine/search.ts';
 
@@ -47,13 +47,13 @@ test('a search ends at its limits, and at the first error', async () => {
 test('each kind of fault has a text form', () => {
   expect(describeKinds().map(({ name }) => name)).toEqual(faultNames);
   expect(
-    planOfTyped({ kind: 'delay', target: 'random node', fields: ['by=[1ms, 9ms]', 'for=3s', 'oneWay=true'] }),
+    planOfEnteredFault({ kind: 'delay', target: 'random node', fields: ['by=[1ms, 9ms]', 'for=3s', 'oneWay=true'] }),
   ).toEqual({
     steps: [{ delay: 'random node', by: ['1ms', '9ms'], for: '3s', oneWay: true }],
   });
-  expect(planOfTyped({ kind: 'addMasters', target: '2', fields: [] }).steps).toEqual([{ addMasters: 2 }]);
-  expect(() => planOfTyped({ kind: 'kill', target: 'leader', fields: ['3s'] })).toThrow('fields such as for=3s');
-  expect(() => planOfTyped({ kind: 'burn', target: 'leader', fields: [] })).toThrow(
+  expect(planOfEnteredFault({ kind: 'addMasters', target: '2', fields: [] }).steps).toEqual([{ addMasters: 2 }]);
+  expect(() => planOfEnteredFault({ kind: 'kill', target: 'leader', fields: ['3s'] })).toThrow('fields such as for=3s');
+  expect(() => planOfEnteredFault({ kind: 'burn', target: 'leader', fields: [] })).toThrow(
     'exactly one of the faults kill, pause',
   );
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Home } from '../../../src/cli/home.ts';
-import type { KeptOptions } from '../../../src/cli/kept-options.ts';
+import type { SavedOptions } from '../../../src/cli/saved-options.ts';
 import { persistentFolder } from '../../../src/platform/data-directory/data-folder.ts';
 import { has } from '../../support/needs.ts';
 
@@ -26,7 +26,7 @@ test.runIf(has('linux'))('a disk reserve that does not fit leaves the remaining 
 
 test.runIf(has('linux'))('a cluster can start though its record cannot be written yet', async () => {
   const home = new Home({ THREEMASTER_HOME: folder });
-  const record = { options: { masters: 1 } as KeptOptions, running: null };
+  const record = { options: { masters: 1 } as SavedOptions, running: null };
   await home.makeFolder('lab');
   symlinkSync('/dev/full', join(home.folder('lab'), 'record.json.draft'));
   await home.writeIfSpace('lab', record);

@@ -1,4 +1,8 @@
-/** Tells progress from polling and heartbeats, which go on for ever and must not keep a step from its end. */
+/**
+ * Tracks when the operator under test last made progress, so that ../process/pace.ts can tell when a step of the
+ * scenario has settled. Polling and heartbeats go on for ever, so a request that is repeated, or a field that keeps
+ * changing, stops counting as progress.
+ */
 
 import { uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { fieldsOf } from './compared-fields.ts';

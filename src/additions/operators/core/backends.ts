@@ -1,4 +1,7 @@
-/** Finds the workloads of the manifests that API servers call: for webhooks, conversions and aggregated APIs. */
+/**
+ * Finds the backends in an operator's manifests: the workloads that API servers call for admission webhooks, conversion
+ * webhooks and aggregated APIs. A test needs a running program for each one that is called.
+ */
 
 import { type AnyObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { CustomResourceDefinition } from '../../../kubernetes/kinds/customresourcedefinition/types.ts';

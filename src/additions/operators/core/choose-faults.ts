@@ -1,6 +1,7 @@
 /**
- * Chooses the faults for the runs of an operator, the most promising ones first: crashes after writes, and restarts at
- * a server that still shows the reason for a deletion.
+ * Chooses which faults `lab operator` tries, from the record of a run without faults. The most promising ones come
+ * first: crashes after writes, and restarts against a stale API server that still shows the reason for a deletion. A
+ * step is one change of the user's scenario, and an injection point identifies one request of the operator.
  */
 import { type InjectionPoint, pointText, requestText } from '../../../lab/controllers/core/injection-point.ts';
 import type { StepRecord } from './object-history.ts';
@@ -81,7 +82,8 @@ function ofWrites({ writes, steps }: OperatorRecord): readonly Ranked[] {
       [ranks.crash + penalty, { type: 'crashAfter', point, downUntil: null }],
       ...(point.step + 1 < steps.length ? [lasting] : []),
       [ranks.lostAnswer + penalty, { type: 'lostAnswer', point }],
-      // It differs from a crash after the request before if the operator does something outside the cluster between.
+      // This differs from a crash after the previous request if the operator does something outside the cluster between
+      // the two.
       [ranks.crashBefore + penalty, { type: 'crashBefore', point }],
     ];
   });
@@ -106,8 +108,8 @@ function penaltyOf({ time, resource, step }: InjectionPoint): number {
 }
 
 /**
- * Each action at each write, the first writes first. A leader that comes back also fails before each step, which then
- * shows whether it still works.
+ * Returns each failover action at each write, the earliest writes first. A pause or partition of the leader is also
+ * tried before each step, so that the step shows whether the former leader still does work when it is back.
  */
 function ofFailovers({ writes, steps }: OperatorRecord): readonly Ranked[] {
   const atWrites = writes
@@ -118,7 +120,10 @@ function ofFailovers({ writes, steps }: OperatorRecord): readonly Ranked[] {
   return [...atWrites, ...steps.slice(1).flatMap(beforeStep)];
 }
 
-/** A restart after each step, the last one first, at a server with each former state of the scenario's objects. */
+/**
+ * Returns a restart after each step, the last step first, against an API server whose cache shows each earlier state of
+ * the scenario's objects.
+ */
 function ofStaleCaches({ steps, writes }: OperatorRecord): readonly Ranked[] {
   // A state that has made the operator delete something can do so again, when the object is back.
   const deleting = new Set(writes.flatMap(({ verb, step }) => (verb.startsWith('delete') ? [step] : [])));
@@ -134,7 +139,10 @@ function ofStaleCaches({ steps, writes }: OperatorRecord): readonly Ranked[] {
   });
 }
 
-/** A restart after each step, at a server that has missed what followed from the step for one watched resource. */
+/**
+ * Returns a restart after each step, against an API server whose cache of one watched resource lacks the changes of
+ * that step.
+ */
 function ofStaleResources({ watched, steps }: OperatorRecord): readonly Ranked[] {
   return steps.flatMap(({ resources, changes }, after) =>
     resources
@@ -168,7 +176,8 @@ function ofDeletions({ watched, steps, writes }: OperatorRecord): readonly Ranke
 function ofDroppedEvents({ watched, steps }: OperatorRecord): readonly Ranked[] {
   return steps.flatMap(({ resources, changes }, from) =>
     resources.flatMap((resource): readonly Ranked[] => {
-      // What the scenario does in one step arrives at the end of the step. Only with the next one, a state is missed.
+      // Changes that the scenario makes in one step would arrive at the end of that step anyway. The operator misses a
+      // state only if the events of the next step are dropped too.
       const to = changes.some((change) => change.resource === resource) ? from + 1 : from;
       const isPossible = from > 0 && to < steps.length && watched.includes(resource);
       return isPossible ? [[ranks.dropped, { type: 'droppedEvents', resource, from, to }]] : [];

@@ -1,6 +1,7 @@
 /**
- * Tells the values that the cluster has chosen, such as a node port, from those that the operator or the scenario has
- * written into the same fields. The managed fields of an object say who it was.
+ * Tells the values that the cluster has chosen, such as a node port, from those that the operator or the test's
+ * scenario has written into the same fields. The cluster's values differ from run to run, so the comparison of runs
+ * must ignore them. The managed fields of an object say who wrote a field.
  */
 
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
@@ -21,7 +22,7 @@ export const hashLabels: readonly string[] = [
   'controller-revision-hash',
   'controller.kubernetes.io/hash',
 ];
-/** The beginnings of the names in which Kubernetes keeps its books. */
+/** The prefixes of the annotations and fields that Kubernetes uses for its own bookkeeping. */
 const bookkeeping = [
   'collisionCount',
   'deployment.kubernetes.io/',

@@ -1,4 +1,8 @@
-/** The fields of an object that are compared between runs: all but those that tell when and how it came about. */
+/**
+ * Flattens an object into the fields that `lab operator` compares between a run with faults and the runs without. It
+ * leaves out or masks those that only record when and how the object reached its state, such as timestamps and
+ * versions.
+ */
 
 import { decodeBase64 } from '../../../base/base64.ts';
 import { isJsonObject, type JsonObject, sortedJson } from '../../../kubernetes/api/json/json.ts';
@@ -14,7 +18,10 @@ export const deletionField = 'deletion';
 /** The annotation that the lab changes to cause a conflict. */
 export const conflictAnnotation = 'threemaster.dev/conflict';
 
-/** Whether `status.observedGeneration` is the generation of the object. The number depends on the way there. */
+/**
+ * A pseudo-field that says whether `status.observedGeneration` equals the generation of the object. The number itself
+ * is not compared, because it depends on how many updates there were.
+ */
 export const generationField = 'status.observedGeneration';
 
 /** Versions and locks, whoever writes them. The last applied configuration repeats the fields of its object. */
@@ -92,7 +99,10 @@ function decodedData(object: AnyObject): object {
   return { data: Object.fromEntries(Object.entries(data).map(([key, value]) => [key, decoded(value)])) };
 }
 
-/** Returns the status with its conditions by type. Their messages and times tell the way to the state. */
+/**
+ * Returns the status with its conditions keyed by type, and without their messages and times, which depend on the
+ * history of the object.
+ */
 function comparedStatus(object: AnyObject, isWritten: (name: string) => boolean, onSkipped: () => void): unknown {
   const { kind, status } = object;
   if (!isJsonObject(status)) return status;

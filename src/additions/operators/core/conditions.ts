@@ -1,4 +1,7 @@
-/** Tells conditions that describe the state of an object from those that only record its past. */
+/**
+ * Tells status conditions that describe the current state of an object from those that only record its past.
+ * end-state.ts does not count a difference in the latter as a failure of the operator.
+ */
 
 import type { JsonObject } from '../../../kubernetes/api/json/json.ts';
 import { conditionsOf } from './compared-fields.ts';
@@ -8,8 +11,8 @@ import type { Changes } from './object-history.ts';
 type Lists = readonly (readonly JsonObject[])[];
 
 /**
- * Whether a condition that differs between two runs is over: it is an earlier entry of a log, new and False, or
- * the trace of a phase that the operator has not seen this time.
+ * Whether a condition that differs between two runs only records the past: it is an earlier entry of a list that is
+ * used as a log, it is new and False, or it is left over from a phase that the operator has not seen this time.
  */
 export function isPastCondition(type: string, usualChanges: Changes, foundChanges: Changes): boolean {
   const usual = usualChanges.map(({ object }) => conditionsOf(object));

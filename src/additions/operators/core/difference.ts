@@ -1,6 +1,9 @@
-/** A difference between a run and the runs without faults: how grave it is, and whether the user ignores it. */
+/**
+ * A difference between the objects after a run of an operator with faults and those after the runs without. This file
+ * ranks differences by severity, and matches them against the user's `ignore` patterns. end-state.ts finds them.
+ */
 
-/** The gravest first. */
+/** The types of differences, the most severe first. */
 const types = ['loss', 'existence', 'content', 'replaced', 'kept', 'restart', 'metadata', 'status'] as const;
 
 export interface Difference {
@@ -14,7 +17,7 @@ export interface Difference {
   readonly isWritten: boolean;
 }
 
-export function byGravity(one: Difference, other: Difference): number {
+export function bySeverity(one: Difference, other: Difference): number {
   return types.indexOf(one.type) - types.indexOf(other.type) || Number(other.isWritten) - Number(one.isWritten);
 }
 

@@ -3,9 +3,9 @@
  * lead.
  *
  * A former leader must stop one lease duration after its last renewal, because its own clock tells it that the Lease
- * has expired. A reply that names another holder is not the line: the elector of client-go tries to renew until its
- * `renewDeadline` is over, whatever it reads, and the workers run until then. That time begins anew when a paused
- * process resumes, so the lease duration does, too. Models client-go tools/leaderelection.
+ * has expired. A reply that names another holder does not yet require it to stop: the elector of client-go tries to
+ * renew until its `renewDeadline` is over, whatever it reads, and the workers run until then. That time begins anew
+ * when a paused process resumes, so the lease duration does, too. Models client-go tools/leaderelection.
  */
 import { secondsText } from '../../../lab/reports/core/format.ts';
 
@@ -50,7 +50,7 @@ interface Term extends LeaseRecord {
   lostMs: number | null;
 }
 
-/** For the way of a request, and for a process that has to wait for a CPU. */
+/** Allows for the latency of a request, and for a process that has to wait for a CPU. */
 const toleranceMs = 1_000;
 const lateWritesMax = 5;
 

@@ -1,7 +1,8 @@
 /**
- * Compares the state after a step with that of two runs without faults: which objects there are, their fields, and how
- * often they were replaced. A value that differs between these two runs is random. It must still be present, and
- * pass the checks of random-values.ts.
+ * Decides whether an operator has survived a fault, by comparing the objects after a step of the scenario with those of
+ * two runs without faults: which objects exist, their fields, and how often they were replaced. A value that differs
+ * between these two runs is random. It must still be present, and pass the checks of random-values.ts. An exemption is
+ * a reason why a difference does not count as a failure.
  */
 
 import { redacted } from '../../../kubernetes/api/redaction.ts';
@@ -9,7 +10,7 @@ import { learnNameMask } from '../../../lab/controllers/core/random-names.ts';
 import { shortened } from '../../../lab/reports/core/format.ts';
 import { deletionField, generationField } from './compared-fields.ts';
 import { isPastCondition } from './conditions.ts';
-import { byGravity, type Difference, ignoring } from './difference.ts';
+import { bySeverity, type Difference, ignoring } from './difference.ts';
 import type { Changes } from './object-history.ts';
 import type { Exemption } from './omissions.ts';
 import { hidesStep, type OperatorFault } from './operator-fault.ts';
@@ -28,7 +29,7 @@ import { isRetainedClaim, missedReplacement, surplusDeletions, surplusRollouts }
 import { isRevision, RunState } from './run-state.ts';
 
 /**
- * Returns the differences of a run with these faults after a step, by default the last. The gravest comes first.
+ * Returns the differences of a run with these faults after a step, by default the last. The most severe comes first.
  * `onExemption` is called for each difference that is not held against the operator.
  */
 export type Comparison = (
@@ -78,7 +79,7 @@ export function comparisonWith(first: Changes, second: Changes, ignored: readonl
         const isWritten = [one, found].some((run) => run.get(finding.name).changes.some((change) => change.isWritten));
         return { ...finding, isWritten, text: `${finding.text} in a fault-free run` };
       })
-      .toSorted(byGravity);
+      .toSorted(bySeverity);
   };
 }
 
@@ -135,7 +136,7 @@ function ofReplacements(name: string, { one, other, found, faults, exemption }: 
   const { changes, fields } = found.get(name);
   if (changes.some(isRevision) && !changes.some(({ isWritten }) => isWritten)) return [];
   const finding = (type: Finding['type'], text: string): readonly Finding[] =>
-    // Every controller follows the old wish that a stale cache shows. Pods are made to be replaced.
+    // Any controller acts on the outdated spec that a stale cache shows, and pods are meant to be replaceable.
     type === 'restart' && hasStaleCache(faults)
       ? exemption('staleState')
       : [{ type, name, path: 'restarts', text: `${name} ${text}` }];

@@ -1,4 +1,8 @@
-/** Reads from the manifests of an operator what a cluster needs, so that an operator can take the place of its pod. */
+/**
+ * Reads the manifests that install an operator, and works out what the test cluster needs so that a local process can
+ * run in place of the operator's pod. A companion is another workload for which the user gives a local program too,
+ * such as a webhook server.
+ */
 
 import { encodeBase64 } from '../../../base/base64.ts';
 import { utf8 } from '../../../base/bytes.ts';
@@ -21,7 +25,7 @@ export interface Installation {
   /** The host names at which API servers call webhooks and aggregated APIs. */
   readonly hosts: readonly string[];
   readonly backends: readonly Backend[];
-  /** Those of the backends that no program stands for. */
+  /** The backends for which the user has given no program. */
   readonly unserved: readonly Backend[];
 }
 

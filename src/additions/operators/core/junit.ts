@@ -1,4 +1,4 @@
-/** The report about an operator as JUnit XML, which CI services show. Each fault is a test case. */
+/** Formats the report of `lab operator` as JUnit XML, which CI services show. Each fault is a test case. */
 
 import { escapeXml } from '../../../lab/reports/core/format.ts';
 import { exemptions } from './omissions.ts';
@@ -13,7 +13,10 @@ interface TestCase {
   readonly isResumed?: boolean | undefined;
 }
 
-/** A last case stands for the search as a whole, so that an undecided one does not look like a success. */
+/**
+ * Adds a last test case for the search as a whole, so that an inconclusive search does not look like a success.
+ * `doubts` are the reasons why it is inconclusive.
+ */
 export function junitText(
   doubts: readonly string[],
   results: readonly OperatorResult[] = [],

@@ -1,17 +1,18 @@
 /**
- * What has differed although no fault had happened: in a control run, or in any run before its fault. It says nothing
- * about a fault, so it is not held against the operator. It is not decided either.
+ * Collects the noise of an operator test: the differences that have occurred although no fault had been injected, in a
+ * control run (an additional run without faults) or in any run before its fault. Such a difference says nothing about a
+ * fault, so it does not count as a failure, but a run that shows it is inconclusive.
  */
 
 import { type Difference, subjectOf } from './difference.ts';
 import type { OperatorResult } from './operator-report.ts';
 
 export class Noise {
-  /** By their subjects. */
+  /** The key is the subject of a difference, such as `secret/shop:data.key`. */
   readonly differences = new Map<string, Difference>();
 
   /** Whether more than a status has differed. Then anything else can follow from it. */
-  get isGrave(): boolean {
+  get isSevere(): boolean {
     return [...this.differences.values()].some(({ type }) => type !== 'status');
   }
 
@@ -19,14 +20,16 @@ export class Noise {
     for (const difference of differences) this.differences.set(subjectOf(difference), difference);
   }
 
-  /** The fields of a status are written together, so one of them stands for all. */
+  /**
+   * Whether a subject is known to be noise. The fields of a status are written together, so noise in one covers all.
+   */
   covers(subject: string): boolean {
     const whole = (text: string): string => text.replace(/:status\..*/, ':status');
     return [...this.differences.keys()].some((known) => whole(known) === whole(subject));
   }
 
   /** Returns a result without the errors that have turned out to be noise, or that have one of these subjects. */
-  strikeFrom(result: OperatorResult, others: readonly string[] = []): OperatorResult {
+  removeFrom(result: OperatorResult, others: readonly string[] = []): OperatorResult {
     const kept = result.subjects.map((subject) => !this.covers(subject) && !others.includes(subject));
     const isOwn = (_: string, index: number): boolean => kept[index] === true;
     const errors = result.errors.filter(isOwn);

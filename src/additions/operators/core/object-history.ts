@@ -1,4 +1,7 @@
-/** The history of all objects in one run: what was there at each revision, and what each step of the scenario did. */
+/**
+ * Records every change of every object during one run of an operator test: what existed at each revision, and what each
+ * step of the user's scenario changed. The comparison of runs and the choice of faults both work from it.
+ */
 
 import { assert, must } from '../../../base/assert.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
@@ -163,7 +166,7 @@ function isSignificant(former: AnyObject | null, object: AnyObject): boolean {
   return isBeingDeleted(former) !== isBeingDeleted(object) || !equalJson(contentOf(former), contentOf(object));
 }
 
-/** Returns the fields of an object without its type, metadata and status: the wishes of the one who wrote it. */
+/** Returns the fields of an object without its type, metadata and status, which is the desired state. */
 export function contentOf(object: AnyObject): object {
   const others = new Set(['apiVersion', 'kind', 'metadata', 'status']);
   return Object.fromEntries(Object.entries(object).filter(([name]) => !others.has(name)));

@@ -1,4 +1,7 @@
-/** Counts what the comparison with the runs without faults leaves out, so that the report can say so. */
+/**
+ * Counts the objects and fields that `lab operator` leaves out when it compares a run with the runs without faults, so
+ * that the report can say what was not checked.
+ */
 
 import { learnNameMask } from '../../../lab/controllers/core/random-names.ts';
 import { countText } from '../../../lab/reports/core/format.ts';

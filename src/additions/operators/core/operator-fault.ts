@@ -1,4 +1,8 @@
-/** Faults that can happen to an operator and its connection to the cluster, and their text form. */
+/**
+ * The faults that `lab operator` injects into an operator and its connection to the cluster, and their text form, which
+ * reports print and `--only` accepts. A step is one change of the user's scenario, and an injection point identifies
+ * one request of the operator within a step.
+ */
 
 import { type InjectionPoint, parsePoint, pointText } from '../../../lab/controllers/core/injection-point.ts';
 import { FaultGrammar, type Field, type Form } from '../../../lab/engine/core/fault-grammar.ts';

@@ -1,4 +1,8 @@
-/** What the report about an operator has in addition to that about a controller: repetitions, failovers and exits. */
+/**
+ * Builds the report of `lab operator`. It extends the report for a simulated controller with what only a real process
+ * has: repeated runs, because a failure must happen twice to count, failovers, and unexpected exits. "Program" means
+ * the operator process.
+ */
 
 import {
   atMost,

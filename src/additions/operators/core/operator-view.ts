@@ -1,4 +1,7 @@
-/** Makes the view of an operator's run: its writes, the faults, and the changes of objects in the store. */
+/**
+ * Converts the trace of a failed operator run into the data for its HTML trace page: the operator's writes, the faults,
+ * and the changes of objects in the store.
+ */
 
 import { KeyVersions } from '../../../lab/replay/core/versions.ts';
 import type { TraceRow, TraceView } from '../../../lab/replay/core/view/trace-view.ts';

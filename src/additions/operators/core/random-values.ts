@@ -1,6 +1,7 @@
 /**
- * Judges values that differ between the two runs without faults, such as passwords. They cannot be compared, but they
- * must match their copies, and must not be replaced if they never are without faults.
+ * Checks the values that differ between the two runs of an operator without faults, such as generated passwords. They
+ * cannot be compared between runs, but they must match their copies in other objects, and must not be replaced if they
+ * never are without faults. end-state.ts calls these checks.
  */
 
 import type { Difference } from './difference.ts';

@@ -1,4 +1,8 @@
-/** Finds restarts and deletions that are missing or too many. The objects can look the same afterwards. */
+/**
+ * Finds the restarts and deletions that a run of an operator with faults has too many or too few of, compared with the
+ * "usual" runs, which are those without faults. The objects can look the same afterwards, so end-state.ts would not
+ * notice these from their fields.
+ */
 
 import { equalJson, type Json } from '../../../kubernetes/api/json/json.ts';
 import { type AnyObject, uidOf } from '../../../kubernetes/api/object-meta.ts';

@@ -1,4 +1,8 @@
-/** The objects of a run at one moment, without what the cluster has drawn or keeps as history. */
+/**
+ * The objects of one operator run at one moment, normalized so that end-state.ts can compare runs. The random values
+ * that the cluster has generated (uids, addresses, name suffixes) are masked, and the old revisions of workloads are
+ * left out.
+ */
 
 import { type AnyObject, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
@@ -10,8 +14,8 @@ import { hashLabels, writtenFields } from './cluster-values.ts';
 import { fieldsOf } from './compared-fields.ts';
 import { type Changes, isRelevant, type ObjectChange, objectsAfter } from './object-history.ts';
 
-/** The objects with one name, but for its random parts: `secret/shop`, or `pod/web-*`. */
-export interface Namesakes {
+/** The objects whose names are equal except for their random parts: `secret/shop`, or `pod/web-*`. */
+export interface ObjectGroup {
   readonly changes: Changes;
   /** The number of those that exist. */
   readonly count: number;
@@ -32,12 +36,15 @@ export class RunState {
   /** The names of the objects that can say something about the operator. */
   readonly names: readonly string[];
   readonly #groups: ReadonlyMap<string, Changes>;
-  /** The words that the cluster has drawn, and what replaces them. */
+  /** The random words that the cluster has generated, and the mask that replaces each. */
   readonly #drawn = new Map<string, string>();
-  /** The values that the cluster has chosen, by the name of their field. They stay its own in a copy. */
+  /**
+   * The values that the cluster has chosen, by the name of their field. They still count as its choice if the operator
+   * copies them.
+   */
   readonly #chosen = new Map<string, Set<unknown>>();
   readonly #fields = new Map<ObjectChange, ReadonlyMap<string, string>>();
-  readonly #namesakes = new Map<string, Namesakes>();
+  readonly #objectGroups = new Map<string, ObjectGroup>();
 
   constructor(changes: Changes, maskName: NameMask = (name) => name) {
     this.changes = changes;
@@ -58,8 +65,8 @@ export class RunState {
     this.names = [...this.#groups].flatMap(([name, some]) => (some.some(isTouched) ? [name] : []));
   }
 
-  get(name: string): Namesakes {
-    const known = this.#namesakes.get(name);
+  get(name: string): ObjectGroup {
+    const known = this.#objectGroups.get(name);
     if (known !== undefined) return known;
     const changes = this.#groups.get(name) ?? [];
     const objects = objectsAfter(changes).filter((change) => !isFormerRevision(change));
@@ -68,9 +75,9 @@ export class RunState {
     for (const { object } of objects)
       for (const [path, value] of this.#fieldsOf(object, () => (skippedCount += 1))) addTo(fields, path, value);
     for (const values of fields.values()) values.sort();
-    const namesakes = { changes, count: objects.length, fields, skippedCount };
-    this.#namesakes.set(name, namesakes);
-    return namesakes;
+    const group = { changes, count: objects.length, fields, skippedCount };
+    this.#objectGroups.set(name, group);
+    return group;
   }
 
   /** Returns, for each object with this name, the values that a field has had, and the step in which each appeared. */

@@ -1,6 +1,6 @@
 /**
- * Divides the faults of a search among jobs. Each job makes its own runs without faults, whose requests can come in
- * another order. So the shard of a fault depends on nothing but the fault.
+ * Divides the faults of an operator test among CI jobs (the option `shard`). Each job makes its own runs without
+ * faults, whose requests can come in another order, so the shard of a fault depends on nothing but the fault itself.
  */
 
 import { Random } from '../../../base/random.ts';

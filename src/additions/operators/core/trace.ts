@@ -1,4 +1,7 @@
-/** What happened in one run, as lines: the requests of the operator, the changes of the scenario, and the faults. */
+/**
+ * Records what happens in one run of an operator test, and formats it for the report: the requests of the operator, the
+ * changes of the user's scenario, and the faults.
+ */
 
 import { countText } from '../../../lab/reports/core/format.ts';
 import type { ObjectChange } from './object-history.ts';

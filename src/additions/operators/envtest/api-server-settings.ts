@@ -1,4 +1,7 @@
-/** Reads the files that the flags of kube-apiserver name. */
+/**
+ * Converts the flags that envtest has passed to our `kube-apiserver` into the option `apiServer` of a cluster, and
+ * reads the certificates, keys and policies that they name. hosted-cluster.ts calls it.
+ */
 
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';

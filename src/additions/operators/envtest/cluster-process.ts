@@ -1,8 +1,9 @@
 /**
- * The process of a cluster for one test. The programs `etcd` and `kube-apiserver` connect with it through a socket.
- * It can be started before a test needs it. When a test takes it, it starts a successor for the next test. It ends
- * with the test, or when no test has taken it for some minutes, so no test ever sees the data of another. It works in
- * the folder of the sockets, in which it is started.
+ * The entry point of the process that runs the cluster for one envtest suite. Our stand-ins for `etcd` and
+ * `kube-apiserver` (program.ts) connect to it through a Unix socket in its working directory.
+ *
+ * The process can be started in advance, as a spare. When a test claims it, it starts the spare for the next test. It
+ * ends with the test, or when no test has claimed it for some minutes, so no test ever sees the data of another.
  */
 import '../../cluster.ts';
 import { rmSync } from 'node:fs';
@@ -20,30 +21,32 @@ const waitMs = 3 * 60_000;
 const connectMs = 20_000;
 
 const [, program = '', mode] = process.argv;
-const shape = readEnvtestOptions(process.env);
-if (typeof shape === 'string') throw new Error(shape);
-const offer = mode === 'waiting' ? new Offer(keyOf(shape), waitMs) : null;
+const envtestOptions = readEnvtestOptions(process.env);
+if (typeof envtestOptions === 'string') throw new Error(envtestOptions);
+const offer = mode === 'waiting' ? new Offer(keyOf(envtestOptions), waitMs) : null;
 const abandoned = offer === null ? setTimeout(() => process.exit(0), connectMs) : undefined;
 
-const succeed = (): void => {
+const launchSpare = (): void => {
   if (isStandbyWanted()) launch(program, 'waiting');
 };
 // Programs can connect while the code of the cluster is being loaded.
-const hosted = import('./hosted-cluster.ts').then(({ HostedCluster }) => new HostedCluster(shape, succeed));
+const hosted = import('./hosted-cluster.ts').then(
+  ({ HostedCluster }) => new HostedCluster(envtestOptions, launchSpare),
+);
 const used = new AbortController();
 
-function attend(channel: ProgramChannel): void {
+function accept(channel: ProgramChannel): void {
   clearTimeout(abandoned);
   used.abort();
-  void hosted.then((cluster) => cluster.attend(channel));
+  void hosted.then((cluster) => cluster.accept(channel));
 }
 
 const removeSocket = (): void => rmSync(socketName(process.pid), { force: true });
 // A killed process can have had the same id.
 removeSocket();
 process.on('exit', removeSocket);
-createServer((socket) => attend(new Channel(socket))).listen(socketName(process.pid));
+createServer((socket) => accept(new Channel(socket))).listen(socketName(process.pid));
 if (offer !== null) {
-  void offer.taken<object, true, ToCluster, FromCluster>(() => true).then(({ channel }) => attend(channel));
+  void offer.taken<object, true, ToCluster, FromCluster>(() => true).then(({ channel }) => accept(channel));
   await (await hosted).warmUp(used.signal);
 }

@@ -1,4 +1,7 @@
-/** Responds to the requests by which tests find out whether etcd is running. */
+/**
+ * The small HTTP server of our `etcd` stand-in for envtest. It answers the health checks by which tests find out
+ * whether etcd is running, and tells our `kube-apiserver` the socket of the cluster process.
+ */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type FlagValues, lastOf } from './core/read-flags.ts';
 import { etcdVersion } from './core/versions.ts';
@@ -21,7 +24,7 @@ export function clientUrlsOf(flags: FlagValues): readonly string[] {
  * Listens at the URLs. Calls `fail` with a line for the user if that does not work. Returns a function that closes the
  * ports.
  */
-export function responseAt(
+export function serveHealthChecks(
   urls: readonly string[],
   cluster: Promise<string>,
   fail: (problem: string) => void,

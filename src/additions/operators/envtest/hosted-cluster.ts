@@ -1,11 +1,16 @@
-/** The cluster of a test, and what the programs `etcd` and `kube-apiserver` ask of it. */
+/**
+ * Runs the cluster of one envtest suite inside cluster-process.ts, and handles the messages of its two clients: our
+ * stand-ins for the binaries `etcd` and `kube-apiserver`. The cluster and its data live as long as `etcd` is connected,
+ * and its API port is open as long as `kube-apiserver` is. Once it serves, it launches a spare process for the next
+ * test.
+ */
 
 import { readEtcdOptions } from '../../../cli/etcd-files.ts';
 import { findSlot, releaseSlot, type Slot } from '../../../cli/free-slot.ts';
 import { Home } from '../../../cli/home.ts';
-import type { KeptOptions } from '../../../cli/kept-options.ts';
 import { plainMessageOf } from '../../../cli/plain-errors.ts';
 import { type Registration, register } from '../../../cli/registration.ts';
+import type { SavedOptions } from '../../../cli/saved-options.ts';
 import type { ApiServerOptions } from '../../../cluster/options/api-server-options.ts';
 import type { ClusterOptions } from '../../../cluster/options/options.ts';
 import { plainLine } from '../../../cluster/reports/log-lines.ts';
@@ -23,119 +28,127 @@ interface Registered {
 }
 
 export class HostedCluster {
-  readonly #shape: EnvtestOptions;
-  readonly #succeed: () => void;
+  readonly #envtestOptions: EnvtestOptions;
+  readonly #launchSpare: () => void;
   readonly #home = new Home();
   #cluster: Promise<Cluster>;
-  /** The program `etcd`, whose end is the end of the cluster. */
-  #holder: ProgramChannel | undefined;
-  /** Its flags without effect. */
+  /**
+   * The connection whose end also ends the cluster. It is that of `etcd`, or that of a `kube-apiserver` that uses a
+   * real etcd.
+   */
+  #ownerConnection: ProgramChannel | undefined;
+  /** The flags of `etcd` that have no effect here. */
   #etcdFlags: readonly string[] = [];
-  /** The program `kube-apiserver`. */
-  #server: ProgramChannel | undefined;
+  /** The connection of `kube-apiserver`, while one is running. */
+  #apiServerConnection: ProgramChannel | undefined;
   #registered: Promise<Registered | null> = Promise.resolve(null);
   #hasServed = false;
   #hasShutdownDelay = false;
-  /** Exists while the successor waits for its launch. */
-  #succession: AbortController | null = null;
+  /** Set while the launch of the spare process waits for a free CPU. Aborting it ends that wait. */
+  #spareWait: AbortController | null = null;
 
-  /** `succeed` starts the cluster for the next test. It is called when this test leaves room for it, or ends. */
-  constructor(shape: EnvtestOptions, succeed: () => void) {
-    this.#shape = shape;
-    this.#succeed = succeed;
-    this.#cluster = Cluster.start(this.#options(this.#usual));
+  /**
+   * `launchSpare` starts the cluster process for the next test. It is called when this test leaves enough CPU time for
+   * that, or when it ends.
+   */
+  constructor(envtestOptions: EnvtestOptions, launchSpare: () => void) {
+    this.#envtestOptions = envtestOptions;
+    this.#launchSpare = launchSpare;
+    this.#cluster = Cluster.start(this.#clusterOptions(this.#defaultApiServer));
     // The error is reported to the program that needs the cluster.
     this.#cluster.catch(() => {});
   }
 
-  /** Serves one of the programs until it ends. */
-  attend(visitor: ProgramChannel): void {
-    visitor.receive((message) => void this.#take(visitor, message));
-    void visitor.closed.then(() => this.#left(visitor));
+  /** Handles the messages of a connected `etcd` or `kube-apiserver` until it disconnects. */
+  accept(client: ProgramChannel): void {
+    client.receive((message) => void this.#handleMessage(client, message));
+    void client.closed.then(() => this.#handleDisconnect(client));
   }
 
   /**
-   * Sends typical requests to the cluster while a processor is free, until `used` is aborted. Then replaces the cluster
-   * with an empty one on the same threads, whose code is optimized.
+   * Warms up the JIT compiler: sends typical requests to the cluster while a CPU is free, until `used` is aborted
+   * because a test has claimed this process. Then replaces the cluster with an empty one on the same threads, whose
+   * code is now optimized.
    */
   async warmUp(used: AbortSignal): Promise<void> {
     const first = await this.#cluster.catch(() => null);
     if (first === null || !(await untilProcessorIsFree(used))) return;
-    this.#cluster = this.#useUp(first, used).then(() => Cluster.start(this.#options(this.#usual)));
+    this.#cluster = this.#warmUpAndStop(first, used).then(() =>
+      Cluster.start(this.#clusterOptions(this.#defaultApiServer)),
+    );
     this.#cluster.catch(() => {});
   }
 
-  async #useUp(cluster: Cluster, used: AbortSignal): Promise<void> {
+  async #warmUpAndStop(cluster: Cluster, used: AbortSignal): Promise<void> {
     try {
       for (let batch = 0; batch < batches; batch += 1) {
         await sendBatch(cluster, batch, used);
         if (!(await untilProcessorIsFree(used))) break;
       }
     } catch (error) {
-      // The test is only slower.
+      // A failed warm-up only makes the test slower, so it is not an error.
       process.stderr.write(`the warm-up has ended early: ${(error as Error).message}\n`);
     }
     await cluster.stop();
   }
 
-  async #take(visitor: ProgramChannel, message: ToCluster): Promise<void> {
+  async #handleMessage(client: ProgramChannel, message: ToCluster): Promise<void> {
     switch (message.type) {
       case 'hold':
-        this.#holder = visitor;
+        this.#ownerConnection = client;
         this.#etcdFlags = message.ineffective;
         return;
       case 'serve':
-        return this.#serve(visitor, message.request).catch((error: unknown) => {
+        return this.#serve(client, message.request).catch((error: unknown) => {
           const text = plainMessageOf(error, this.#home.path) ?? (error as Error).stack ?? String(error);
-          visitor.send({ type: 'failed', message: text });
+          client.send({ type: 'failed', message: text });
         });
       case 'end':
-        if (this.#hasShutdownDelay && visitor === this.#server)
+        if (this.#hasShutdownDelay && client === this.#apiServerConnection)
           await (await this.#cluster).inspection.announceShutdown();
-        await this.#withdraw();
-        return visitor.send({ type: 'ended' });
+        await this.#stopServing();
+        return client.send({ type: 'ended' });
     }
   }
 
-  async #left(visitor: ProgramChannel): Promise<void> {
-    if (visitor === this.#holder) await this.#end();
-    else if (visitor === this.#server) await this.#withdraw();
+  async #handleDisconnect(client: ProgramChannel): Promise<void> {
+    if (client === this.#ownerConnection) await this.#end();
+    else if (client === this.#apiServerConnection) await this.#stopServing();
   }
 
-  get #isAlone(): boolean {
-    return this.#shape.nodes === 0;
+  get #hasNoNodes(): boolean {
+    return this.#envtestOptions.nodes === 0;
   }
 
   /** The settings while no `kube-apiserver` is running. */
-  get #usual(): ApiServerOptions {
-    return { isAlone: this.#isAlone, ...serviceSettings([usualServiceRange]) };
+  get #defaultApiServer(): ApiServerOptions {
+    return { isAlone: this.#hasNoNodes, ...serviceSettings([usualServiceRange]) };
   }
 
-  #options(apiServer: ApiServerOptions): ClusterOptions {
+  #clusterOptions(apiServer: ApiServerOptions): ClusterOptions {
     return {
-      ...this.#shape,
-      ...(this.#isAlone ? { scheduler: false } : {}),
+      ...this.#envtestOptions,
+      ...(this.#hasNoNodes ? { scheduler: false } : {}),
       apiServer: { ...apiServer, certificateFolder: process.cwd() },
       log: (entry) => {
         if (entry.level !== 'info' && entry.level !== 'debug') {
-          this.#server?.send({ type: 'log', text: plainLine(entry) });
+          this.#apiServerConnection?.send({ type: 'log', text: plainLine(entry) });
         }
       },
     };
   }
 
-  async #serve(visitor: ProgramChannel, request: ServerRequest): Promise<void> {
-    if (this.#server !== undefined) {
+  async #serve(client: ProgramChannel, request: ServerRequest): Promise<void> {
+    if (this.#apiServerConnection !== undefined) {
       throw new Error('a kube-apiserver is already running with this etcd; THREEMASTER_MASTERS=3 starts several');
     }
-    this.#server = visitor;
+    this.#apiServerConnection = client;
     const apiServer = await settingsOf(
       { ...request, ineffective: [...request.ineffective, ...this.#etcdFlags] },
-      this.#isAlone,
+      this.#hasNoNodes,
     );
-    for (const text of apiServer.warnings ?? [])
-      visitor.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
-    await this.#prepare(visitor, request, apiServer);
+    for (const text of apiServer.warnings ?? []) client.send({ type: 'log', text: `kube-apiserver: warning: ${text}` });
+    await this.#restartIfIncompatible(client, request, apiServer);
     const cluster = await this.#cluster;
     // Before the port opens, because clients read the certificate as soon as the server responds.
     const { certificates } = cluster.inspection.identity ?? {};
@@ -145,37 +158,37 @@ export class HostedCluster {
       );
     }
     await cluster.inspection.restartApiServers({ port: request.port, apiServer });
-    visitor.send({ type: 'serving' });
+    client.send({ type: 'serving' });
     this.#hasShutdownDelay = request.serving.shutdownDelayMs !== undefined;
     this.#registered = this.#register(cluster);
     if (!this.#hasServed) {
-      this.#succession = new AbortController();
-      void untilRoomForProcess(this.#succession.signal).then(() => this.#launchSuccessor());
+      this.#spareWait = new AbortController();
+      void untilRoomForProcess(this.#spareWait.signal).then(() => this.#launchPendingSpare());
     }
     this.#hasServed = true;
   }
 
   /** Starts the cluster again if the one that was started in advance cannot have these settings. */
-  async #prepare(
-    visitor: ProgramChannel,
+  async #restartIfIncompatible(
+    client: ProgramChannel,
     { serviceRanges, omitsEndpoints, features, etcd }: ServerRequest,
     apiServer: ApiServerOptions,
   ): Promise<void> {
-    const hasRealEtcd = visitor === this.#holder;
+    const hasRealEtcd = client === this.#ownerConnection;
     // The initial objects depend on the range and the endpoints, and the controllers on the served APIs.
-    const hasOtherApis = Object.keys(features.runtimeConfig).length > 0 && this.#shape.controllers.length > 0;
-    const isUsual = serviceRanges.join() === usualServiceRange && !omitsEndpoints && !hasOtherApis;
-    if (this.#hasServed || (!hasRealEtcd && isUsual)) return;
+    const hasOtherApis = Object.keys(features.runtimeConfig).length > 0 && this.#envtestOptions.controllers.length > 0;
+    const fitsDefaults = serviceRanges.join() === usualServiceRange && !omitsEndpoints && !hasOtherApis;
+    if (this.#hasServed || (!hasRealEtcd && fitsDefaults)) return;
     const outside = hasRealEtcd ? { etcd: await readEtcdOptions(etcd) } : {};
     await (await this.#cluster).stop();
-    this.#cluster = Cluster.start({ ...this.#options(apiServer), ...outside });
+    this.#cluster = Cluster.start({ ...this.#clusterOptions(apiServer), ...outside });
     await this.#cluster;
   }
 
   /** Lets `threemaster status` and the other commands find the cluster. The test goes on if this fails. */
   async #register(cluster: Cluster): Promise<Registered | null> {
-    const { name, ...shape } = this.#shape;
-    const kept: KeptOptions = { profile: 'fast', dataDirectory: null, kubeconfigFile: null, ...shape };
+    const { name, ...envtestOptions } = this.#envtestOptions;
+    const kept: SavedOptions = { profile: 'fast', dataDirectory: null, kubeconfigFile: null, ...envtestOptions };
     try {
       const slot = await findSlot(this.#home, name);
       const registration = await register(this.#home, slot.name, kept, cluster);
@@ -198,16 +211,16 @@ export class HostedCluster {
     return this.#registered;
   }
 
-  #launchSuccessor(): void {
-    if (this.#succession === null) return;
-    this.#succession.abort();
-    this.#succession = null;
-    this.#succeed();
+  #launchPendingSpare(): void {
+    if (this.#spareWait === null) return;
+    this.#spareWait.abort();
+    this.#spareWait = null;
+    this.#launchSpare();
   }
 
   /** Closes the port of the API, and keeps the data for the next `kube-apiserver`. */
-  async #withdraw(): Promise<void> {
-    this.#server = undefined;
+  async #stopServing(): Promise<void> {
+    this.#apiServerConnection = undefined;
     // If the cluster could not start, nothing is open.
     const cluster = await this.#cluster.catch(() => null);
     if (cluster === null) return;
@@ -217,7 +230,7 @@ export class HostedCluster {
 
   /** Ends the process. The data were those of one test, so nothing has to be saved. */
   async #end(): Promise<void> {
-    this.#launchSuccessor();
+    this.#launchPendingSpare();
     await this.#unregister().catch(() => {});
     process.exit(0);
   }

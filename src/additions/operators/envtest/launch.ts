@@ -1,4 +1,7 @@
-/** Starts the process of a cluster for tests, and connects with it. */
+/**
+ * Starts the process that runs the cluster for an envtest suite (cluster-process.ts), or claims a spare one that was
+ * started in advance, and connects to it. The stand-ins for `etcd` and `kube-apiserver` call it.
+ */
 
 import { logIn, runInBackground } from '../../../cli/background.ts';
 import { connectIn } from '../../../cli/waiting/channel.ts';
@@ -8,13 +11,16 @@ import { waitUntil } from '../../../waiting/wait-until.ts';
 import type { FromCluster, ToCluster } from './messages.ts';
 import { socketName } from './sockets.ts';
 
-/** A waiting process can still be loading its code, beside a compiler. A new one would take longer. */
+/**
+ * How long a spare process gets to respond. It can still be loading its code while the Go compiler uses the CPUs, but a
+ * new one would take even longer.
+ */
 const responseMs = 3_000;
 const connectTimeoutMs = 20_000;
 
 /**
- * Starts a process that runs `program`, the bundle of cluster-process.ts. `mode`: it waits for a test, or belongs to
- * the caller. It goes on when the caller ends. Returns its id.
+ * Starts a detached process that runs `program`, the bundle of cluster-process.ts, and returns its pid. With the mode
+ * `waiting` it is a spare that waits for a test, and with `taken` it belongs to the caller.
  */
 export function launch(program: string, mode: 'waiting' | 'taken'): number {
   const child = runInBackground('.', [program, mode], process.env);

@@ -28,8 +28,8 @@ export async function printPrograms(
   { kubernetesVersion, binDir, output }: EnvtestInvocation,
 ): Promise<number> {
   if (!system.hasPosixShell) throw new CommandError(withoutShell);
-  const shape = readEnvtestOptions(process.env);
-  if (typeof shape === 'string') throw new CommandError(shape);
+  const envtestOptions = readEnvtestOptions(process.env);
+  if (typeof envtestOptions === 'string') throw new CommandError(envtestOptions);
   const asked = askedVersion(kubernetesVersion);
   const { release } = asked;
   const bundle = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -42,7 +42,7 @@ export async function printPrograms(
   const folder = chosen ?? join(sockets, `programs-${id}`);
   await writePrograms(folder, programFiles({ node, program, folder, version, release }));
   printResult(terminal, output, folder, { folder });
-  // The compiler needs some seconds until the first test starts. The process for that test is warm by then.
+  // Go needs some seconds to compile the tests, so a spare process that starts now is warm for the first test.
   if (isStandbyWanted()) launch(bundle('envtest-cluster.js'), 'waiting');
   return 0;
 }

@@ -1,4 +1,7 @@
-/** The messages between the programs `etcd` and `kube-apiserver` and the process of their cluster. */
+/**
+ * The messages between our envtest stand-ins for `etcd` and `kube-apiserver` and the process that runs their cluster
+ * (hosted-cluster.ts).
+ */
 
 import type { Channel } from '../../../cli/waiting/channel.ts';
 import type { ServerRequest } from './core/server-request.ts';

@@ -1,4 +1,7 @@
-/** Tells when work in the background does not slow down a test. */
+/**
+ * Samples the CPU load, so that the background work of an envtest cluster process (its warm-up, and the launch of a
+ * spare process) runs only when it does not slow down a test.
+ */
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isQuiet } from '../../../cli/standby/core/rules.ts';
@@ -6,7 +9,7 @@ import { isQuiet } from '../../../cli/standby/core/rules.ts';
 /** Resolves with true when a processor is free, or with false when `signal` is aborted. */
 export async function untilProcessorIsFree(signal: AbortSignal): Promise<boolean> {
   while (!signal.aborted) {
-    const { idleProcessors } = await look(50, signal);
+    const { idleProcessors } = await sampleLoad(50, signal);
     if (!signal.aborted && idleProcessors >= 0.75) return true;
   }
   return false;
@@ -18,12 +21,15 @@ export async function untilProcessorIsFree(signal: AbortSignal): Promise<boolean
  */
 export async function untilRoomForProcess(signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const { idleProcessors, isOwnQuiet } = await look(300, signal);
+    const { idleProcessors, isOwnQuiet } = await sampleLoad(300, signal);
     if (isOwnQuiet || idleProcessors >= 1.75) return;
   }
 }
 
-async function look(forMs: number, signal: AbortSignal): Promise<{ idleProcessors: number; isOwnQuiet: boolean }> {
+async function sampleLoad(
+  forMs: number,
+  signal: AbortSignal,
+): Promise<{ idleProcessors: number; isOwnQuiet: boolean }> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
   const idleBeforeMs = idleMs();
   const usedBefore = process.cpuUsage();

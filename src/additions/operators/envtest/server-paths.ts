@@ -1,4 +1,7 @@
-/** The paths in the flags of kube-apiserver. */
+/**
+ * Resolves the relative paths in the flags of our `kube-apiserver` for envtest, before it sends them to the process of
+ * its cluster.
+ */
 import { resolve } from 'node:path';
 import type { ServerRequest } from './core/server-request.ts';
 

@@ -1,4 +1,8 @@
-/** The program `kube-apiserver` for tests. The process of the cluster, which `etcd` has started, serves the API. */
+/**
+ * Our stand-in for the `kube-apiserver` binary of envtest. It parses its flags, and sends them to the cluster process
+ * that our `etcd` has started, which then serves the API. If `--etcd-servers` names a real etcd, it starts a cluster
+ * process itself.
+ */
 
 import { connect } from 'node:net';
 import { basename, dirname } from 'node:path';
@@ -6,7 +10,7 @@ import { connectIn } from '../../../cli/waiting/channel.ts';
 import { Deadline, realTime } from '../../../waiting/deadline.ts';
 import { waitUntil } from '../../../waiting/wait-until.ts';
 import { readServerFlags, type ServerRequest } from './core/server-request.ts';
-import { type EtcdAddress, leave } from './etcd-program.ts';
+import { type EtcdAddress, exitWith } from './etcd-program.ts';
 import { bare, socketPath } from './etcd-responses.ts';
 import { openCluster } from './launch.ts';
 import type { ClusterChannel, ToCluster } from './messages.ts';
@@ -19,19 +23,21 @@ const etcdTimeoutMs = 60_000;
 /** Runs until it gets a signal. `typedIn` is the folder to which relative paths refer. */
 export async function runServer(given: readonly string[], address: EtcdAddress, typedIn: string): Promise<void> {
   const read = readServerFlags(given);
-  if (read.type === 'refused') return leave(read.text, read.exitCode);
+  if (read.type === 'refused') return exitWith(read.text, read.exitCode);
   if (read.type !== 'serve') return;
   const request = withPaths(read.request, typedIn);
   const { channel, isOwn } = await clusterOf(request, address).catch((error: Error) =>
-    leave(`kube-apiserver: ${error.message}\n`, 1),
+    exitWith(`kube-apiserver: ${error.message}\n`, 1),
   );
   let isEnding = false;
   channel.receive((message) => {
-    if (message.type === 'failed') leave(`Error: ${message.message}\n`, 1);
+    if (message.type === 'failed') exitWith(`Error: ${message.message}\n`, 1);
     if (message.type === 'log') process.stderr.write(`${message.text}\n`);
     if (message.type === 'ended') process.exit(0);
   });
-  void channel.closed.then(() => (isEnding ? process.exit(0) : leave('kube-apiserver: the cluster has stopped\n', 1)));
+  void channel.closed.then(() =>
+    isEnding ? process.exit(0) : exitWith('kube-apiserver: the cluster has stopped\n', 1),
+  );
   if (isOwn) channel.send({ type: 'hold', ineffective: [] });
   channel.send({ type: 'serve', request });
   const end = (): void => {
@@ -48,7 +54,8 @@ async function clusterOf(
   address: EtcdAddress,
 ): Promise<{ channel: ClusterChannel; isOwn: boolean }> {
   const { servers } = request.etcd;
-  // The cluster checks the settings. While there is none, a mistake in them should not have to wait.
+  // The cluster process checks the settings too. They are checked here before waiting for etcd, so that a mistake is
+  // reported at once.
   const checkSettings = (): Promise<unknown> =>
     import('./api-server-settings.ts').then(({ settingsOf }) => settingsOf(request, true));
   const path = await awaitEtcd(servers, checkSettings);
@@ -68,13 +75,13 @@ async function awaitEtcd(servers: readonly string[], beforeWaiting: () => Promis
   const deadline = new Deadline(realTime, etcdTimeoutMs);
   const firstResponse = async (): Promise<string | null> => {
     for (const url of servers) {
-      const respond = await askForSocket(url);
-      if (respond !== null) return respond;
+      const response = await askForSocket(url);
+      if (response !== null) return response;
     }
     return null;
   };
-  const respond = (await firstResponse()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstResponse)));
-  if (respond !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(respond)?.[1] ?? null;
+  const response = (await firstResponse()) ?? (await beforeWaiting().then(() => waitUntil(deadline, firstResponse)));
+  if (response !== null) return /^HTTP\/1\.1 200 [\s\S]*?\r\n\r\n(\/.+)$/.exec(response)?.[1] ?? null;
   throw new Error(`no etcd is listening at ${servers.join(', ')} after ${etcdTimeoutMs / 1000} s; start etcd as well`);
 }
 

@@ -1,6 +1,6 @@
 /**
- * The sockets of clusters for tests, in a folder that only the user can read. The programs work in this folder, because
- * the path of a socket can have about 100 characters only.
+ * Names the Unix sockets of the cluster processes for envtest, which are in a folder that only the user can read. The
+ * programs make this folder their working directory, because the path of a socket can have only about 100 characters.
  */
 
 import { chmodSync, mkdirSync } from 'node:fs';
@@ -24,9 +24,12 @@ export function enterSocketFolder(): string {
   return folder;
 }
 
-/** Returns the key of clusters with a shape. Another build has another key, and so has another container. */
-export function keyOf(shape: EnvtestOptions): string {
-  return fnv1a(JSON.stringify([shape, ownFingerprint()])).toString(36);
+/**
+ * Returns the key by which a spare process is matched with a test that wants these options. Another build of
+ * Threemaster has another key, and so has another container.
+ */
+export function keyOf(envtestOptions: EnvtestOptions): string {
+  return fnv1a(JSON.stringify([envtestOptions, ownFingerprint()])).toString(36);
 }
 
 /** Returns the socket of a process whose cluster belongs to a test. */

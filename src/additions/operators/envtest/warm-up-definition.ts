@@ -1,4 +1,7 @@
-/** The CRD of the warm-up. It uses the keywords and the kinds of rules that the CRDs of operators use. */
+/**
+ * The CRD that warm-up.ts installs to warm up a spare envtest process. It uses the schema keywords and the kinds of CEL
+ * rules that the CRDs of real operators use.
+ */
 
 export const group = 'warm-up.threemaster.dev';
 

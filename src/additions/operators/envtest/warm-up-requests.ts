@@ -1,4 +1,7 @@
-/** The requests that tests of operators typically send. A process that waits for a test warms up with them. */
+/**
+ * The requests that tests of operators typically send. A spare envtest process sends them to its own cluster while it
+ * waits for a test, so that V8 has optimized their code; see warm-up.ts.
+ */
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
 import { ProtobufWriter } from '../../../kubernetes/api/protobuf-writer.ts';
 import { definition, group, kindOf, pluralOf, routeNames } from './warm-up-definition.ts';
@@ -78,8 +81,8 @@ export function watchedPaths(batch: number): readonly string[] {
   return [collectionOf(batch), pods].map((path) => `${path}?${query}`);
 }
 
-/** Returns the incarnations of a custom object, a pod and a node. `cleanUp` deletes the node. */
-export function lives(batch: number, index: number): readonly WarmUpRequest[] {
+/** Returns the requests for the whole life cycle of a custom object, a pod and a node. `cleanUp` deletes the node. */
+export function lifeCycleRequests(batch: number, index: number): readonly WarmUpRequest[] {
   const name = `object-${batch}-${index}`;
   const collection = collectionOf(batch);
   const path = `${collection}/${name}`;

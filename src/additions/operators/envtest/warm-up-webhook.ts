@@ -1,4 +1,7 @@
-/** The webhook of the warm-up. It admits everything, and converts objects by changing their version. */
+/**
+ * The webhook server that warm-up.ts uses to warm up a spare envtest process. It admits everything, and converts
+ * objects by changing their version.
+ */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';

@@ -1,6 +1,7 @@
 /**
- * Sends typical requests to a cluster that is thrown away afterwards. The first requests of a process cost twice as
- * much as later ones, and a test would see only those.
+ * Warms up the JIT compiler of a spare envtest process, by sending typical requests to a cluster that is thrown away
+ * afterwards. The first requests of a process cost twice as much as later ones, and a test would otherwise see only
+ * those.
  */
 
 import { once } from 'node:events';
@@ -14,7 +15,7 @@ import {
   cleanUp,
   collectionOf,
   installation,
-  lives,
+  lifeCycleRequests,
   removal,
   type WarmUpRequest,
   watchedPaths,
@@ -23,7 +24,7 @@ import { startWebhook } from './warm-up-webhook.ts';
 
 /** Each batch has a CRD of its own, and about 120 requests. V8 has optimized most of their code after these batches. */
 export const batches = 20;
-const incarnationsPerBatch = 6;
+const lifeCyclesPerBatch = 6;
 /** Sends one batch, unless `signal` is aborted first. Rejects if a request fails. */
 export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSignal): Promise<void> {
   const { url, authority, token } = cluster.access;
@@ -43,8 +44,8 @@ export async function sendBatch(cluster: Cluster, batch: number, signal: AbortSi
       const events = open(session, token, { method: 'GET', path });
       events.on('error', () => {}).resume();
     }
-    for (let index = 0; index < incarnationsPerBatch; index += 1) {
-      for (const request of lives(batch, index)) await send(request);
+    for (let index = 0; index < lifeCyclesPerBatch; index += 1) {
+      for (const request of lifeCycleRequests(batch, index)) await send(request);
       await Promise.all(cleanUp(batch).map((request) => send(request)));
     }
     for (const request of removal(batch)) await send(request);

@@ -1,4 +1,8 @@
-/** The programs that run beside the operator, such as a webhook server, and the workloads that lack one. */
+/**
+ * Checks the backends of an operator test, which are the workloads that API servers call, such as a webhook server. It
+ * waits for those that run as a companion (a local program beside the operator), and reports a call to one that has no
+ * program.
+ */
 
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
@@ -9,7 +13,7 @@ import { conditionsOf } from '../core/compared-fields.ts';
 import type { Replica } from './replica.ts';
 import { type RunContext, throwIfEnded } from './run-context.ts';
 
-const lookAgainMs = 100;
+const pollMs = 100;
 
 /** Resolves with the backends of the companions that API servers still cannot call after the time. */
 export async function waitForBackends(
@@ -32,7 +36,7 @@ export async function waitForBackends(
     down = down.filter((_, index) => !states[index]);
     return down.length === 0;
   };
-  await waitUntil(new Deadline(clock, timeoutMs), areUp, () => lookAgainMs);
+  await waitUntil(new Deadline(clock, timeoutMs), areUp, () => pollMs);
   return down;
 }
 

@@ -1,5 +1,6 @@
 /**
- * One failover fault of an operator with two replicas, from its beginning until the former leader must have stopped.
+ * Injects one failover fault into an operator with two replicas, and follows it until the former leader must have
+ * stopped writing. operator-run.ts calls it, and reports the times that it measures.
  */
 
 import { secondsText } from '../../../lab/reports/core/format.ts';
@@ -10,10 +11,10 @@ import type { Replica } from './replica.ts';
 import { type RunContext, until } from './run-context.ts';
 
 /**
- * Ends a fault when the operator has got over it. `rest` waits until the cluster is settled. Rejects if the other
- * replica does not take over.
+ * Ends a fault when the operator has recovered from it. `settle` waits until the cluster has settled. Rejects if the
+ * other replica does not take over.
  */
-export type FinishFailover = (rest: () => Promise<void>) => Promise<FailoverTimes>;
+export type FinishFailover = (settle: () => Promise<void>) => Promise<FailoverTimes>;
 
 /** Resolves when the fault has begun. `leader` is the replica that leads. */
 export async function beginFailover(
@@ -30,7 +31,7 @@ export async function beginFailover(
   const since = (atMs: number | undefined): number | null => (atMs === undefined ? null : Math.round(atMs - begunMs));
   const firstWriteMs = (): number | null => since(gate.leaderWritesMs.find((atMs) => atMs > begunMs));
   const hasMoved = (): boolean => election.leader !== null && election.leader !== leader.number;
-  return async (rest) => {
+  return async (settle) => {
     // An elector can see the last renewal one period late, and the expiry one more.
     const timeoutMs = 3 * election.durationMs + settleMs;
     if (master !== null) await cluster.waitForNewLeader(master);
@@ -38,7 +39,7 @@ export async function beginFailover(
       throw new Error(`the other replica has not taken the Lease ${election.lease} in ${secondsText(timeoutMs)}`);
     // The write at which the fault began is still to be done.
     if ('point' in fault) await until(context, () => firstWriteMs() !== null, settleMs);
-    await rest();
+    await settle();
     const times = { takeoverMs: hasMoved() ? since(election.acquiredMs) : null, firstWriteMs: firstWriteMs() };
     await undo();
     const deadlineMs = (): number | null => election.deadlineMs(leader.number);

@@ -1,7 +1,8 @@
 /**
- * Everything that the replicas of an operator ask their cluster passes here. The gate recognizes each request, and
- * makes the faults of the run happen: those at a request, dropped watch events, a stale cache, and a replica that is
- * cut off.
+ * Every request of the operator under test passes through this gate on its way from the proxy (proxy.ts) to the
+ * cluster. The gate classifies and records each request, and injects the faults of the run: those at a specific
+ * request, dropped watch events, a stale cache, and the partition of a replica. A companion is another local program,
+ * such as a webhook server, which gets no faults.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -60,7 +61,7 @@ export class OperatorGate {
   /** When the cluster has accepted each write of a leader. */
   readonly leaderWritesMs: number[] = [];
   /** How often the operator has written Events and locks, which are not compared. */
-  readonly asideWrites = { events: 0, locks: 0 };
+  readonly exemptWrites = { events: 0, locks: 0 };
   /** The number of lists that were answered from a stale cache. */
   staleListCount = 0;
   readonly watched = new Set<string>();
@@ -89,7 +90,7 @@ export class OperatorGate {
     this.#onFault = onFault;
   }
 
-  /** Whether the cluster owes the operator a response. */
+  /** Whether a request of the operator is waiting for the cluster's response. */
   get isBusy(): boolean {
     return this.#openCount > this.#waiting.length;
   }
@@ -126,8 +127,8 @@ export class OperatorGate {
   #route(exchange: ProxiedExchange, replica: Replica): Promise<void> {
     const { history, activity, clock } = this.#context;
     const { asked } = exchange;
-    if (asked?.resource === 'events' && isWrite(asked)) this.asideWrites.events += 1;
-    if (asked === null || isAside(asked)) return this.#pass({ exchange, replica });
+    if (asked?.resource === 'events' && isWrite(asked)) this.exemptWrites.events += 1;
+    if (asked === null || isExempt(asked)) return this.#pass({ exchange, replica });
     const described = describeRequest(asked);
     if (replica.number === 0) {
       // A companion gets no faults, but what it writes is compared.
@@ -169,18 +170,18 @@ export class OperatorGate {
   }
 
   /** Gives the operator a response, and takes note if the request has lacked a permission or a backend. */
-  async #respond(exchange: ProxiedExchange, respond: IncomingMessage, read?: Uint8Array): Promise<void> {
-    const { statusCode = 0 } = respond;
-    if (statusCode !== 403 && statusCode < 500) return exchange.pass(respond, read);
-    const body = read ?? (await buffer(respond));
+  async #respond(exchange: ProxiedExchange, response: IncomingMessage, read?: Uint8Array): Promise<void> {
+    const { statusCode = 0 } = response;
+    if (statusCode !== 403 && statusCode < 500) return exchange.pass(response, read);
+    const body = read ?? (await buffer(response));
     const text = utf8Text(body);
     requireBackend(this.#context, exchange.asked, statusCode, text);
     // In protobuf, the message ends at a control character.
     const { message = text.replace(/\p{Cc}/gu, '\n') } = documentOf(text) as { readonly message?: string };
     const [rule] = missingRule.exec(message) ?? [];
-    const isNeeded = this.#context.history.step > 0 && exchange.asked !== null && !isAside(exchange.asked);
+    const isNeeded = this.#context.history.step > 0 && exchange.asked !== null && !isExempt(exchange.asked);
     if (rule !== undefined) this.forbidden.set(rule.replace(/(?<="|scope)"$/, ''), isNeeded);
-    exchange.pass(respond, body);
+    exchange.pass(response, body);
   }
 
   /** Waits while a request is held up. Rejects if the replica has given it up by then. */
@@ -212,16 +213,19 @@ export class OperatorGate {
     }
   }
 
-  /** Only reads of existing objects count. An operator that takes an error for absence is right about the others. */
+  /**
+   * Only reads of existing objects are fault points. If an object does not exist, an operator that mistakes an error
+   * for its absence is still right.
+   */
   async #get(call: Call): Promise<void> {
     const { exchange, request } = call;
     await this.#untilConnected(call);
-    const respond = await exchange.send();
-    const point = respond.statusCode === 200 ? this.#counter.next(request) : null;
+    const response = await exchange.send();
+    const point = response.statusCode === 200 ? this.#counter.next(request) : null;
     if (point?.time === 1 && point.step > 0) this.reads.push(point);
     const fault = point === null ? undefined : this.#faultAt(point);
-    if (fault?.type !== 'refusal' && fault?.type !== 'throttling') return this.#respond(exchange, respond);
-    respond.resume();
+    if (fault?.type !== 'refusal' && fault?.type !== 'throttling') return this.#respond(exchange, response);
+    response.resume();
     return this.#refuse(call, this.#trace(call), fault);
   }
 
@@ -240,9 +244,9 @@ export class OperatorGate {
     sent(cluster.nowMs());
     const outcome = entry.annotation === '' ? entry : this.#trace(call, ' arrives');
     const { revision } = history;
-    const respond = await exchange.sendForJson();
-    const body = await buffer(respond);
-    const { statusCode = 0, statusMessage = '' } = respond;
+    const response = await exchange.sendForJson();
+    const body = await buffer(response);
+    const { statusCode = 0, statusMessage = '' } = response;
     const reply = documentOf(utf8Text(body));
     const hasEffect = statusCode < 400 && hasChanged(request, reply, revision);
     const written = Number(reply.metadata?.resourceVersion);
@@ -253,7 +257,7 @@ export class OperatorGate {
     const isLeader = replica.number === election.leader && !replica.isCutOff;
     if (statusCode < 400 && isLeader) this.leaderWritesMs.push(cluster.nowMs());
     if (fault?.type === 'conflict' && statusCode === 409) await this.#onFault(fault, replica);
-    if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#respond(exchange, respond, body);
+    if (fault?.type !== 'crashAfter' && fault?.type !== 'lostAnswer') return this.#respond(exchange, response, body);
     await this.#onFault(fault, replica, hasEffect);
     exchange.cut();
   }
@@ -273,11 +277,11 @@ export class OperatorGate {
     if (setup.replicas > 1 && replica.state === 'starting') replica.state = 'working';
     if (verb === 'get' && !leases.has(lease)) leases.set(lease, false);
     if (!isWrite(request)) return verb === 'watch' ? this.#watch(call) : this.#pass(call);
-    this.asideWrites.locks += 1;
+    this.exemptWrites.locks += 1;
     await this.#untilConnected(call);
-    const respond = await exchange.sendForJson();
-    const body = await buffer(respond);
-    if ((respond.statusCode ?? 500) < 400) {
+    const response = await exchange.sendForJson();
+    const body = await buffer(response);
+    if ((response.statusCode ?? 500) < 400) {
       leases.set(lease, true);
       const { spec = {} } = (verb === 'delete' ? {} : documentOf(utf8Text(body))) as Pick<Lease, 'spec'>;
       const ageMs = Math.max(0, wallClockMs() - Date.parse(spec.renewTime ?? '') || 0);
@@ -290,7 +294,7 @@ export class OperatorGate {
       election.leaseWritten(number, lease, record, cluster.nowMs());
       if (former !== number && election.leader === number) trace.note(`replica ${number} holds the Lease ${lease}`);
     }
-    return this.#respond(exchange, respond, body);
+    return this.#respond(exchange, response, body);
   }
 
   async #list(call: Call): Promise<void> {
@@ -315,9 +319,9 @@ export class OperatorGate {
     const oldest = this.#oldestRevisions.get(request.resource) ?? 0;
     if (from > 0 && from < oldest)
       return failWatch(exchange.response, expired(`too old resource version: ${from} (${oldest})`));
-    const respond = await exchange.send();
-    if (respond.statusCode !== 200) return this.#respond(exchange, respond);
-    exchange.pass(respond);
+    const response = await exchange.send();
+    if (response.statusCode !== 200) return this.#respond(exchange, response);
+    exchange.pass(response);
     exchange.hold(this.#isHeld(call));
     this.#watches.add(call);
     exchange.response.once('close', () => this.#watches.delete(call));
@@ -360,8 +364,11 @@ function hasChanged({ verb }: OperatorRequest, { items, metadata = {} }: Documen
   return isGone || Number(resourceVersion) > revision;
 }
 
-/** Reviews ask who a user is and what it may do. Even a former leader records an event, which says that it stops. */
-function isAside({ group, resource, parameters }: ResourceRequest): boolean {
+/**
+ * Whether a request is exempt from faults and checks: a review, which only asks who a user is and what it may do, a dry
+ * run, or an Event, which even a former leader writes to say that it stops.
+ */
+function isExempt({ group, resource, parameters }: ResourceRequest): boolean {
   const isReview = group.endsWith('.k8s.io') && resource.endsWith('reviews');
   return isReview || resource === 'events' || parameters['dryRun'] !== undefined;
 }

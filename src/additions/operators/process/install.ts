@@ -1,4 +1,7 @@
-/** Creates what an operator needs in a new cluster before it starts. */
+/**
+ * Prepares the new cluster of an operator run: applies the operator's manifests and the user's `prepare`, and creates a
+ * Pod object and a token for each local process that will run in place of a pod.
+ */
 
 import { must } from '../../../base/assert.ts';
 import { buildRequest } from '../../../cluster/api/build-request.ts';
@@ -13,9 +16,11 @@ import type { ScenarioCommand } from '../program-options.ts';
 import { OperatorContainer } from './pod/container.ts';
 import { type RunContext, throwIfEnded, untilReturned } from './run-context.ts';
 
-/** A process that stands for a pod: a replica of the operator, or a companion such as its webhook server. */
+/**
+ * A local process that runs in place of a pod: a replica of the operator, or a companion such as its webhook server.
+ */
 export interface Member {
-  /** Of a replica, from 1. A companion has 0. */
+  /** The number of a replica, from 1. A companion has 0. */
   readonly number: number;
   /** Its name in a report. */
   readonly title: string;

@@ -1,4 +1,8 @@
-/** Runs an operator through one scenario in a new cluster, with the faults of one run. */
+/**
+ * One run of an operator test: installs and starts the operator in a new cluster, plays the steps of the user's
+ * scenario, injects the faults of this run, and compares the objects after each step with the reference. The reference
+ * is what the runs without faults have shown, so it is null in these runs. ../search/runner.ts starts each run.
+ */
 
 import { tap } from 'rxjs';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -40,7 +44,7 @@ import {
 import { isDeletion, type ReadStep } from './scenario.ts';
 import { User } from './user.ts';
 
-/** The result, and what a reference is learnt from. */
+/** The result of a run, and the observations from which the reference is built if the run had no faults. */
 export interface RunResult {
   readonly result: OperatorResult;
   readonly changes: Changes;
@@ -55,7 +59,7 @@ export interface RunResult {
 type Problem = readonly [subject: string, text: string];
 type StaleFault = Extract<OperatorFault, { readonly after: number }>;
 
-const lookAgainMs = 250;
+const pollMs = 250;
 /** A companion gets this time to start before the operator. It may need something from the operator first. */
 const headStartMs = 5_000;
 const companionLinesMax = 3;
@@ -126,13 +130,13 @@ export class OperatorRun {
         return [['the scenario', errorText(error)]];
       });
       const { pausesMs } = this.#pace;
-      const { events, locks } = this.#gate.asideWrites;
+      const { events, locks } = this.#gate.exemptWrites;
       const omissions = [
         ...counted(events, 'write', 'of Events'),
         ...counted(locks, 'write', 'of Leases that are locks'),
       ];
-      const learnt = { changes: [...history.changes], pausesMs, warnings: [...warnings], probes, omissions };
-      return { result: this.#result(problems), ...learnt };
+      const baselineRuns = { changes: [...history.changes], pausesMs, warnings: [...warnings], probes, omissions };
+      return { result: this.#result(problems), ...baselineRuns };
     } finally {
       await Promise.allSettled([awaited]);
       this.#fail(new Error('the run is over'));
@@ -161,7 +165,8 @@ export class OperatorRun {
   #result(found: readonly Problem[]): OperatorResult {
     const { setup, clock, trace, election } = this.#context;
     const { writes, conditionalWrites, reads, watched, forbidden } = this.#gate;
-    // A standby that works fails every failover. The runs without faults still have to show the usual objects.
+    // A standby replica that writes fails every failover. It does not fail the runs without faults, which still have to
+    // provide the reference.
     const unleased = [...election.errors, ...(this.#faults.length > 0 ? election.standbyErrors : [])];
     const problems = [...unleased.map((text): Problem => ['the election', text]), ...found];
     return {
@@ -206,7 +211,7 @@ export class OperatorRun {
     for (const { caller, targetPort } of await waitForBackends(this.#context, this.#companions, startMs))
       this.#context.warnings.add(`${caller} could not be reached at port ${targetPort} of its program`);
     onStarted();
-    await this.#pace.rest();
+    await this.#pace.settle();
     await this.#finishFailover();
     election.started();
     for (const [index, step] of setup.scenario.entries()) {
@@ -215,7 +220,7 @@ export class OperatorRun {
       const problems = this.#isHit && !this.#pace.isHindered ? this.#differences() : [];
       if (problems.length > 0) return problems;
     }
-    if (this.#endFaults(Infinity)) await this.#pace.rest();
+    if (this.#endFaults(Infinity)) await this.#pace.settle();
     if (this.#gate.writes.length === 0) this.#requireLease();
     await this.#observeFormerLeader();
     await this.#check();
@@ -245,7 +250,7 @@ export class OperatorRun {
     throw new Error(`the replicas have not competed for a Lease in ${startMs / 1_000} s; ${remedy}`);
   }
 
-  /** Until its first fault, each run is a control run. */
+  /** Records the differences that appear before the first fault as noise, because no fault can have caused them. */
   #noteNoise(): void {
     const { reference, check } = this.#context.setup;
     if (check === undefined && this.#triggered.size === 0 && !this.#pace.isHindered)
@@ -272,7 +277,7 @@ export class OperatorRun {
         return false;
       }
     };
-    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => lookAgainMs))) throw failure;
+    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => pollMs))) throw failure;
   }
 
   /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */
@@ -306,23 +311,27 @@ export class OperatorRun {
       trace.note(`from now on, the operator's watch events for ${fault.resource} are dropped`);
       gate.dropped.add(fault.resource);
     }
-    // The writes of the leader wait for a former leader, which could otherwise find nothing left to do.
+    // The new leader's writes are delayed, because the former leader could otherwise find nothing left to do, and its
+    // late writes would go unnoticed.
     if (this.#isFormerLeaderSuspect()) gate.delayed = election.leader;
     gate.update();
-    await this.#accompany(this.#user.act(content), !Array.isArray(content.action));
+    await this.#awaitScenarioWork(this.#user.act(content), !Array.isArray(content.action));
     await this.#observeFormerLeader();
     gate.delayed = null;
     gate.update();
-    await this.#accompany(this.#user.waitFor(content), true);
-    await this.#pace.rest();
-    if (this.#endFaults(step)) await this.#pace.rest();
+    await this.#awaitScenarioWork(this.#user.waitFor(content), true);
+    await this.#pace.settle();
+    if (this.#endFaults(step)) await this.#pace.settle();
     await this.#finishFailover();
     this.#noteNoise();
     for (const fault of this.#faults) if ('after' in fault && fault.after === step) await this.#restartStale(fault);
   }
 
-  /** Waits for the user. If that can be a wait for the operator, faults end when nothing else happens any more. */
-  async #accompany(work: Promise<void>, canWait: boolean): Promise<void> {
+  /**
+   * Waits for an action or a condition of the scenario. If that may be waiting for the operator (`canWait`), the faults
+   * end once nothing else happens any more.
+   */
+  async #awaitScenarioWork(work: Promise<void>, canWait: boolean): Promise<void> {
     const { setup, clock, activity } = this.#context;
     const timeoutMs = 3 * (setup.reference?.durationMs ?? Infinity) + 4 * startMs + setup.probeMs;
     const deadline = new Deadline(clock, timeoutMs);
@@ -331,7 +340,7 @@ export class OperatorRun {
       isDone = true;
     };
     work.then(done, done);
-    while (!(await until(this.#context, () => isDone, lookAgainMs))) {
+    while (!(await until(this.#context, () => isDone, pollMs))) {
       if (deadline.hasPassed) throw new Error(`the step did not finish within ${secondsText(timeoutMs, 0)}`);
       if (!canWait || !this.#pace.isQuiet) continue;
       this.#gate.delayed = null;
@@ -357,7 +366,7 @@ export class OperatorRun {
     trace.note(`the scenario waits until ${remaining().map(({ name }) => name)} is gone`);
     this.#endFaults(Number.POSITIVE_INFINITY);
     await until(this.#context, () => remaining().length === 0, startMs + setup.settleMs);
-    await this.#pace.rest();
+    await this.#pace.settle();
   }
 
   async #inject(fault: FaultAtRequest, replica: Replica, hasEffect = false): Promise<void> {
@@ -404,13 +413,13 @@ export class OperatorRun {
     this.#pace.disturb();
     replica?.crash();
     replica?.restart();
-    await this.#pace.rest();
+    await this.#pace.settle();
     if (gate.staleListCount === staleListCount) this.#exemptions.add('noStaleList');
     trace.note('the API server has caught up');
     gate.stale = null;
     gate.update();
     this.#pace.disturb();
-    await this.#pace.rest();
+    await this.#pace.settle();
   }
 
   /** Returns null if this run has not had the change that the fault names. */
@@ -441,10 +450,10 @@ export class OperatorRun {
   async #finishFailover(): Promise<void> {
     while (this.#failover !== null) {
       const finish = await this.#failover;
-      this.#times.push(await finish(() => this.#pace.rest()));
+      this.#times.push(await finish(() => this.#pace.settle()));
       this.#failover = null;
       this.#pace.disturb();
-      await this.#pace.rest();
+      await this.#pace.settle();
     }
   }
 

@@ -1,6 +1,8 @@
 /**
- * Decides when a step is over. Without a reference, that is when workloads are ready and nothing has happened for all
- * the time that the operator may take. With one, it is when the objects are as they were there, or that time is over.
+ * Decides when a step of an operator test has settled, so that the next one can begin. A run without faults has no
+ * reference to compare with, so its step ends when the workloads are ready and nothing has happened for the whole time
+ * that the operator may take. In later runs, a step ends as soon as the objects match those of the reference, or when
+ * that time is over.
  */
 
 import { allUnsettled, settlingResources } from '../../../kubernetes/kinds/unsettled.ts';
@@ -18,7 +20,7 @@ const stepMs = 180_000;
 export const silence = `the operator sent no request to the cluster within ${startMs / 1_000} s`;
 
 export class Pace {
-  /** As in `Reference`. */
+  /** For each step, the longest time without progress before an object changed; see `Reference`. */
   readonly pausesMs: number[] = [];
   readonly #context: RunContext;
   readonly #gate: OperatorGate;
@@ -67,7 +69,10 @@ export class Pace {
     return this.#idleMs >= this.#context.setup.quietMs + this.#usualPauseMs;
   }
 
-  /** Whether a fault keeps the operator from the usual state, so that only the cluster has something to finish. */
+  /**
+   * Whether a fault still prevents the operator from reaching the usual state, so that the step only waits for the
+   * cluster.
+   */
   get isHindered(): boolean {
     return this.#gate.isHiding || this.#replicas.every(({ state }) => state === 'down');
   }
@@ -80,13 +85,14 @@ export class Pace {
   }
 
   /** Resolves when the step is over. Rejects if the operator does not come up. */
-  async rest(): Promise<void> {
+  async settle(): Promise<void> {
     const { setup, cluster, history, activity, warnings } = this.#context;
     const timeoutMs = stepMs + setup.settleMs + setup.probeMs;
     let isOver: boolean;
     do {
       isOver = await until(this.#context, () => this.#isOver(), timeoutMs);
-      // The silence can have been that of a slow cluster.
+      // The operator may have been silent only because the cluster was slow, so this waits for the cluster and checks
+      // again.
       await feedsCaughtUp(cluster);
     } while (isOver && !this.isQuiet);
     if (!isOver) warnings.add(`step ${history.step} did not settle within ${secondsText(timeoutMs, 0)}`);

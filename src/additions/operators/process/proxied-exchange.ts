@@ -1,4 +1,7 @@
-/** A request of an operator, which a proxy can forward to the cluster, serve itself, or leave without a response. */
+/**
+ * One HTTP request that the proxy of an operator test (proxy.ts) has received, with its response. The gate (gate.ts)
+ * can forward it to the cluster, answer it itself, or break its connection.
+ */
 
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { errorResponse } from '../../../control-plane/apiserver/objects/calls/handler-result.ts';

@@ -1,6 +1,7 @@
 /**
- * The HTTPS server between an operator and its cluster, on loopback. It accepts only requests with its own token. It
- * speaks HTTP/1.1, so that each request has a connection that can break alone.
+ * The HTTPS proxy on loopback between the operator under test and its cluster, through which faults are injected into
+ * its requests. It accepts only requests with its own token. It speaks HTTP/1.1, so that each request has its own
+ * connection, which a fault can break without affecting others.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * One replica of an operator, or a companion, in one run: its proxy, its starts, the crashes that the run plans, and
- * the exits that it does not plan.
+ * Manages one local process in a run of an operator test, which is a replica of the operator or a companion such as its
+ * webhook server. It owns the process's proxy, starts it, kills it for injected crashes, and restarts it if it exits by
+ * itself.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -10,7 +11,7 @@ import { gracePeriodMsOf } from '../../../node/kubelet/container/grace-period.ts
 import { signalTree } from '../../../platform/system/processes.ts';
 import { isRunnable } from '../../../platform/system/runnable.ts';
 import { sleep } from '../../../waiting/real-timers.ts';
-import { type PlannedProbe, probesOf } from '../core/probe-plan.ts';
+import { type ContainerProbe, probesOf } from '../core/container-probes.ts';
 import type { Member } from './install.ts';
 import { OperatorPod } from './pod/operator-pod.ts';
 import { attemptProbe } from './pod/probe-attempt.ts';
@@ -98,7 +99,7 @@ export class Replica {
     return this.#child?.pid !== undefined && isRunnable(this.#child.pid);
   }
 
-  /** As in `Prober`. */
+  /** Whether a probe is failing or undecided, so that a restart may follow; see `Prober`. */
   mayRestart(): boolean {
     return this.#prober?.mayRestart() ?? false;
   }
@@ -133,7 +134,7 @@ export class Replica {
     });
   }
 
-  /** The run must have its `error`, which prevents further starts. */
+  /** The context's `error` must be set before this call, because that prevents further starts. */
   async close(): Promise<void> {
     await this.#change;
     await this.#kill();
@@ -159,7 +160,7 @@ export class Replica {
     const { workload, container, title } = this.member;
     if (workload === null || container === null) return null;
     const { setup, clock, trace } = this.#context;
-    const fail = ({ type, probe }: PlannedProbe, problem: string): void => {
+    const fail = ({ type, probe }: ContainerProbe, problem: string): void => {
       this.#probeFailure = `after its ${type} probe had failed: ${shortened(problem, 240)}`;
       trace.note(`${title} failed its ${type} probe, and is stopped`);
       signalTree(child, 'SIGTERM');
@@ -205,7 +206,7 @@ export class Replica {
     this.#context.election.ended(this.number);
   }
 
-  /** The next process of a single replica would wait until they expire, and change nothing else. */
+  /** Deletes the Leases of a single replica, because its next process would only wait for them to expire. */
   async #deleteLeases(): Promise<void> {
     for (const [lease, isOwn] of this.leases) {
       const [namespace = '', name = ''] = lease.split('/');

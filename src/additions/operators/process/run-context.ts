@@ -1,4 +1,7 @@
-/** What the parts of one run of an operator share. */
+/**
+ * The state that the parts of one operator run share (its options, cluster, clock and records), and helpers that wait
+ * on the run's clock. A run plays the user's scenario once, in a new cluster; see operator-run.ts.
+ */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ClusterCertificates } from '../../../cluster/topology/identity.ts';
@@ -43,7 +46,7 @@ export interface OperatorSetup extends Required<Pick<ProgramCrashOptions, Comple
   readonly check: ProgramCrashOptions['check'] | undefined;
   /** Ends the run. Its result then says nothing. */
   readonly signal: AbortSignal | undefined;
-  /** Null in the runs from which it is learnt. */
+  /** Null in the first runs without faults, from which the reference is built. */
   readonly reference: Reference | null;
 }
 
@@ -52,12 +55,15 @@ export interface Reference {
   readonly compare: Comparison;
   /** Masks texts such as `secrets default/shop`. */
   readonly maskTarget: NameMask;
-  /** For each step from 0: the longest time that nothing happened before an object changed, as for a requeue. */
+  /**
+   * For each step from 0: the longest time without progress before an object changed, for example because of a delayed
+   * requeue.
+   */
   readonly pausesMs: readonly number[];
   readonly durationMs: number;
   /** The names of the probes that have passed. Only these are run. */
   readonly probes: ReadonlySet<string>;
-  /** Grows during the search. */
+  /** The differences that also occur without faults. More are added during the search. */
   readonly noise: Noise;
 }
 
@@ -82,7 +88,7 @@ export interface RunContext {
 export const startMs = 30_000;
 const tickMs = 50;
 
-/** The time of a run. It stands still while this process is held up, because the operator gets no responses then. */
+/** The clock of a run. It stands still while this process is blocked, because the operator gets no responses then. */
 export class RunClock implements WaitClock {
   nowMs = 0;
   readonly #waiting: (() => void)[] = [];

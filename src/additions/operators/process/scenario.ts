@@ -1,4 +1,8 @@
-/** Reads the steps of a scenario, so that a mistake is found before the first run. */
+/**
+ * Reads and checks the steps of an operator test's scenario, which are the changes that the user makes while the
+ * operator runs: manifests, functions or commands. They are read in advance, so that a mistake is found before the
+ * first run.
+ */
 
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -33,7 +37,7 @@ export function scenarioItems(steps: readonly ReadStep[]): readonly ScenarioStep
   return steps.flatMap(({ action, conditions }) => [action, ...conditions.map((until) => ({ until }))]);
 }
 
-/** Kubernetes writes a deletion in its patches in the same way. */
+/** Whether a manifest asks for the deletion of its object. The marker is that of a strategic merge patch. */
 export function isDeletion(object: AnyObject): boolean {
   return (object as { readonly $patch?: unknown }).$patch === 'delete';
 }

@@ -1,4 +1,7 @@
-/** Completes the options for the test of an operator, and reads its manifests. */
+/**
+ * Builds the `OperatorSetup` that all runs of an operator test share: fills in the defaults of the options, reads the
+ * manifests and the scenario, and creates the certificates.
+ */
 
 import { availableParallelism, totalmem } from 'node:os';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
@@ -7,8 +10,8 @@ import { readObjects } from '../../../cluster/options/manifest-folders.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { nodeEnvironment, nodeSystem } from '../../../platform/cluster/node-system.ts';
+import { reactionMs } from '../core/container-probes.ts';
 import { type Installation, installationOf, withCertificate, workloadsWithProgram } from '../core/installation.ts';
-import { reactionMs } from '../core/probe-plan.ts';
 import type { ProgramCrashOptions } from '../program-options.ts';
 import { sandboxBlocker } from './pod/sandbox.ts';
 import type { OperatorSetup } from './run-context.ts';
@@ -76,16 +79,17 @@ function checkedInstallation(
   }
 }
 
-function isIsolated(wish: boolean | undefined, installation: Installation): boolean {
-  if (!(wish ?? workloadsWithProgram(installation).length > 0)) return false;
+function isIsolated(requested: boolean | undefined, installation: Installation): boolean {
+  if (!(requested ?? workloadsWithProgram(installation).length > 0)) return false;
   const blocker = sandboxBlocker();
-  if (wish && blocker !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${blocker}`);
+  if (requested && blocker !== null) throw new ClusterOptionsError(`the operator cannot be isolated: ${blocker}`);
   return blocker === null;
 }
 
 /**
- * Each thread compiles its own code, so a short run is cheapest with few. On a busy machine, the cluster must not take
- * a slow node or its only master for dead.
+ * Returns the options for the cluster of a run. Each thread compiles its own code, so a short run is cheapest with few
+ * threads. The timeouts are long, so that on a busy machine the cluster does not consider a slow node or its only
+ * master dead.
  */
 function clusterOf({ replicas = 1, cluster = {} }: ProgramCrashOptions, { operator }: Installation): ClusterOptions {
   const { masters = mastersOf(cluster, replicas === 1 ? 1 : 3).length, profile } = cluster;
@@ -96,7 +100,8 @@ function clusterOf({ replicas = 1, cluster = {} }: ProgramCrashOptions, { operat
 }
 
 function defaultJobs({ prepare, check, scenario, replicas, cluster }: ProgramCrashOptions): number {
-  // Functions can share variables between runs, and clusters cannot share these.
+  // Runs must be sequential if the test has functions, which can share variables between runs, or if the clusters would
+  // share a port, a data directory or an etcd.
   const hasFunctions = [prepare, check, ...scenario].some((each) => typeof each === 'function');
   if (hasFunctions || (cluster?.port ?? cluster?.dataDirectory ?? cluster?.etcd) !== undefined) return 1;
   // The deadlines of an election leave no time to wait for a CPU.

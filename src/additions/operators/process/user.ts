@@ -1,6 +1,6 @@
 /**
- * The user in one run, who applies manifests, calls functions and runs commands. Like a person, the user tries again
- * while a webhook of the operator does not respond.
+ * Performs the steps of the scenario in one run of an operator test, as its user would: applies manifests, calls
+ * functions and runs commands. Like a person, it retries while a webhook of the operator does not respond.
  */
 
 import { once } from 'node:events';
@@ -122,7 +122,10 @@ export class User {
       this.#refuseIdleStep(`it deletes ${kind.toLowerCase()}/${name}, which does not exist`);
   }
 
-  /** After a fault, the operator can have done the same already. */
+  /**
+   * Throws for a step that does nothing, but only in the first runs without faults. After a fault, the operator may
+   * already have done the same.
+   */
   #refuseIdleStep(reason: string): void {
     const { setup, history } = this.#context;
     if (setup.reference === null)
@@ -178,7 +181,10 @@ export class User {
     return reply;
   }
 
-  /** Whether a request has failed for want of the operator. Faults that keep it away end then. */
+  /**
+   * Whether a request has failed because the operator's webhook is unavailable. Faults that keep the operator down are
+   * then ended.
+   */
   #needsOperator({ status, bytes }: Reply): boolean {
     const text = status < 400 ? '' : utf8Text(bytes);
     if (!text.includes('webhook')) return false;

@@ -1,4 +1,7 @@
-/** A temporary folder, and the processes that use it. They end with this process, even if this process is killed. */
+/**
+ * A temporary folder for one program of an operator test, and the processes that use it. A guard process ends them and
+ * removes the folder when this process ends, even if it is killed.
+ */
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,8 @@
-/** The runs without faults: two show how the scenario goes, and a control run must then pass as any other run. */
+/**
+ * Makes the runs without faults with which an operator test begins. Two of them provide the reference with which all
+ * later runs are compared, and show which values are random. A third, the control run, must then pass that comparison
+ * like any other run.
+ */
 
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { atMost, section } from '../../../lab/controllers/core/crash-report.ts';
@@ -16,7 +20,7 @@ import { sandboxBlocker } from '../process/pod/sandbox.ts';
 import type { OperatorSetup, Reference } from '../process/run-context.ts';
 import type { Runner } from './runner.ts';
 
-export interface Learnt {
+export interface BaselineRuns {
   readonly setup: OperatorSetup & { readonly reference: Reference };
   readonly control: OperatorResult;
   readonly warnings: readonly string[];
@@ -32,10 +36,10 @@ const sequential =
   'If the operator listens on fixed ports, use {port} in its arguments, or --isolate';
 
 /** Rejects with ClusterOptionsError if the operator fails without faults, and when the signal is aborted. */
-export async function learn(runner: Runner, first: OperatorSetup): Promise<Learnt> {
+export async function learn(runner: Runner, first: OperatorSetup): Promise<BaselineRuns> {
   const pair = first.jobs > 1 ? await sideBySide(runner, first) : null;
   const one = checked(first, pair?.[0] ?? (await runner.once(first)));
-  // A check replaces the comparison, so nothing has to be learnt about random values.
+  // A check replaces the comparison, so nothing has to be baselineRuns about random values.
   const other = checked(first, pair?.[1] ?? (first.check === undefined ? await runner.once(first) : one));
   const setup = { ...first, jobs: pair === null ? 1 : first.jobs, reference: referenceOf(one, other, first.ignore) };
   const control = first.check === undefined ? await runner.once(setup) : one;
@@ -52,7 +56,7 @@ export async function learn(runner: Runner, first: OperatorSetup): Promise<Learn
 }
 
 function omissionLines(
-  { check, reference, programs }: Learnt['setup'],
+  { check, reference, programs }: BaselineRuns['setup'],
   one: RunResult,
   other: RunResult,
 ): readonly string[] {

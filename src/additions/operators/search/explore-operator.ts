@@ -1,6 +1,7 @@
 /**
- * Checks whether an operator in any language survives crashes, refusals, lost replies, dropped watch events, stale API
- * servers and failovers. However the search ends, its report and its files are written.
+ * The entry point of an operator test, for `exploreCrashes` and the CLI. It checks whether an operator in any language
+ * survives crashes, refused requests, lost replies, dropped watch events, stale API servers and failovers. However the
+ * search for such faults ends, its report and its files are written.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * One search for faults that an operator does not survive. It runs the scenario without faults, to learn what the
- * operator asks for and how it ends. Then it repeats the scenario with faults, each time in a new cluster.
+ * Searches for faults that an operator does not survive, on behalf of explore-operator.ts. It runs the scenario without
+ * faults, to learn what the operator asks for and how it ends. Then it repeats the scenario with faults, each time in a
+ * new cluster.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -14,7 +15,7 @@ import { isUnsteady, type OperatorResult, type Searched } from '../core/operator
 import { isInShard, parseShard } from '../core/shard.ts';
 import type { OperatorSetup } from '../process/run-context.ts';
 import type { ProgramCrashOptions } from '../program-options.ts';
-import { controlDoubts, type Learnt, learn } from './baseline.ts';
+import { type BaselineRuns, controlDoubts, learn } from './baseline.ts';
 import { Runner } from './runner.ts';
 import { SearchFile } from './search-file.ts';
 
@@ -40,7 +41,7 @@ export class OperatorSearch {
   constructor(options: ProgramCrashOptions, setup: OperatorSetup, module: string | null, isReplay: boolean) {
     this.#options = options;
     this.#setup = { ...setup, signal: AbortSignal.any([this.#end.signal, ...(setup.signal ? [setup.signal] : [])]) };
-    // Each run listens.
+    // Each run adds a listener to the signal.
     setMaxListeners(0, this.#setup.signal);
     this.#isReplay = isReplay;
     this.#chosen = options.only === undefined ? null : operatorGrammar.parse(options.only);
@@ -61,18 +62,18 @@ export class OperatorSearch {
     const { results: known = [], notes = [] } = (this.#options.resume ? this.#file?.read() : null) ?? {};
     this.#notes.push(...notes);
     if (this.#chosen !== null) this.#planned.add(operatorGrammar.text(this.#chosen));
-    const learnt = await learn(this.#runner, this.#setup).catch((error: unknown) =>
+    const baselineRuns = await learn(this.#runner, this.#setup).catch((error: unknown) =>
       this.#isStopped ? null : Promise.reject(error),
     );
-    const results = learnt === null ? known : await this.#search(learnt, known);
+    const results = baselineRuns === null ? known : await this.#search(baselineRuns, known);
     const tried = new Set(results.map(({ faults }) => faults));
     const untried = [...this.#planned].filter((faults) => !tried.has(faults));
     const { reason } = this.#setup.signal;
     const stop = `The search was stopped${typeof reason === 'string' ? ` ${reason}` : ''}`;
-    if (learnt === null) this.#doubts.push(`${stop} during the runs without faults, so it ran no fault.`);
+    if (baselineRuns === null) this.#doubts.push(`${stop} during the runs without faults, so it ran no fault.`);
     else if (typeof reason === 'string' && (untried.length > 0 || results.some(isUnsteady)))
       this.#doubts.push(`${stop}.`);
-    const { control, warnings = [], omissions = [] } = learnt ?? {};
+    const { control, warnings = [], omissions = [] } = baselineRuns ?? {};
     const { exits = [], forbidden = [] } = control ?? {};
     return {
       baseline: { exits, forbidden, warnings, omissions, profile: this.#setup.cluster.profile },
@@ -97,15 +98,16 @@ export class OperatorSearch {
     return this.#setup.signal.aborted;
   }
 
-  async #search(learnt: Learnt, known: readonly OperatorResult[]): Promise<readonly OperatorResult[]> {
-    const { control, setup } = learnt;
+  async #search(baselineRuns: BaselineRuns, known: readonly OperatorResult[]): Promise<readonly OperatorResult[]> {
+    const { control, setup } = baselineRuns;
     const { noise } = setup.reference;
     const singles = this.#chosen === null ? this.#singlesOf(control) : [this.#chosen];
     for (const faults of singles) this.#planned.add(operatorGrammar.text(faults));
-    const doubts = control.failed > 0 || noise.isGrave ? controlDoubts(control, noise) : this.#idleDoubts(learnt);
+    const doubts =
+      control.failed > 0 || noise.isSevere ? controlDoubts(control, noise) : this.#idleDoubts(baselineRuns);
     this.#doubts.push(...doubts);
     if (doubts.length > 0) return known;
-    return this.#controlled(learnt, await this.#explore(learnt, singles, known));
+    return this.#controlled(baselineRuns, await this.#explore(baselineRuns, singles, known));
   }
 
   /** Returns the faults that a run like this one allows, as far as they belong to the shard. */
@@ -119,8 +121,11 @@ export class OperatorSearch {
     return own.map((fault) => [fault]);
   }
 
-  /** Without a check, the objects are all that can go wrong. */
-  #idleDoubts({ control, setup }: Learnt): readonly string[] {
+  /**
+   * Returns a doubt (a reason why the search is inconclusive) if the operator writes no object. Without a `check`, only
+   * the objects are compared, so nothing would be tested.
+   */
+  #idleDoubts({ control, setup }: BaselineRuns): readonly string[] {
     if (setup.check !== undefined || control.record.writes.some(({ step }) => step > 0 || this.#chosen !== null))
       return [];
     this.#planned.clear();
@@ -132,7 +137,7 @@ export class OperatorSearch {
 
   /** Tries the faults that have no result yet. The pairs of a shard are those that begin with one of its faults. */
   async #explore(
-    { setup }: Learnt,
+    { setup }: BaselineRuns,
     singles: readonly Faults[],
     known: readonly OperatorResult[],
   ): Promise<readonly OperatorResult[]> {
@@ -184,7 +189,7 @@ export class OperatorSearch {
 
   /** Makes another control run after failures. It shows what has changed by itself since the first, such as a date. */
   async #controlled(
-    { setup, control }: Learnt,
+    { setup, control }: BaselineRuns,
     results: readonly OperatorResult[],
   ): Promise<readonly OperatorResult[]> {
     const { noise } = setup.reference;
@@ -194,7 +199,7 @@ export class OperatorSearch {
       this.#notes.push('The control run that follows a failure was not completed, because the search was stopped.');
     const last = second?.result ?? control;
     this.#doubts.push(...controlDoubts(last, noise));
-    return results.map((result) => noise.strikeFrom(result, last.subjects));
+    return results.map((result) => noise.removeFrom(result, last.subjects));
   }
 
   #blocker(fault: OperatorFault): string | null {

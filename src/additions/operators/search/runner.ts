@@ -1,4 +1,7 @@
-/** Runs an operator in new clusters, several at a time. */
+/**
+ * Starts the runs of an operator test, each in a new cluster and several at a time, and repeats a run until its result
+ * is confirmed. operator-search.ts decides which faults to run.
+ */
 
 import { availableParallelism } from 'node:os';
 import { runWork } from '../../../lab/engine/run-trial.ts';
@@ -21,16 +24,17 @@ export class Runner {
   readonly #running = new Set<Promise<unknown>>();
 
   /**
-   * Makes a run without faults. `beside` is called when the operator has started, which stays up until its end. Rejects
-   * as soon as the signal is aborted.
+   * Makes a run without faults. `beside` is called when the operator has started, and the operator stays up until its
+   * Promise settles. Rejects as soon as the signal is aborted.
    */
   once(setup: OperatorSetup, beside?: () => Promise<unknown>): Promise<RunResult> {
     return this.#run(setup, [], beside);
   }
 
   /**
-   * Replays a run that has failed, or whose faults have not happened, because processes never run twice in the same
-   * way. The signal, or a run that cannot be made, leaves the runs so far. Resolves with null if they say nothing.
+   * Runs the scenario with some faults, and repeats it if it has failed or if its faults were not triggered, because
+   * real processes are not deterministic. After the signal, or if a run cannot be made, the result is that of the runs
+   * so far, or null if they are inconclusive.
    */
   async repeatedly(
     setup: OperatorSetup,
@@ -61,7 +65,7 @@ export class Runner {
       signal?.throwIfAborted();
       const abandon = (): void => reject(signal?.reason);
       signal?.addEventListener('abort', abandon);
-      const running = this.#turn()
+      const running = this.#acquireStartSlot()
         .then((started) => run(setup, faults, started, beside).finally(started))
         .then(resolve, reject)
         .finally(() => {
@@ -72,8 +76,8 @@ export class Runner {
     });
   }
 
-  /** Resolves when a run may start, with the function that ends its start. */
-  async #turn(): Promise<() => void> {
+  /** Resolves when a run may start, with a function that frees its slot once the operator has started. */
+  async #acquireStartSlot(): Promise<() => void> {
     let started = (): void => {};
     const start = new Promise<void>((resolve) => {
       started = resolve;

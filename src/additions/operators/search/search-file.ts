@@ -1,4 +1,7 @@
-/** The results of a search so far, one line each. A later search continues from them, also after a kill. */
+/**
+ * The checkpoint file of an operator test, with one line of JSON for each result so far. A later search continues from
+ * it, even after a kill, unless the digests in its header show that the test or the operator's code has changed.
+ */
 
 import { createHash } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -32,7 +35,7 @@ export interface Resumed {
 }
 
 const changesMax = 5;
-/** Charts draw new certificates each time that they are rendered. */
+/** Certificates are left out of the digest, because Helm charts generate new ones each time that they are rendered. */
 const certificate = /^(?:-----BEGIN |LS0tLS1CRUdJTi)/;
 
 /** Returns the path for a search that the user has not named. It replaces no other file than an earlier search. */

@@ -1,6 +1,7 @@
 /**
- * Finds the files that can be the code of an operator or of its scenario, in any language. It errs towards too many,
- * because a change in one of them only makes a continued search run its faults again.
+ * Finds the files that can be the code of an operator or of its scenario, in any language, so that search-file.ts can
+ * tell whether saved results are still valid. It errs towards too many, because a change in one of them only makes a
+ * continued search run its faults again.
  */
 
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';

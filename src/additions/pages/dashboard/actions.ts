@@ -1,7 +1,7 @@
 /** Executes the commands that the buttons of a dashboard send. */
 
 import type { ControlCommand } from '../../../cli/core/control.ts';
-import { planOfTyped } from '../../../cluster/faults/core/typed-fault.ts';
+import { planOfEnteredFault } from '../../../cluster/faults/core/entered-fault.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 
@@ -24,7 +24,7 @@ export async function carryOut(
     case 'injectFault': {
       const {
         faults: [fault],
-      } = await faultPlans.run(planOfTyped(command));
+      } = await faultPlans.run(planOfEnteredFault(command));
       if (typeof fault?.prevented === 'string') throw new ClusterOptionsError(fault.prevented);
       return;
     }

@@ -5,8 +5,8 @@ import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse }
 import { tap } from 'rxjs';
 import { utf8Text } from '../../../base/bytes.ts';
 import { controlBodyMax, parseControlCommand } from '../../../cli/core/control.ts';
+import { describeKinds } from '../../../cluster/faults/core/entered-fault.ts';
 import { FaultPlanError } from '../../../cluster/faults/core/plan-error.ts';
-import { describeKinds } from '../../../cluster/faults/core/typed-fault.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
 import { MembershipError } from '../../../cluster/membership/membership-error.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';

@@ -2,7 +2,7 @@
 import { must } from '../../../base/assert.ts';
 import { rolloutsIn } from '../../../cluster/api/rollouts.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { describeKinds } from '../../../cluster/faults/core/typed-fault.ts';
+import { describeKinds } from '../../../cluster/faults/core/entered-fault.ts';
 import { eventFeed } from '../../../cluster/reports/event-feed.ts';
 import type { CacheEntry } from '../../../control-plane/apiserver/objects/cache/cache-entry.ts';
 import { RunRecorder } from '../../../lab/recorder/run-recorder.ts';

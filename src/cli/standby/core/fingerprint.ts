@@ -1,6 +1,7 @@
 /**
- * Decides whether a process that was started earlier is equal to one that would be started now. A running process can
- * change its folder and most environment variables. It cannot change anything that is compared here.
+ * Computes the fingerprint by which a command decides whether a standby process, which `threemaster prewarm` has
+ * started earlier, is equivalent to one that it would start now. A running process can change its working directory and
+ * most environment variables, but nothing that the fingerprint covers.
  */
 import { fnv1a } from '../../../base/hash.ts';
 

@@ -1,4 +1,8 @@
-/** When a command uses a waiting process, when the next one is prepared, and how such a command ends. */
+/**
+ * The rules of `threemaster prewarm`, which keeps a standby process waiting with warm code so that the next cluster
+ * starts sooner: when a command may hand its start over to that process, when the next one is launched, and how such a
+ * command ends.
+ */
 import type { Variables } from './fingerprint.ts';
 
 /** How Node.js was started. */
@@ -40,7 +44,7 @@ export function isQuiet(processorMs: number, elapsedMs: number): boolean {
 }
 
 /** What a command knows when its connection with the process of the cluster has closed. */
-export interface Parting<Signal> {
+export interface Disconnection<Signal> {
   /** The process has printed something, so the start has begun. */
   readonly hasPrinted: boolean;
   /** The log of the cluster if it is detached, or null. */
@@ -62,7 +66,7 @@ export type Ending<Signal> =
   | { readonly type: 'failed'; readonly message: string };
 
 /** Returns how a command ends, which is how it would have ended without a waiting process. */
-export function endingOf<Signal>({ hasPrinted, logPath, exitCode, signal }: Parting<Signal>): Ending<Signal> {
+export function endingOf<Signal>({ hasPrinted, logPath, exitCode, signal }: Disconnection<Signal>): Ending<Signal> {
   if (!hasPrinted && signal === null) return { type: 'startHere' };
   if (logPath === null) {
     return exitCode === null ? { type: 'die', signal: signal ?? 'SIGKILL' } : { type: 'exit', code: exitCode };

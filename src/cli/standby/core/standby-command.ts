@@ -1,4 +1,7 @@
-/** `threemaster prewarm`, and what it prints. */
+/**
+ * Declares the command `threemaster prewarm`, and formats its output. It manages the standby processes, which wait in
+ * the background with warm code so that the next cluster starts sooner.
+ */
 import { Argument, type Command } from 'commander';
 import type { OutputFormat } from '../../core/output-format.ts';
 

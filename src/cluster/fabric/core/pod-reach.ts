@@ -1,6 +1,7 @@
 /**
- * Finds the pods with real programs that a fault applies to, and those among them on which it cannot be enforced. A
- * blocker is the reason for that, and an end is one side of a link, as fault rules name it.
+ * Finds the pods with real programs that a fault applies to, and those among them that it misses, because it cannot be
+ * enforced on them. `PodFaults` uses this to warn the user or to refuse the fault. A blocker is the reason for a miss,
+ * and an end is one side of a network link, as fault rules name it.
  */
 
 import {
@@ -40,7 +41,10 @@ export function podTargetName({ namespace, name }: { readonly namespace: string;
   return namespace === 'default' ? `pod/${name}` : `pod/${name} in ${namespace}`;
 }
 
-/** With `whole`, leaves out the pods that the fault reaches in part. */
+/**
+ * Returns the pods that a fault misses. With the extent `whole`, it leaves out the pods that the fault misses only in
+ * part.
+ */
 export function missesOf(effect: PodEffect, topology: PodTopology, extent: 'any' | 'whole' = 'any'): Misses {
   const misses = new Map<string, string>();
   for (const pod of topology.pods) {

@@ -1,4 +1,7 @@
-/** What is injected for a step of a plan. Several kinds of faults can have the same type of action. */
+/**
+ * The actions into which the steps of a fault plan are parsed. An action says what `FaultInjector` injects, and several
+ * kinds of faults can have the same type of action: `delay` and `drop` both become `links`, for example.
+ */
 
 import type { PodChoice } from './pod-targets.ts';
 import type { RolloutChoice } from './rollout-targets.ts';

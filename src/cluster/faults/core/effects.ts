@@ -1,11 +1,17 @@
-/** What faults can cause in a correct cluster. The table of fault kinds says which kind causes what. */
+/**
+ * The side effects that a fault can have even in a correct cluster, such as ended containers or late writes. The table
+ * in kinds.ts says which kind of fault has which effect, so that the lab's checks do not report them as bugs.
+ */
 
-/** Each text completes the name of a fault, such as "kill of node-0". */
+/** Each string is the predicate of a sentence whose subject is a fault, as in "kill of node-0 ends containers". */
 export const faultEffects = {
   endedContainers: 'ends containers',
   nodeOutage: 'takes the node out of service',
   lag: 'delays the control plane',
-  /** Other faults leave a healthy node a way to report, or also stop the controller that would miss its reports. */
+  /**
+   * Only some faults can do this. The others leave a healthy node a way to report, or also stop the controller that
+   * would notice the missing reports.
+   */
   lostHeartbeats: 'can hide the heartbeats of a healthy node',
   /** As in Kubernetes, a late status replaces a newer one. */
   lateWrites: 'can delay a write until after its timeout',

@@ -1,4 +1,7 @@
-/** The fields of a fault plan. Each has a check, a JSON schema that accepts the same values, and a conversion. */
+/**
+ * Defines the types of the fields in a fault plan, such as durations and targets. A form combines a check, a JSON
+ * schema that accepts the same values, and a conversion. kinds.ts assigns them to the fields of each kind of fault.
+ */
 
 import {
   accepting,
@@ -196,7 +199,10 @@ export const timingFields = {
   within: duration,
 };
 
-/** Those of a step that hits `that request`, which cannot wait. */
+/**
+ * The timing fields of a step whose target is `that request`. Such a step cannot have a delay, because it acts while
+ * the request is being sent.
+ */
 export const requestTimingFields = { name: text, skip: timingFields.skip, overlap: flag, times: timingFields.times };
 
 /** No step has both fields of such a pair. */

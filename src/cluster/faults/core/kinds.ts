@@ -1,6 +1,7 @@
 /**
- * The table of all kinds of faults: the fields of a step, what is injected for it, how a search draws it, and what it
- * exempts in a check. The parser, the JSON schema, the CLI, the dashboard, `fuzz` and the verdicts follow from it.
+ * The table of all kinds of faults. Each row has the fields of a plan's step, the action that is injected for it, how
+ * `fuzz` generates a random step of this kind (`weights` and `draw`), and which side effects the lab's checks tolerate
+ * (`exemptions`). The parser, the JSON schema, the CLI, the dashboard, `fuzz` and the verdicts are all derived from it.
  */
 
 import { Random } from '../../../base/random.ts';
@@ -30,7 +31,10 @@ export type TargetType = 'master' | 'part' | 'controller' | 'node' | 'client' | 
 
 export interface FaultKind {
   readonly help: string;
-  /** The form of the field that names the fault, and of the other fields. */
+  /**
+   * The form of the field that names the fault. `needs` has the forms of the required fields, and `may` those of the
+   * optional ones.
+   */
   readonly subject: forms.Form<unknown>;
   readonly needs: Fields;
   readonly may: Fields;
@@ -51,7 +55,10 @@ type Values<Of extends Fields> = {
   readonly [Name in keyof Of]: Of[Name] extends forms.Form<infer Value> ? Value : never;
 };
 
-/** Gives `action` the types of the fields. Each fault that lasts can end early. */
+/**
+ * Builds a row, and infers the parameter types of `action` from its fields. Each fault with a duration also gets the
+ * field `until`, which ends it early.
+ */
 function kind<Subject, Needs extends Fields, May extends Fields>(
   row: Pick<FaultKind, 'help' | 'weights' | 'draw' | 'exemptions' | 'instantFor' | 'ofRequest'> & {
     readonly subject: forms.Form<Subject>;

@@ -1,4 +1,7 @@
-/** Finds the members that a plan names. */
+/**
+ * Lists the targets that a fault plan names explicitly, so that `FaultPlans` can check that they exist before it runs
+ * the plan.
+ */
 import { choicesOf } from './actions.ts';
 import type { PlannedFaults } from './parse-plan.ts';
 

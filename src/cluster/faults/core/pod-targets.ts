@@ -1,4 +1,7 @@
-/** The pods that a fault hits: parses the texts of a plan, and chooses pods when the fault begins. */
+/**
+ * Parses the pod targets of a fault plan, such as `random pod with app=web`. The pods themselves are chosen later, when
+ * the fault begins.
+ */
 import { formatLabelSelector, type LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { readSelector } from './selector.ts';
 

@@ -1,4 +1,4 @@
-/** The report of a fault plan. */
+/** The report with which `cluster.faults.run` resolves, and the progress that it passes to `onFault`. */
 import type { FaultName } from './kinds.ts';
 
 /** A fault that a plan injected or tried to inject. */

@@ -1,4 +1,7 @@
-/** The targets of a rollout: a controller by its name, or pods, which stand for their controllers. */
+/**
+ * Parses the targets of the fault `rollout`: a Deployment, StatefulSet or DaemonSet by its name, or pods, which stand
+ * for their controllers.
+ */
 import { type PodChoice, podsPattern, readPodChoice } from './pod-targets.ts';
 
 export interface NamedController {

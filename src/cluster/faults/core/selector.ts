@@ -1,4 +1,4 @@
-/** Label selectors in the texts of fault plans. */
+/** Parses the label selectors in the targets and triggers of fault plans. */
 import type { LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../../kubernetes/api/selectors/label-selector-parser.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';

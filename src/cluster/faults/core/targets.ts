@@ -1,4 +1,7 @@
-/** The targets of faults: parses the texts of a plan, and chooses members when a fault begins. */
+/**
+ * Parses the targets in a fault plan, such as `leader/store` or `30% of nodes`, into a `TargetChoice`, and resolves
+ * such a choice to members when the fault begins.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import {
@@ -19,7 +22,10 @@ export type TargetChoice =
   /** The member that the `when` of the step is about. */
   | { readonly type: 'concerned'; readonly part: string }
   | { readonly type: 'site'; readonly name: string }
-  /** Pods that are not named. One that is has the type `name`, because a spawned actor `pod` can have such a child. */
+  /**
+   * Pods that are chosen by a selector. A pod that is named has the type `name` instead, because `pod/NAME` can also be
+   * the child of a spawned actor `pod`.
+   */
   | { readonly type: 'pods'; readonly pods: PodChoice }
   | { readonly type: 'leader'; readonly of: 'store' | 'controllers' | 'scheduler'; readonly part: string }
   | {

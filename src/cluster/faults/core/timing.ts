@@ -1,4 +1,7 @@
-/** The start times of the faults of a step. */
+/**
+ * Computes when the faults of a plan's step begin. The times count from the step's anchor, which is the start of the
+ * plan, a trigger, a message or the end of another step.
+ */
 import type { Random } from '../../../base/random.ts';
 import type { PlannedStep } from './parse-plan.ts';
 

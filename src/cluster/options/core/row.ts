@@ -1,4 +1,7 @@
-/** A row of the table of options, and what follows from rows alone. */
+/**
+ * The type of a row in the option table (table.ts), which describes one option of a cluster with its check, default,
+ * CLI flag and environment variable. This file also has the types and helpers that are derived from rows.
+ */
 import type { Check } from '../../../base/argument-checks.ts';
 import type { ValueType } from './value-types.ts';
 

@@ -1,4 +1,7 @@
-/** The row of the option `shareWithPods`. */
+/**
+ * The row of the option table (table.ts) for `shareWithPods`, which makes folders and ports of this machine available
+ * to pods.
+ */
 import { either, listOf } from '../../../base/argument-checks.ts';
 import { count, path, repeated } from './value-types.ts';
 

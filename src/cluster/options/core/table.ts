@@ -1,7 +1,7 @@
 /**
- * The table of options. The checks and defaults of `Cluster.start`, the flags of the command, the options that it keeps
- * for the next start, the keys of config files and their schema, the variables of envtest and the tables of the manual
- * (`npm run docs`) follow from it.
+ * The table of cluster options, with one row (row.ts) for each. Everything else is derived from it: the checks and
+ * defaults of `Cluster.start`, the flags of the CLI, the options that the CLI saves for the next start, the keys of
+ * config files and their schema, the environment variables of envtest, and the tables of the manual (`npm run docs`).
  */
 import {
   accepting,

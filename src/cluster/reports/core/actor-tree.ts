@@ -1,4 +1,7 @@
-/** The tree of the actors of a cluster. It is plain data, and is sent as JSON. */
+/**
+ * The result of `cluster.actors()`: the tree of all actors of a cluster. It is plain data, because the CLI receives it
+ * as JSON.
+ */
 import { parentOf } from '../../../runtime/actor/address.ts';
 
 /** An actor with its children. */

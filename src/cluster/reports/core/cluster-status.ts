@@ -1,4 +1,4 @@
-/** The status of a cluster. It is plain data, and is sent as JSON. */
+/** The result of `cluster.status()`. It is plain data, because the CLI receives it as JSON. */
 
 /** The state of an actor or thread. `silent` means that it should be running, but is not responding. */
 export type LifeState = 'running' | 'paused' | 'down' | 'silent';

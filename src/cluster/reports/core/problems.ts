@@ -1,4 +1,7 @@
-/** Decides which members of a cluster need the attention of its user, and which commands bring them back. */
+/**
+ * Computes the `problems` in the status of a cluster: which members need the user's attention, and which CLI commands
+ * bring them back. status.ts collects the findings.
+ */
 import { memberOf } from '../../../runtime/actor/address.ts';
 import type { ClusterStatus, LifeState, MemberStatus } from './cluster-status.ts';
 

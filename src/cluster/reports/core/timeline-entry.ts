@@ -1,4 +1,7 @@
-/** An event of a cluster. Events are in the order in which the program received them. */
+/**
+ * The fields that all entries of a cluster's timeline have. A timeline lists faults, elections, log entries and
+ * messages in the order in which the program received them.
+ */
 
 interface Happening {
   /** In the time of the cluster (`cluster.nowMs()`). */

@@ -1,4 +1,7 @@
-/** The flags of kube-apiserver 1.36 and of etcd 3.5 and 3.6. */
+/**
+ * Lists all flags of kube-apiserver 1.36 and of etcd 3.5 and 3.6, so that our stand-ins for envtest accept and refuse
+ * the same flags as the real programs.
+ */
 import { type FlagTable, words } from './read-flags.ts';
 
 /** The script `kube-apiserver` adds this flag, which names the release that it was made for. */

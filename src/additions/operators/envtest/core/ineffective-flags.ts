@@ -1,4 +1,7 @@
-/** Finds the flags of kube-apiserver and etcd that are accepted, and have no effect here. */
+/**
+ * Finds the flags of kube-apiserver and etcd that our stand-ins for envtest accept but ignore, so that the user is
+ * warned of them.
+ */
 import { binaryVersionFlag } from './flag-tables.ts';
 import { missingPlugins, permanentPlugins } from './plugin-tables.ts';
 import { type FlagValues, lastOf, listOf, words } from './read-flags.ts';

@@ -1,4 +1,7 @@
-/** The admission plugins of kube-apiserver 1.36, by what their flags do here. */
+/**
+ * Groups the admission plugins of kube-apiserver 1.36 by the effect that `--enable-admission-plugins` and
+ * `--disable-admission-plugins` have on them in our stand-in for envtest.
+ */
 import { words } from './read-flags.ts';
 
 /** Those that run unless they are disabled. */

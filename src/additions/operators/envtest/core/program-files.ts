@@ -1,6 +1,7 @@
 /**
- * The files in the folder that `threemaster envtest` prints. Tests ask for the help of both servers before each start,
- * so a shell handles that, which takes a few milliseconds.
+ * Generates the files in the folder that `threemaster envtest` prints: shell scripts named `etcd`, `kube-apiserver` and
+ * `kubectl`, which envtest runs in place of the real binaries. envtest asks both servers for their help before each
+ * start, so the scripts answer that themselves, which takes only a few milliseconds.
  */
 
 import { quoted } from '../../../../base/shell-word.ts';

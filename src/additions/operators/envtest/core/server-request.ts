@@ -1,4 +1,7 @@
-/** What the flags of kube-apiserver ask for. */
+/**
+ * Parses and validates the command line of our `kube-apiserver` for envtest into a `ServerRequest`, which that program
+ * sends to the process of its cluster.
+ */
 import { type FeatureFlags, readFeatureFlags } from './feature-flags.ts';
 import { serverFlags } from './flag-tables.ts';
 import { ineffectiveServerFlags } from './ineffective-flags.ts';

@@ -1,4 +1,7 @@
-/** The versions for which the programs `etcd` and `kube-apiserver` stand. */
+/**
+ * The versions that our stand-ins for `etcd` and `kube-apiserver` report, and the version syntax and folder layout of
+ * setup-envtest.
+ */
 
 export const etcdVersion = '3.6.0';
 

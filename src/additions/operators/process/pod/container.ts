@@ -1,4 +1,7 @@
-/** The variables, arguments and files that a kubelet would give the container of an operator. */
+/**
+ * Computes the environment variables, arguments and volume files that a kubelet would give the operator's container, so
+ * that the local process that runs in its place gets the same.
+ */
 
 import { posix } from 'node:path';
 import { ClusterOptionsError } from '../../../../cluster/options/options.ts';
@@ -50,7 +53,7 @@ export class OperatorContainer {
         `an environment variable of the operator cannot be resolved: ${environment.message}; add it with --prepare`,
       );
     const values = environment.type === 'made' ? [...environment.values] : [];
-    // The search path is one of the image.
+    // The `PATH` of a container refers to its image, and would be wrong on this machine.
     return Object.fromEntries(values.filter(([name]) => name !== 'PATH'));
   }
 

@@ -1,4 +1,8 @@
-/** The surroundings of one program, in place of a pod: its command line, variables, files and ports. */
+/**
+ * Gives one local process of an operator test what its pod would: the command line, environment variables, files and
+ * ports. With the option `isolate`, they are inside a sandbox (sandbox.ts); otherwise placeholders such as `{port}` and
+ * `{root}` in the command refer to them.
+ */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';

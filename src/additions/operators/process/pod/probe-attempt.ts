@@ -1,4 +1,7 @@
-/** Carries out one probe of a program, with the code of the kubelet. */
+/**
+ * Runs one startup or liveness probe against the local process of an operator, with the kubelet's own probe code.
+ * prober.ts decides when.
+ */
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';

@@ -7,7 +7,7 @@ import type { MonotonicMs } from '../../../../base/brand.ts';
 import type { Probe } from '../../../../kubernetes/kinds/pod/types.ts';
 import { errorText } from '../../../../lab/reports/core/format.ts';
 import { ProbeWorker } from '../../../../node/kubelet/probes/probe-worker.ts';
-import { type PlannedProbe, patienceMs, windowMs } from '../../core/probe-plan.ts';
+import { busyGraceMs, type ContainerProbe, windowMs } from '../../core/container-probes.ts';
 import { type RunContext, startMs } from '../run-context.ts';
 
 export interface Probed {
@@ -15,13 +15,13 @@ export interface Probed {
   attempt(probe: Probe, timeoutMs: number): Promise<string | null>;
   /** Whether the process computes, or waits for a CPU or for the cluster. */
   isBusy(): boolean;
-  /** A pause stands for a frozen machine, whose kubelet stands still, too. */
+  /** Whether a fault has paused the process. A pause models a frozen machine, whose kubelet does not probe either. */
   isPaused(): boolean;
   /** Ends the process, because a probe has reached its failure threshold. */
-  fail(probe: PlannedProbe, problem: string): void;
+  fail(probe: ContainerProbe, problem: string): void;
 }
 
-interface Active extends PlannedProbe {
+interface Active extends ContainerProbe {
   readonly worker: ProbeWorker;
   openCount: number;
   last: { readonly atMs: number; readonly problem: string | null } | null;
@@ -39,7 +39,7 @@ export class Prober {
   #hasPassed = false;
   #hasFailed = false;
 
-  constructor(context: RunContext, planned: readonly PlannedProbe[], process: Probed) {
+  constructor(context: RunContext, planned: readonly ContainerProbe[], process: Probed) {
     const { setup, clock, probes } = context;
     this.#context = context;
     this.#process = process;
@@ -117,7 +117,7 @@ export class Prober {
     let problem = await attempt(worker.timeoutMs);
     const isSlow = problem !== null && clock.nowMs - begunMs >= worker.timeoutMs / 2;
     if (isSlow && this.#probes.includes(active) && this.#process.isBusy())
-      problem = await attempt(worker.timeoutMs + patienceMs);
+      problem = await attempt(worker.timeoutMs + busyGraceMs);
     active.openCount -= 1;
     active.last = { atMs: clock.nowMs, problem };
     this.#hasPassed ||= problem === null;

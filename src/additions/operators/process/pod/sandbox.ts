@@ -1,8 +1,8 @@
 /**
- * Linux namespaces in which an operator has the host name, the ports and the files of a pod. It is no security
- * boundary: the operator still sees the files of the machine. The root is a folder with links to them, so that the
- * pod's files can be at any path without a change of the machine. A small process holds the namespaces, and passes
- * sockets.
+ * Runs an operator in Linux namespaces, so that it has the host name, the ports and the files of a pod (the option
+ * `isolate`). This is no security boundary: the operator still sees the files of the machine. Its root is a folder with
+ * symbolic links to them, so that the pod's files can be at any path without changing the machine. A small helper
+ * process, the holder, keeps the namespaces alive and passes sockets in and out.
  */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Leads the Services that select the pod of a program to that program, so that API servers reach its webhooks. */
+/**
+ * Routes the Services that select an operator's pod to the local process that runs in its place, so that API servers
+ * reach its webhooks. Each such Service gets an EndpointSlice that points to a relay in this process.
+ */
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
@@ -15,8 +18,8 @@ import { type Installation, workloadsWithProgram } from '../../core/installation
 type Pass = (socket: Socket, target: string | number, workload: Deployment | null) => void;
 
 /**
- * An endpoint must not have the address 127.0.0.1. On a machine with no other loopback address, API servers take that
- * one for each pod whose own address the machine lacks.
+ * An endpoint must not have the address 127.0.0.1. On a machine with no other loopback address, the endpoint gets an
+ * address that the machine does not have, for which API servers connect to 127.0.0.1 instead.
  */
 const { address, host } = system.hasLoopbackNetwork
   ? { address: '127.1.0.1', host: '127.1.0.1' }

@@ -1,6 +1,6 @@
 /**
- * The variables of this process that an operator gets. All others could have the user's credentials for a real cloud,
- * or a setting that the operator's manifest lacks.
+ * Selects the environment variables of this process that the operator under test inherits. All others are withheld,
+ * because they could contain the user's credentials for a real cloud, or a setting that the operator's manifest lacks.
  */
 
 const names = [

@@ -1,7 +1,7 @@
 /** Forms for one fault of any kind, and for a partition of the masters. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { KindDescription } from '../../../../cluster/faults/core/typed-fault.ts';
+import type { KindDescription } from '../../../../cluster/faults/core/entered-fault.ts';
 import { Section } from '../components/layout.tsx';
 import { useControls, useView } from './context.ts';
 import { Absence } from './stale.tsx';

@@ -3,7 +3,7 @@
  * or with `postMessage`. The source decides when a view is read again: the dashboard has no clock.
  */
 import type { ControlCommand } from '../../../../cli/core/control.ts';
-import type { KindDescription } from '../../../../cluster/faults/core/typed-fault.ts';
+import type { KindDescription } from '../../../../cluster/faults/core/entered-fault.ts';
 import type { Recording } from '../../../../lab/reports/core/picture/recording.ts';
 import type {
   ActorsView,

@@ -13,8 +13,8 @@ import {
   text,
   wholeNumber,
 } from '../../../../base/argument-checks.ts';
+import { planOfEnteredFault } from '../../../../cluster/faults/core/entered-fault.ts';
 import type { FaultPlan } from '../../../../cluster/faults/core/plan.ts';
-import { planOfTyped } from '../../../../cluster/faults/core/typed-fault.ts';
 import type { DashboardCommand } from '../../dashboard/core/source.ts';
 import { playgroundManifestMax } from './limits.ts';
 
@@ -83,7 +83,7 @@ export function callProblem(name: string, value: { readonly type?: unknown }): s
 export function callOf(command: DashboardCommand): Call {
   switch (command.type) {
     case 'injectFault':
-      return { type: 'faults', plan: planOfTyped(command) };
+      return { type: 'faults', plan: planOfEnteredFault(command) };
     case 'pause':
       return { type: 'pause', member: command.member, ...(command.forMs !== null && { forMs: command.forMs }) };
     case 'addMaster':

@@ -1,4 +1,7 @@
-/** Checks new FaultPlans, so that a wrong plan is refused when it is created, and not when it runs. */
+/**
+ * The admission check for FaultPlan objects in the Kubernetes API. It refuses an invalid plan when it is created, and
+ * not only when it runs.
+ */
 
 import { invalidWhole } from '../../../../kubernetes/api/field-error.ts';
 import { type AnyObject, nameOf } from '../../../../kubernetes/api/object-meta.ts';

@@ -84,7 +84,10 @@ function stepFields(): Fields {
   return fields;
 }
 
-/** A field can have several types, for which a schema of Kubernetes has no form. */
+/**
+ * Returns the OpenAPI properties of fields. A field with several types stays untyped, because a structural schema of
+ * Kubernetes cannot express that.
+ */
 function propertiesOf(fields: Fields): JsonObject {
   return Object.fromEntries(
     Object.entries(fields).map(([name, { expected: description, schema }]) => {

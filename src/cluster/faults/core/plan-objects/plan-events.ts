@@ -1,4 +1,7 @@
-/** The events of a running FaultPlan: about the plan, and about the nodes and pods that its faults affect. */
+/**
+ * Builds the Kubernetes Events of a running FaultPlan object: about the plan, and about the nodes and pods that its
+ * faults affect.
+ */
 
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
 import type { Occurrence } from '../../../../kubernetes/kinds/event/event-correlator.ts';

@@ -1,4 +1,7 @@
-/** The status of a FaultPlan: what its run has done, and when. */
+/**
+ * Builds the `status` of a FaultPlan object, which says which faults its run has injected, and when.
+ * ../../plan-objects.ts writes it.
+ */
 import type { WallMs } from '../../../../base/brand.ts';
 import { timestampMicros, timestampSeconds } from '../../../../base/time.ts';
 import type { Condition } from '../../../../kubernetes/kinds/condition.ts';

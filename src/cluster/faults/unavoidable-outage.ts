@@ -1,4 +1,7 @@
-/** Tells outages that no cluster could avoid from those that it should have survived. */
+/**
+ * Tells outages that no cluster could avoid under the active faults from those that it should have survived. The lab
+ * reports only the latter.
+ */
 
 import { isCut } from '../../runtime/host/faults/link-faults.ts';
 import { etcdMember } from '../../store/protocol/etcd-member.ts';
@@ -9,7 +12,7 @@ import { apiServerPath, storePath } from '../topology/names.ts';
  * Returns whether the current faults leave no way to serve clients: the clients or all API servers are stopped, or no
  * replica of the store reaches a majority of the voters. `voters` is null if an etcd has the data.
  */
-export function isOutageForced(
+export function isOutageUnavoidable(
   faults: FaultView,
   masters: readonly string[],
   voters: readonly string[] | null,

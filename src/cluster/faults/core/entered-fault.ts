@@ -1,4 +1,7 @@
-/** One fault as people type it, in the command or in the dashboard. */
+/**
+ * Converts a single fault that a user has entered in the CLI or the dashboard, such as `kill leader for=3s`, into a
+ * fault plan.
+ */
 
 import { readStrictYaml } from '../../../kubernetes/api/yaml/yaml-text.ts';
 import { faultKinds } from './kinds.ts';
@@ -6,7 +9,7 @@ import { parseFaultPlan } from './parse-plan.ts';
 import type { FaultPlan } from './plan.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
 
-export interface TypedFault {
+export interface EnteredFault {
   readonly kind: string;
   readonly target: string;
   /** Such as `for=3s`. */
@@ -31,7 +34,7 @@ export function describeKinds(): readonly KindDescription[] {
 }
 
 /** Returns a plan with this fault. Values are YAML, so that they can be numbers and lists. Throws FaultPlanError. */
-export function planOfTyped({ kind, target, fields }: TypedFault): FaultPlan {
+export function planOfEnteredFault({ kind, target, fields }: EnteredFault): FaultPlan {
   const others = fields.map((field) => {
     const [, name, value] = /^([^=]+)=(.*)$/s.exec(field) ?? [];
     if (name === undefined) throw new FaultPlanError('steps[0]', 'fields such as for=3s', shown(field));

@@ -1,8 +1,11 @@
-/** Which probes of a container can restart its program, and how long they take to do so. */
+/**
+ * Lists the probes of an operator's container that can restart it (startup and liveness), and computes how long they
+ * take to do so. ../process/pod/prober.ts runs them.
+ */
 
 import type { Container, PodSpec, Probe } from '../../../kubernetes/kinds/pod/types.ts';
 
-export interface PlannedProbe {
+export interface ContainerProbe {
   readonly type: 'startup' | 'liveness';
   /** Such as `the liveness probe of manager`. */
   readonly name: string;
@@ -11,12 +14,15 @@ export interface PlannedProbe {
   readonly blocker: string | null;
 }
 
-/** A probe that times out while the program computes is repeated with this much more time: the machine can be busy. */
-export const patienceMs = 5_000;
+/**
+ * A probe that times out while the program is using the CPU is retried with this much more time, because the machine
+ * can be busy.
+ */
+export const busyGraceMs = 5_000;
 const ownHosts: ReadonlySet<string> = new Set(['', '127.0.0.1', 'localhost']);
 
 /** Returns the startup probe before the liveness probe. */
-export function probesOf(workload: string, container: Container, isIsolated: boolean): readonly PlannedProbe[] {
+export function probesOf(workload: string, container: Container, isIsolated: boolean): readonly ContainerProbe[] {
   return (['startup', 'liveness'] as const).flatMap((type) => {
     const probe = container[`${type}Probe`];
     const name = `the ${type} probe of ${workload}`;
@@ -35,7 +41,7 @@ export function reactionMs({ containers, terminationGracePeriodSeconds = 30 }: P
   return probes.reduce((sum, { probe }) => {
     const { timeoutSeconds = 1, failureThreshold = 3 } = probe;
     const graceMs = (probe.terminationGracePeriodSeconds ?? terminationGracePeriodSeconds) * 1_000;
-    return sum + windowMs(probe) + (failureThreshold + 1) * (2 * timeoutSeconds * 1_000 + patienceMs) + graceMs;
+    return sum + windowMs(probe) + (failureThreshold + 1) * (2 * timeoutSeconds * 1_000 + busyGraceMs) + graceMs;
   }, 0);
 }
 

@@ -1,4 +1,8 @@
-/** The options that a cluster keeps for its next start. */
+/**
+ * Computes the options that the CLI saves for a named cluster, so that its next `threemaster start` needs no flags.
+ * They combine the flags of this start with the saved options of the last one and the defaults. A transient option,
+ * such as `--port`, applies to one start only.
+ */
 import { resolve } from 'node:path';
 import { type MasterGroup, mastersOf } from '../cluster/options/core/control-plane.ts';
 import { collect, type NamesWith, type Rows } from '../cluster/options/core/row.ts';
@@ -14,7 +18,7 @@ type Kept = Omit<StartRequest, Transient | 'join' | 'dataDirectory' | 'kubeconfi
  * Paths are absolute. An option that was removed is absent, and so are newer options in files of earlier versions. A
  * config file can add any option of the library.
  */
-export type KeptOptions = Defaults & { readonly [Name in keyof Kept]?: NonNullable<Kept[Name]> } & {
+export type SavedOptions = Defaults & { readonly [Name in keyof Kept]?: NonNullable<Kept[Name]> } & {
   /** The API of the cluster that this machine has joined. Absent if it has started the cluster. */
   readonly joined?: string;
   readonly controlPlane?: readonly MasterGroup[];
@@ -28,7 +32,7 @@ export const defaults = collect(startOptions, ({ flag }) => flag?.default) as De
 type Values = Readonly<Record<string, unknown>>;
 
 /** Returns the options of the command line. Missing ones come from the last start, or else from the defaults. */
-export function keptOptions(request: StartRequest, earlier: KeptOptions | undefined): KeptOptions {
+export function savedOptions(request: StartRequest, earlier: SavedOptions | undefined): SavedOptions {
   const before = inherited(request, earlier);
   const chosen: Values = {
     ...defaults,
@@ -43,7 +47,7 @@ export function keptOptions(request: StartRequest, earlier: KeptOptions | undefi
   const masters = request.masters ?? mastersOf(kept).length;
   const server = request.join?.server ?? earlier?.joined;
   const joined = server === undefined ? {} : { joined: server };
-  return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept, masters } as KeptOptions;
+  return { dataDirectory: null, kubeconfigFile: null, ...joined, ...kept, masters } as SavedOptions;
 }
 
 /** Returns the default number of nodes if this start turns Kubernetes on or off. */
@@ -53,7 +57,7 @@ function resetNodes({ kubernetes }: StartRequest, before: Values | undefined): V
 }
 
 /** Returns the options of the last start that apply to this one. */
-function inherited({ join, config }: StartRequest, earlier: KeptOptions | undefined): Values | undefined {
+function inherited({ join, config }: StartRequest, earlier: SavedOptions | undefined): Values | undefined {
   if (join !== undefined) return ownOptions(earlier);
   if (config === undefined || earlier === undefined) return earlier;
   // A file describes the whole cluster. But if it does not say where the data is, the data must not be left behind.
@@ -62,7 +66,7 @@ function inherited({ join, config }: StartRequest, earlier: KeptOptions | undefi
 }
 
 /** Returns the options with which a machine joins: its earlier ones, without those that the cluster decides. */
-function ownOptions(earlier: KeptOptions | undefined): Values {
+function ownOptions(earlier: SavedOptions | undefined): Values {
   // The runtime of a cluster that this machine has started does not apply to one that it joins.
   const decided = new Set([...clusterWideOptions, ...(earlier?.joined === undefined ? ['runtime'] : [])]);
   const own = Object.entries(earlier ?? {}).filter(([name]) => !decided.has(name));
@@ -90,6 +94,6 @@ function absolute(value: unknown): unknown {
 }
 
 /** Returns whether the objects of a cluster outlive its process. */
-export function keepsObjects({ dataDirectory, etcd, joined }: KeptOptions): boolean {
+export function keepsObjects({ dataDirectory, etcd, joined }: SavedOptions): boolean {
   return dataDirectory !== null || etcd !== undefined || joined !== undefined;
 }
