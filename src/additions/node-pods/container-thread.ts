@@ -1,4 +1,7 @@
-/** The thread of one container of the runtime `worker`. */
+/**
+ * The entry point of the worker thread that runs one container of the runtime `worker`. It loads the container's
+ * preloads and its main module, and compiles them first if they are TypeScript.
+ */
 import { createRequire, runMain } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -10,7 +13,7 @@ const typeScript = /\.[cm]?tsx?$/;
 makeConnectionsSafe();
 runContainer(async (url, { preloads, preloadFolder }) => {
   for (const { type, specifier } of preloads) await preload(type, specifier, join(preloadFolder, 'preload'));
-  // A container has a thread of its own, so its variables are new without a compiler.
+  // A container has a thread of its own, so plain JavaScript gets fresh module-level state without being compiled.
   return typeScript.test(url) ? importCompiled(url, true) : importAsMain(url);
 });
 

@@ -1,4 +1,7 @@
-/** The faults of a pod in the thread of one of its containers: its links, and its pause. */
+/**
+ * Enforces the injected faults of a pod inside the worker thread of one of its containers: the delay and loss on its
+ * network links, and its pause. The node sends the current faults over the thread's message port.
+ */
 import { randomInt } from 'node:crypto';
 import type { MessagePort } from 'node:worker_threads';
 import { Random } from '../../../base/random.ts';
@@ -22,7 +25,7 @@ import { datagramDelayMs, segmentDelayMs } from '../../../node/network/packet-ti
 interface RoundTrip {
   readonly linkOf: (links: PodLinks) => Link;
   readonly timeoutMs: number;
-  /** Takes false after the timeout. */
+  /** Is called with true when the round trip has succeeded, or with false after the timeout. */
   readonly go: (isThrough: boolean) => void;
 }
 

@@ -1,4 +1,7 @@
-/** The files of a container, for its program. The program can reach only the container's root and its mounts. */
+/**
+ * Implements `container.fs`, the file API for the program of a `worker` container on a thread. It takes paths of the
+ * container, and can reach only the container's root and its mounts.
+ */
 
 import type { Dirent, Stats } from 'node:fs';
 import { existsSync } from 'node:fs';

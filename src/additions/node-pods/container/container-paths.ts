@@ -20,7 +20,9 @@ export interface ResolvedPath {
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & MountPoint;
 
-/** `moves` needs all that is in a folder, and `walks` only reads that. */
+/**
+ * How a path is used. `moves` changes a folder with everything in it, and `walks` reads a folder with everything in it.
+ */
 export type Access = 'reads' | 'walks' | 'writes' | 'moves';
 
 /** Returns the place on the machine for a path that is neither in the root nor in a volume, or null. */

@@ -1,4 +1,7 @@
-/** The standard streams of a container's program. */
+/**
+ * The standard input and output of a `worker` container's program (`container.stdin`, `stdout` and `stderr`). The bytes
+ * travel as messages between the container's thread and that of its node.
+ */
 import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
 
 const chunkBytesMax = 64 * 1024;

@@ -74,17 +74,17 @@ export class Container {
     this.shellFiles = new ShellFiles(paths, startup.workingDirectory);
     const underWay = new Int32Array(startup.outputBytes);
     const output = (stream: 'stdout' | 'stderr') =>
-      new Output((bytes) => this.#tell({ type: 'output', stream, bytes }), underWay, startup.tty);
+      new Output((bytes) => this.#post({ type: 'output', stream, bytes }), underWay, startup.tty);
     this.stdout = output('stdout');
     // A terminal has a single output stream.
     this.stderr = startup.tty ? this.stdout : output('stderr');
     const hold = (isWaiting: boolean): void => {
-      if (isWaiting && startup.node?.isChild) this.#tell({ type: 'process', message: { type: 'wantInput' } });
+      if (isWaiting && startup.node?.isChild) this.#post({ type: 'process', message: { type: 'wantInput' } });
       if (isWaiting) port.ref();
       else port.unref();
     };
     this.stdin = new Input(startup.stdin, hold, startup.tty);
-    port.on('message', (message: ToContainer) => this.#heard(message));
+    port.on('message', (message: ToContainer) => this.#handleMessage(message));
     port.unref();
   }
 
@@ -94,8 +94,8 @@ export class Container {
    * @internal
    */
   started(missing: string | null): void {
-    if (missing === null) return this.#tell({ type: 'started', thread: ownThread(), memoryBytes: heldBytes() });
-    this.#tell({ type: 'notFound', message: missing });
+    if (missing === null) return this.#post({ type: 'started', thread: ownThread(), memoryBytes: heldBytes() });
+    this.#post({ type: 'notFound', message: missing });
     return this.exit(1);
   }
 
@@ -145,14 +145,14 @@ export class Container {
     const id = this.#lastMemory;
     this.#port.ref();
     const reply = new Promise<SharedArrayBuffer | null>((resolve) => this.#memory.set(id, resolve));
-    this.#tell({ type: 'wantMemory', id, key, bytes });
+    this.#post({ type: 'wantMemory', id, key, bytes });
     const buffer = await reply;
     this.#port.unref();
     if (buffer === null) throw new Error(`no shared memory "${key}" of ${bytes} bytes`);
     return buffer;
   }
 
-  #tell(message: FromContainer): void {
+  #post(message: FromContainer): void {
     this.#port.postMessage(message);
   }
 
@@ -176,10 +176,10 @@ export class Container {
     return true;
   }
 
-  #heard(message: ToContainer): void {
+  #handleMessage(message: ToContainer): void {
     switch (message.type) {
       case 'input': {
-        const taken = (): void => this.#tell({ type: 'inputTaken', id: message.id });
+        const taken = (): void => this.#post({ type: 'inputTaken', id: message.id });
         return this.stdin.push({ bytes: message.bytes, isEnd: message.isEnd, taken });
       }
       case 'signal':
@@ -191,7 +191,7 @@ export class Container {
       case 'interrupt':
         return this.#interrupt();
       case 'measure':
-        return this.#tell({ type: 'holds', memoryBytes: heldBytes() });
+        return this.#post({ type: 'holds', memoryBytes: heldBytes() });
       case 'resize':
         this.stdout.columns = message.columns;
         this.stdout.rows = message.rows;

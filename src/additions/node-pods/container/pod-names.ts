@@ -28,12 +28,12 @@ export interface ServerSettings {
   readonly attempts: number;
 }
 
-interface Kept {
+interface CachedAnswer {
   readonly addresses: readonly LookupAddress[];
   readonly untilMs: number;
 }
 
-const keptMax = 1_000;
+const cachedMax = 1_000;
 /** How much of /etc/hosts and /etc/resolv.conf counts. */
 const fileBytesMax = 1024 * 1024;
 /** The defaults of resolv.conf(5). */
@@ -44,7 +44,7 @@ export class PodNames {
   readonly #textOf: (path: string) => string;
   readonly #nameServer: NameServerAddress | undefined;
   readonly #ask: AskServers;
-  readonly #kept = new Map<string, Kept>();
+  readonly #cache = new Map<string, CachedAnswer>();
   readonly #hosts: FileView<HostsFile>;
   readonly #resolver: FileView<ResolverSettings>;
 
@@ -89,19 +89,19 @@ export class PodNames {
     const own = this.listed(name).filter((found) => family === 0 || found.family === family);
     if (own.length > 0) return own;
     const key = `${family} ${name}`;
-    const kept = this.#kept.get(key);
-    if (kept !== undefined && kept.untilMs > Date.now()) return kept.addresses;
+    const cached = this.#cache.get(key);
+    if (cached !== undefined && cached.untilMs > Date.now()) return cached.addresses;
     const { addresses, ttl } = await this.#askForAny(name, family);
-    this.#kept.delete(key);
-    const [oldest] = this.#kept.keys();
-    if (oldest !== undefined && this.#kept.size >= keptMax) this.#kept.delete(oldest);
-    this.#kept.set(key, { addresses, untilMs: Date.now() + ttl * 1_000 });
+    this.#cache.delete(key);
+    const [oldest] = this.#cache.keys();
+    if (oldest !== undefined && this.#cache.size >= cachedMax) this.#cache.delete(oldest);
+    this.#cache.set(key, { addresses, untilMs: Date.now() + ttl * 1_000 });
     return addresses;
   }
 
   async #askForAny(name: string, family: Family): Promise<{ addresses: readonly LookupAddress[]; ttl: number }> {
     const families = family === 0 ? ([4, 6] as const) : [family];
-    let isUnclear = false;
+    let isIndeterminate = false;
     for (const whole of namesToTry(name, this.#settings())) {
       const { servers } = this;
       const outcomes = await Promise.allSettled(families.map((each) => this.#ask(whole, each, servers)));
@@ -112,9 +112,11 @@ export class PodNames {
           ttl: Math.min(...answers.map(({ ttl }) => ttl)),
         };
       }
-      isUnclear ||= outcomes.some((outcome) => outcome.status === 'rejected' && !saysNo(outcome.reason));
+      isIndeterminate ||= outcomes.some(
+        (outcome) => outcome.status === 'rejected' && !isNegativeAnswer(outcome.reason),
+      );
     }
-    throw lookupError(isUnclear ? 'EAI_AGAIN' : 'ENOTFOUND', name);
+    throw lookupError(isIndeterminate ? 'EAI_AGAIN' : 'ENOTFOUND', name);
   }
 
   #settings(): ResolverSettings {
@@ -158,7 +160,7 @@ function withFamily(address: string): LookupAddress {
 }
 
 /** Returns whether the server has replied that the name, or the requested type of address, does not exist. */
-function saysNo(error: unknown): boolean {
+function isNegativeAnswer(error: unknown): boolean {
   return ['ENOTFOUND', 'ENODATA'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 

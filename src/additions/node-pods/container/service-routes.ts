@@ -1,6 +1,7 @@
 /**
- * The routes to Services and to pods of other machines, in a container's thread. It gets all routes when it starts, or
- * a moment later, and after that only changes.
+ * The routing table in the thread of a `worker` container: for each Service address its endpoints, and the tunnels to
+ * pods of other machines. It also has the pod's NetworkPolicy limits. The node sends all routes when the container
+ * starts, or a moment later, and after that only changes.
  */
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
@@ -59,7 +60,7 @@ export class ServiceRoutes {
     this.#hasOwnNetwork = hasOwnNetwork;
     this.#port = port;
     if (routes !== null) this.#apply(routes);
-    port.on('message', (message: ToContainer) => this.#heard(message));
+    port.on('message', (message: ToContainer) => this.#handleMessage(message));
     port.unref();
   }
 
@@ -208,7 +209,7 @@ export class ServiceRoutes {
     this.#limits = own ?? unlimited;
   }
 
-  #heard(message: ToContainer): void {
+  #handleMessage(message: ToContainer): void {
     if (message.type === 'endpoints') this.#onReply(message.id, message.endpoints);
     if (message.type !== 'routes') return;
     this.#apply(message.changes);

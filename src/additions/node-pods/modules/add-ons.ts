@@ -1,6 +1,7 @@
 /**
- * The native add-ons of a simulated process. Many packages have a fallback in JavaScript, so an add-on first fails to
- * load. If that makes its package fail, the package is loaded again, and gets a stub that fails at its first call.
+ * Handles the native add-ons that a simulated Node.js process loads, which cannot run in a simulation. Many packages
+ * have a fallback in JavaScript, so an add-on first fails to load. If that makes its package fail, the package is
+ * loaded again, and gets a stub that fails at its first call.
  */
 
 /**
@@ -16,7 +17,7 @@ export type PureAddOn = (typeof pureAddOns)[number];
 export type Refuse = (url: string) => Error;
 
 export class AddOns {
-  /** Whether a package is being loaded, which can be done again. */
+  /** True while a package is being loaded in a way that can be retried with a stub. */
   isInAttempt = false;
   readonly #refuse: Refuse;
   readonly #stubs = new Map<string, object>();

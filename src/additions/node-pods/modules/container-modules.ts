@@ -1,4 +1,7 @@
-/** The modules of one simulated process: one instance of each file, whoever imports it. */
+/**
+ * The module loader of one simulated Node.js process. All simulated pods share one real process, so each needs its own
+ * module cache: it has one instance of each file, whether that is imported or required.
+ */
 import { isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Preload } from '../../../kubernetes/ports/container-thread.ts';

@@ -1,4 +1,7 @@
-/** Lets the loader of a simulated process find the files that its `node:fs` has, such as those of a ConfigMap. */
+/**
+ * Lets the module loader of a simulated process load the files that exist only in its simulated `node:fs`, such as
+ * those of a ConfigMap. These are called its own files; all others come from the real machine.
+ */
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

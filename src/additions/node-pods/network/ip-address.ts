@@ -1,4 +1,7 @@
-/** The addresses of a pod: one of IPv4, and the loopback addresses of both families. */
+/**
+ * Helpers for the IP addresses in the simulated pod network. A pod has one IPv4 address, and the loopback addresses of
+ * IPv4 and IPv6.
+ */
 import { inUsualNotation } from '../../../kubernetes/ports/connection-rules.ts';
 
 const mappedPrefix = '::ffff:';

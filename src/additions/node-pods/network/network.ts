@@ -1,6 +1,6 @@
 /**
- * The network between pods in simulation: who has which address, and whether and when a packet arrives. The model is in
- * docs/reference/simulated-os.md.
+ * The simulated network between pods: it knows which host has which address, and decides whether and when a packet
+ * arrives under the active faults. The model is in docs/reference/simulated-os.md.
  */
 import type { Random } from '../../../base/random.ts';
 import type { NameAnswer, Question } from '../../../kubernetes/ports/name-server-port.ts';
@@ -25,7 +25,7 @@ export interface NetworkHost {
   down?: 'powerLoss' | 'removal' | undefined;
 }
 
-/** What the lab does to a write. */
+/** The fault that the lab injects into one write, if any. */
 export interface Delivery {
   readonly isLost: boolean;
   readonly delayMs: number;

@@ -1,4 +1,8 @@
-/** The sockets of one simulated process, as its kernel has them. They work while the process is paused. */
+/**
+ * The kernel's side of the sockets of one simulated process: it binds ports, opens TCP connections, and sends datagrams
+ * and DNS queries on the simulated network (network.ts). As with a real kernel, the sockets keep working while the
+ * process is paused.
+ */
 
 import { assert } from '../../../base/assert.ts';
 import { nameServerEnd } from '../../../kubernetes/ports/pod-faults.ts';
@@ -133,7 +137,7 @@ export class SocketStack {
     if ('code' in source) return this.#fail(socket, source.code);
     const from = { host: source.host, port: this.#bound.get(socket)?.port ?? this.#ports.ephemeralPort() };
     this.#route('tcp', to, (endpoints) => {
-      // As on threads, a forbidden connection times out without the wait.
+      // As on threads, a connection that a NetworkPolicy forbids fails with ETIMEDOUT at once, without the real wait.
       if (endpoints === null) this.#fail(socket, 'ETIMEDOUT');
       else this.#attempt({ ...command, from }, endpoints);
     });

@@ -1,4 +1,7 @@
-/** The opening of a TCP connection. A SYN without a reply is retransmitted, with the backoff of Linux. */
+/**
+ * Opens a TCP connection in the simulated pod network, for socket-stack.ts. A SYN without a reply is retransmitted,
+ * with the backoff of Linux.
+ */
 import { backoffMs } from '../../../base/backoff.ts';
 import type { Network, NetworkHost } from './network.ts';
 

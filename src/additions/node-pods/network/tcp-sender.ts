@@ -1,7 +1,7 @@
 /**
- * The sending half of a TCP connection: it keeps each segment until the peer has acknowledged it, and retransmits with
- * exponential backoff (RFC 6298). Nothing tells it that a partition has healed. So after an outage, the bytes wait for
- * the next timeout, which can be as far away as the outage was long.
+ * The sending half of a simulated TCP connection (tcp-socket.ts): it keeps each segment until the peer has acknowledged
+ * it, and retransmits with exponential backoff (RFC 6298). Nothing tells it that a partition has healed. So after an
+ * outage, the bytes wait for the next timeout, which can be as far away as the outage was long.
  *
  * An acknowledgement takes no time, and the timer only starts once a loss is known. A healthy link thus costs one event
  * for each segment.

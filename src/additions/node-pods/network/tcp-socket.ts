@@ -1,6 +1,7 @@
 /**
- * One end of an established TCP connection, with the defaults of Linux and libuv. `TcpSender` gets its segments to the
- * other end. Flow control is left to the process, which sends `window` when it has read.
+ * One end of an established TCP connection in the simulated pod network, with the defaults of Linux and libuv.
+ * `TcpSender` gets its segments to the other end. Flow control is left to the process, which sends `window` when it has
+ * read.
  *
  * An end learns of trouble in only three ways: a FIN, a reset, or a timeout of its own. A peer without power sends
  * neither of the first two, so an idle connection to it stays half-open, unless keep-alive probes are on.

@@ -1,4 +1,7 @@
-/** The rules by which the module of a container is a process, on a thread and in simulation. */
+/**
+ * The rules that make the module of a `worker` container behave like a Node.js process, both on a thread and in
+ * simulation: how signals are delivered, and whether its default export is a main function.
+ */
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { parseEnv } from 'node:util';

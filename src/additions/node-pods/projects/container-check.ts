@@ -1,4 +1,8 @@
-/** Finds out what is in the way of a container before it starts. The decisions are those of the start itself. */
+/**
+ * Predicts what would prevent a `worker` container from starting, such as a missing image, command or package, so that
+ * a test can report it in advance. It uses the same code as the real start. A mapped image is one that the option
+ * `images` maps to a module, a folder or a Dockerfile on this machine, and its project is the folder with its code.
+ */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -27,8 +31,10 @@ import {
 
 type Started = Pick<ChildRequest, 'program' | 'args' | 'env' | 'workingDirectory'>;
 
-/** What one command line leads to. */
-interface Outlook {
+/**
+ * The predicted result of one command line: why it is refused, or else the programs that it starts and their problems.
+ */
+interface Prediction {
   readonly refusal: string | null;
   readonly started: readonly Started[];
   readonly problems: readonly string[];
@@ -74,10 +80,10 @@ function refusing(message: string): ContainerCheck {
   return { ...nothing, refusals: [message] };
 }
 
-function combined(container: CheckedContainer, outlookOf: (spec: ContainerCommand) => Outlook): ContainerCheck {
-  const { refusal, problems } = outlookOf(container);
+function combined(container: CheckedContainer, predict: (spec: ContainerCommand) => Prediction): ContainerCheck {
+  const { refusal, problems } = predict(container);
   const ofExecs = container.execs
-    .map((command) => outlookOf({ ...container, image: null, command, args: [] }))
+    .map((command) => predict({ ...container, image: null, command, args: [] }))
     .flatMap((each) => [each.refusal ?? [], each.problems].flat())
     .map((problem) => `in a probe or a hook, ${problem}, or list the container in notSimulated.exec`);
   return { ...nothing, refusals: refusal === null ? [] : [refusal], problems: [...problems, ...ofExecs] };
@@ -86,9 +92,9 @@ function combined(container: CheckedContainer, outlookOf: (spec: ContainerComman
 function checkProject(opened: OpenProject, container: CheckedContainer, isSimulated: boolean): ContainerCheck {
   const { place } = opened.project;
   const { refusals, problems } = combined(container, (spec) => {
-    const outlook = projectOutlook(opened, spec, container);
-    const ofModules = outlook.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
-    return { ...outlook, problems: [...outlook.problems, ...ofModules] };
+    const prediction = predictProject(opened, spec, container);
+    const ofModules = prediction.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
+    return { ...prediction, problems: [...prediction.problems, ...ofModules] };
   });
   // The package.json around a mapped module can be that of the tests.
   const folder = opened.config === null ? null : dirname(projectPathOf(place, place.workingDirectory, 'package.json'));
@@ -113,7 +119,7 @@ function moduleProblems(
   return [(isSimulated && spawnerProblem(program.path)) || []].flat();
 }
 
-function projectOutlook(opened: OpenProject, spec: ContainerCommand, container: Volumes): Outlook & ContainerPlan {
+function predictProject(opened: OpenProject, spec: ContainerCommand, container: Volumes): Prediction & ContainerPlan {
   const { project } = opened;
   const { place, dialect } = project;
   const read = readerOf(opened, container);
@@ -189,12 +195,12 @@ function differencesOf(opened: OpenProject, spec: ContainerCommand, volumes: Vol
     );
   try {
     const built = openProject(pathToFileURL(folder).href, spec, volumes.mounts);
-    const theirs = projectOutlook(built, spec, volumes);
+    const theirs = predictProject(built, spec, volumes);
     const stems = theirs.started.flatMap(({ program }) => (program.type === 'module' ? stemOf(program.path) : []));
     // A module in another folder that the Dockerfile does not lead to is another program, such as a stand-in.
     if (stems.length > 0 && !stems.includes(stemOf(main)) && !existsSync(join(folder, basename(main)))) return [];
     const isUnbuilt = theirs.refusal?.includes(`${stemOf(main)}.`) === true;
-    const isSame = isUnbuilt || summaryOf(theirs, built) === summaryOf(projectOutlook(opened, spec, volumes), opened);
+    const isSame = isUnbuilt || summaryOf(theirs, built) === summaryOf(predictProject(opened, spec, volumes), opened);
     const own = new Set(['PATH', ...spec.env.map(({ name }) => name)]);
     const variables = (built.config?.env ?? []).map(({ name }) => name).filter((name) => !own.has(name));
     return [

@@ -1,4 +1,8 @@
-/** The project of an image that is mapped to a folder or a Dockerfile. */
+/**
+ * Builds the project of a `worker` image that the option `images` maps to a folder or a Dockerfile. The project is the
+ * folder on this machine with the image's code. Nothing is built: the Dockerfile is only read, to find the command and
+ * the paths at which the container expects these files.
+ */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { utf8Text } from '../../../base/bytes.ts';

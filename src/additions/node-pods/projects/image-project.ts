@@ -1,4 +1,8 @@
-/** The project of a mapped image on the machine, and the programs that a container starts in it. */
+/**
+ * Opens the project of a mapped image, and decides which program a container starts in it. An image is mapped if the
+ * option `images` names a module, a folder or a Dockerfile on this machine for it, and its project is the folder with
+ * that code. The runtimes on threads and in simulation both use this file.
+ */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

@@ -1,11 +1,14 @@
-/** The files of a project on the machine that a container must not see, because its image lacks them. */
+/**
+ * Tells which files in the project folder of an image a `worker` container must not see, because the real image would
+ * lack them, for example through `.dockerignore`.
+ */
 import fs from 'node:fs';
 import { join, sep } from 'node:path';
 import type { Omissions, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { isWithin } from '../../../platform/nodejs/project-paths.ts';
 import { omissionTest } from '../../containers/images/omitted-files.ts';
 
-/** The originals, because the patched ones ask this file. */
+/** The original functions are saved, because the patched `node:fs` of a pod calls this file. */
 const { existsSync, statSync } = fs;
 const tests = new WeakMap<Omissions, ReturnType<typeof omissionTest>>();
 

@@ -1,4 +1,7 @@
-/** Finds the packages of a project that are in the way of its container. Each text has its remedy. */
+/**
+ * Finds the npm packages of an image's project that would keep its container from working: those that are not
+ * installed, and in simulation those with native add-ons or child processes. Each message says what to do.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { foldersAround } from '../../../platform/nodejs/project-paths.ts';
@@ -20,7 +23,7 @@ export function installProblems(folder: string): readonly string[] {
     : [`its packages are not installed (${names.join(', ')}): install them in ${folder}`];
 }
 
-/** Only the project's own dependencies count, because others mostly have an add-on as an option. */
+/** Only the project's direct dependencies count, because in indirect ones an add-on is mostly optional. */
 export function addOnProblems(folder: string): readonly string[] {
   return dependenciesOf(folder)
     .filter((name) => !pureAddOns.some((pure) => pure === name) && hasAddOn(name, folder))

@@ -1,4 +1,8 @@
-/** Where a container sees the project of its mapped image. */
+/**
+ * Decides at which path a `worker` container sees the project of its image, which is the folder on this machine around
+ * the module that the option `images` names. The alias is the path, such as `/app`, at which the container expects that
+ * folder.
+ */
 import { existsSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';

@@ -1,4 +1,8 @@
-/** The files of a container with a mapped image, as far as they decide what a command starts. */
+/**
+ * A read-only view of a container's files, as far as they decide which program a command starts: its modules,
+ * package.json and the bins of its packages. They come from the container's volumes and from the project of its image,
+ * which is the folder on this machine that the option `images` maps it to.
+ */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

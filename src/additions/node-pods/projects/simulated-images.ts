@@ -1,4 +1,7 @@
-/** Decides which images run in simulation, and what those without a project start. */
+/**
+ * Decides which images can run in a simulated pod: those that the option `images` maps to code on this machine, and the
+ * built-in ones with a shell or a real server such as PostgreSQL. For the latter, it also computes the command line.
+ */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';

@@ -1,4 +1,7 @@
-/** Describes the writes of one gRPC connection to etcd's API as requests, replies and watch events. */
+/**
+ * Decodes one gRPC connection of a simulated pod to etcd's API into requests, replies and watch events, so that traces
+ * can show them and fault plans can wait for them.
+ */
 import { unescape } from 'node:querystring';
 import { MessageReader } from '../../../platform/io/etcd/grpc-frames.ts';
 import type { Traffic } from '../../../runtime/host/traffic.ts';

@@ -1,4 +1,7 @@
-/** What the reader of a protocol gives to triggers and traces. Each connection has a reader of its own. */
+/**
+ * The interface of the readers that decode the TCP traffic of simulated pods, such as that of PostgreSQL, Redis or
+ * etcd, into messages for traces and for the triggers of fault plans. Each connection has a reader of its own.
+ */
 import type { Traffic } from '../../../runtime/host/traffic.ts';
 
 /** The replies on a stream belong to its requests, in their order. */

@@ -1,4 +1,7 @@
-/** Describes the writes of one connection: as requests and responses if they are HTTP/1.1, and otherwise as bytes. */
+/**
+ * Decodes one connection of a simulated pod for traces and for the triggers of fault plans: as requests and responses
+ * if it is HTTP/1.1, and otherwise as plain bytes.
+ */
 import { isUtf8 } from 'node:buffer';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
 import { parsed, redacted, type Secrets } from './secrets.ts';

@@ -1,4 +1,7 @@
-/** The errors of a server's container. Their messages are for users, and end up in its log. */
+/**
+ * The errors of a container that runs a real server, such as PostgreSQL or Redis. Their messages are for users, and end
+ * up in the container's log.
+ */
 
 export class ServerError extends Error {
   override readonly name: string = 'ServerError';

@@ -1,4 +1,7 @@
-/** Splits a stream into the messages of a protocol, however it is cut. */
+/**
+ * Splits a TCP byte stream into the messages of a protocol, wherever its chunks begin and end. The readers for
+ * PostgreSQL and Redis extend it.
+ */
 
 /** Returns the message that begins at `at` with its end, or else the least length that `bytes` must have. */
 type Parse<Message> = (bytes: Buffer, at: number) => (Message & { readonly end: number }) | number;

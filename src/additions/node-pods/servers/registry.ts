@@ -1,4 +1,7 @@
-/** Joins the facts of each server with its code. */
+/**
+ * The registry of the real servers that pods can run (PostgreSQL, Redis and Valkey). It combines the static description
+ * of each, which the core knows, with its protocol reader and its entry point, which is loaded on demand.
+ */
 
 import { type ServerFacts, servers } from '../../../kubernetes/ports/server-catalog.ts';
 import { PostgresReader, startsPostgres } from './postgres/reader.ts';

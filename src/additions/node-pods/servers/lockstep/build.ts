@@ -1,4 +1,8 @@
-/** Compiles the library on the user's machine, and checks that a program loads it. */
+/**
+ * Compiles the lockstep library (library/*.c) on the user's machine, and checks that a program loads it. A real server
+ * such as PostgreSQL gets this library through LD_PRELOAD. It forwards the server's system calls to this process, so
+ * that the server runs only when it is told to, on the pod's clock, network and files.
+ */
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { chmodSync, closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The bytes that a program has not read yet. */
+/** A queue of the bytes that have arrived at a socket or a pipe of a real server, and that it has not read yet. */
 export class ByteQueue {
   length = 0;
   readonly #chunks: Uint8Array[] = [];

@@ -1,4 +1,7 @@
-/** What a server needs only once on each machine, such as the compiled library. */
+/**
+ * Caches on disk what a real server such as PostgreSQL needs only once on each machine: the compiled preload library,
+ * or the result of `initdb`.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { homedir } from 'node:os';

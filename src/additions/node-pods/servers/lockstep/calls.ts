@@ -1,4 +1,8 @@
-/** The calls of a program in lockstep. library/lockstep.h describes the protocol, and has the same numbers. */
+/**
+ * The system calls that a real server forwards to this process when it runs in lockstep, which means that a preloaded
+ * library lets it run only between a reply and its next call. library/lockstep.h describes the protocol, and has the
+ * same numbers.
+ */
 import { constants } from 'node:os';
 
 export const callNames = [
@@ -85,7 +89,7 @@ export function doubles(values: readonly number[]): Uint8Array {
   return new Uint8Array(new Float64Array(values).buffer);
 }
 
-/** Is the answer to a call that has done its work. */
+/** Returns 0, the result of a call that has succeeded, whatever its argument is. */
 export function done(_result?: unknown): number {
   return 0;
 }

@@ -1,4 +1,8 @@
-/** Starts a program with the library, and exchanges messages with it in synchronous calls. */
+/**
+ * Starts a real program, such as PostgreSQL, with the preloaded lockstep library (library/lockstep.h), which forwards
+ * its system calls. This class receives these calls and sends the replies over a socket, with blocking reads and
+ * writes; lockstep-process.ts handles them.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

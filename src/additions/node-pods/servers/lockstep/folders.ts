@@ -1,4 +1,7 @@
-/** The folders of servers: who owns them, and who removes them. */
+/**
+ * Creates the folders on the machine for real servers such as PostgreSQL, gives them to the user as which a server
+ * runs, and ensures that temporary ones are removed.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chownSync, mkdirSync, rmSync } from 'node:fs';

@@ -1,4 +1,8 @@
-/** The resources of a program by their handles. Each stays open as long as one of its processes has it. */
+/**
+ * The table of the open files, pipes and sockets (resources) of a real server that runs in lockstep; see
+ * lockstep-process.ts. The server refers to each by a handle, and it stays open as long as one of the server's
+ * processes has it.
+ */
 import { assert } from '../../../../base/assert.ts';
 import type { Resource } from './calls.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Drives a program that runs only during the calls of this class. They are synchronous, so no virtual time passes.
- * library/lockstep.h describes the protocol.
+ * Runs a real program, such as PostgreSQL, in lockstep: a preloaded library forwards its system calls to this class,
+ * and the program runs only while a method of this class waits for its next call. These methods are synchronous, so no
+ * virtual time passes while the program computes. library/lockstep.h describes the protocol.
  */
 import { constants } from 'node:os';
 import type { ToolCall } from '../server.ts';

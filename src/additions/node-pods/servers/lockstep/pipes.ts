@@ -1,4 +1,7 @@
-/** The pipes between the tasks of a program, and its standard streams. */
+/**
+ * The pipes and standard streams of a real server that runs in lockstep; see lockstep-process.ts. They exist only in
+ * this process, which serves the server's reads and writes.
+ */
 import { ByteQueue } from './byte-queue.ts';
 import { type Answer, done, errno, events, type Resource } from './calls.ts';
 

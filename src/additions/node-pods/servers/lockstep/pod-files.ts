@@ -1,4 +1,7 @@
-/** Carries out the file calls of a program with the files of its container. */
+/**
+ * Carries out the file system calls that a real server in lockstep (see lockstep-process.ts) forwards to this process,
+ * on the files of its container.
+ */
 
 import { constants, type Stats } from 'node:fs';
 import { posix } from 'node:path';

@@ -1,4 +1,7 @@
-/** A network in memory, on which the driver itself is the only client. It needs no event loop. */
+/**
+ * An in-memory network for a real server in lockstep (see lockstep-process.ts), on which this process is the only
+ * client. It is used to run SQL before a pod starts, and needs no event loop.
+ */
 import { ByteQueue } from './byte-queue.ts';
 import { type Answer, type Call, done, errno, events, type Resource } from './calls.ts';
 import type { Network, SocketHost } from './lockstep-process.ts';

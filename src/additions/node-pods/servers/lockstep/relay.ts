@@ -1,6 +1,7 @@
 /**
- * Carries out the socket calls of a program with the `net` and `dns` of its container, which are simulated or real.
- * Each connection to a server, in both modes, comes in through `#listen`.
+ * Carries out the socket calls that a real server in lockstep (see lockstep-process.ts) forwards to this process, with
+ * the `net` and `dns` of its container, which are simulated or real. In both modes, each connection to a server comes
+ * in through `#listen`.
  */
 
 import dns from 'node:dns';

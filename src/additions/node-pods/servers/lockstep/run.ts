@@ -1,4 +1,8 @@
-/** Runs a program in lockstep with the sockets, files and timers of its container, which are simulated or real. */
+/**
+ * Runs a real program, such as PostgreSQL or Redis, as the program of a container. It connects a `LockstepProcess`,
+ * which receives the program's system calls, to the sockets, files and timers of that container, which are simulated or
+ * real.
+ */
 import type { SocketAddress } from '../../../../kubernetes/ports/routes.ts';
 import { childEnders } from '../../../../platform/system/thread-exit.ts';
 import type { EndlessWorkError } from '../errors.ts';

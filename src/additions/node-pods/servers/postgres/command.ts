@@ -1,4 +1,7 @@
-/** The command line with which a PostgreSQL server runs in lockstep. */
+/**
+ * Builds the command line of the real PostgreSQL server of a pod. Its fixed settings keep the server within what the
+ * preloaded lockstep library (../lockstep) can intercept.
+ */
 import { join } from 'node:path';
 import { type Command, inheritedFolder } from '../lockstep/channel.ts';
 import type { Folder } from '../lockstep/folders.ts';

@@ -1,6 +1,6 @@
 /**
- * Prepares the data for a path in a container, and finds its folder on the machine. In simulation, the volume gets a
- * copy of that folder, which from then on has only the server's shared memory.
+ * Prepares the PGDATA folder of a PostgreSQL container, and finds the folder on the machine that backs it. In
+ * simulation, the pod's volume gets a copy of that folder, which from then on holds only the server's shared memory.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';

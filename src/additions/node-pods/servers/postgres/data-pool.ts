@@ -1,4 +1,7 @@
-/** The data directories of simulated servers. The runs of a thread take turns with them. */
+/**
+ * A pool of prepared PostgreSQL data directories for simulated servers. The simulated runs of one thread borrow them in
+ * turn, because resetting a used directory is faster than creating one.
+ */
 import { rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { type Folder, TemporaryFolder } from '../lockstep/folders.ts';

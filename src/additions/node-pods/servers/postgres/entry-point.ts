@@ -1,4 +1,8 @@
-/** The programs of the image `postgres`. */
+/**
+ * Does what the entry point of the official `postgres` image does, with the PostgreSQL that is installed on this
+ * machine: prepares the data directory, and runs the server under the preloaded lockstep library (../lockstep). It also
+ * serves `pg_isready`.
+ */
 import { join, posix } from 'node:path';
 import { fnv1a } from '../../../../base/hash.ts';
 import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';

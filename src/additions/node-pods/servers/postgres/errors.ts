@@ -1,4 +1,4 @@
-/** The errors that several files of PostgreSQL throw. */
+/** The errors for a PostgreSQL server that cannot run on this machine, or whose statement never ends. */
 import { EndlessWorkError, ServerUnavailableError } from '../errors.ts';
 import { lineOf } from './sql-text.ts';
 

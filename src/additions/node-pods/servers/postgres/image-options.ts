@@ -1,4 +1,7 @@
-/** Reads the arguments, variables and files of a container as the official image does. */
+/**
+ * Reads the arguments, variables and files of a `postgres` container as the official image does, into the settings of
+ * the server and the initial content of its database.
+ */
 
 import { gunzipSync } from 'node:zlib';
 import { ServerError } from '../errors.ts';

@@ -1,4 +1,7 @@
-/** Keeps a copy of a data directory. Undoing what a run has changed is several times as fast as copying it again. */
+/**
+ * Resets a copy of a PostgreSQL data directory to its original. Undoing what a simulated run has changed is several
+ * times as fast as copying the directory again.
+ */
 import { copyFileSync, lstatSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { giveToServer, makeServerFolder } from '../lockstep/folders.ts';
 

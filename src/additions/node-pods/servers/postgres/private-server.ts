@@ -1,4 +1,7 @@
-/** A server with a clock of its own and a single client, which runs SQL before anybody else can connect. */
+/**
+ * A real PostgreSQL server with a private clock and an in-memory network, whose only client is this class. It runs the
+ * initialization scripts and the self-test, before any pod can connect.
+ */
 import { ServerError } from '../errors.ts';
 import { LockstepProcess, type Outcome } from '../lockstep/lockstep-process.ts';
 import { type PrivateConnection, PrivateNetwork } from '../lockstep/private-network.ts';

@@ -1,4 +1,7 @@
-/** Describes the writes of one connection to PostgreSQL: a statement is a request, and its result the response. */
+/**
+ * Decodes one connection of a simulated pod to PostgreSQL, for traces and for the triggers of fault plans. A statement
+ * is a request, and its result the response.
+ */
 import { isUtf8 } from 'node:buffer';
 import type { Traffic } from '../../../../runtime/host/traffic.ts';
 import type { ProtocolReader, StreamTraffic } from '../../protocols/protocol-reader.ts';

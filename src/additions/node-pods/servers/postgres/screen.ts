@@ -1,4 +1,7 @@
-/** Answers the clients that must not reach the server. */
+/**
+ * Inspects the first message of each connection to a pod's PostgreSQL server, and refuses replication clients, which
+ * are not supported, before they reach the server.
+ */
 import type { Socket } from 'node:net';
 import { noReplication } from './image-options.ts';
 import { encode, startCodeOf, startCodes, startParametersOf } from './messages.ts';

@@ -1,4 +1,7 @@
-/** Notices a build of PostgreSQL that gets time, random bytes or process IDs past the library. */
+/**
+ * Checks that the PostgreSQL on this machine is deterministic in simulation. It detects a build that gets the time,
+ * random bytes or process IDs in a way that the preloaded lockstep library does not intercept.
+ */
 
 import type { TemporaryFolder } from '../lockstep/folders.ts';
 import type { Build } from './command.ts';

@@ -1,4 +1,7 @@
-/** Reads as much of a statement as traces and triggers need. */
+/**
+ * Extracts from an SQL statement what traces and the triggers of fault plans need: its shape, which is its text without
+ * comments and string values, and a name such as `UPDATE accounts`. It also redacts passwords.
+ */
 import { redacted } from '../../../../kubernetes/api/redaction.ts';
 
 const commentOrString = /--.*|\/\*[^]*?\*\/|"[^"]*"|\b[eE]'((?:[^'\\]|\\[^]|'')*)'|'((?:[^']|'')*)'/g;

@@ -1,4 +1,7 @@
-/** The result of `initdb`, which is made once for each machine, and must pass the self-test. */
+/**
+ * Creates and caches the template of PostgreSQL data directories, which is the result of `initdb`. It is made once for
+ * each machine, and must pass the determinism check of self-test.ts.
+ */
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerError } from '../errors.ts';

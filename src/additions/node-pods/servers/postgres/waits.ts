@@ -1,4 +1,7 @@
-/** Turns the remarks of postgres-hooks.c into the lines of a trace: who waits for the WAL, or for whose lock. */
+/**
+ * Turns the messages that postgres-hooks.c sends from inside a simulated PostgreSQL server into lines of a trace, which
+ * say which connection waits for a WAL flush, or for the lock of which other connection.
+ */
 import type { Connection } from '../../../../runtime/host/traffic.ts';
 import type { Program } from '../lockstep/run.ts';
 import type { ToolSimulation } from '../server.ts';

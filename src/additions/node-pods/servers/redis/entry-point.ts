@@ -1,4 +1,7 @@
-/** The programs of the images `redis` and `valkey/valkey`. */
+/**
+ * Runs the server and the client of the images `redis` and `valkey/valkey`, with the programs that are installed on
+ * this machine, under the preloaded lockstep library (../lockstep).
+ */
 import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';
 import { EndlessWorkError, ServerError } from '../errors.ts';
 import { runInLockstep } from '../lockstep/run.ts';

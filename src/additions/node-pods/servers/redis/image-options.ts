@@ -1,4 +1,7 @@
-/** Completes the arguments of a server as the official image and the lockstep library need them. */
+/**
+ * Completes the arguments of a pod's Redis or Valkey server with the defaults of the official image, and with the
+ * settings that the preloaded lockstep library (../lockstep) needs to intercept all its threads.
+ */
 import { posix } from 'node:path';
 import { ServerError } from '../errors.ts';
 import type { ToolCall } from '../server.ts';

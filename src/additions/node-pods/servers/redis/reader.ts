@@ -1,4 +1,7 @@
-/** Describes the writes of one connection to Redis: a command is a request, and its reply the response. */
+/**
+ * Decodes one connection of a simulated pod to Redis, for traces and for the triggers of fault plans. A command is a
+ * request, and its reply the response.
+ */
 import { isUtf8 } from 'node:buffer';
 import type { Traffic } from '../../../../runtime/host/traffic.ts';
 import type { ProtocolReader, StreamTraffic } from '../../protocols/protocol-reader.ts';
