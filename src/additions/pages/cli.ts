@@ -1,4 +1,7 @@
-/** `threemaster playground`. */
+/**
+ * Implements the command `threemaster playground`. It writes one self-contained HTML file that runs a simulated cluster
+ * in the browser, and prints the path of that file.
+ */
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Terminal } from '../../cli/terminal.ts';

@@ -1,4 +1,7 @@
-/** What a real server must provide to run in pods, and what its programs get from their container. */
+/**
+ * The interface between a container and a real server program, such as PostgreSQL, that runs in it: what the adapter of
+ * each server must provide, and what the server's programs get from their container.
+ */
 
 import type * as files from 'node:fs';
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';

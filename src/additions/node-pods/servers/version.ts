@@ -1,4 +1,7 @@
-/** Compares the version that an image names with that of the machine's server. */
+/**
+ * Compares the version that the tag of a container image names with the version of the real server, such as PostgreSQL,
+ * that is installed on the machine and runs in place of the image.
+ */
 import type { ToolCall } from './server.ts';
 
 /** Returns null if the tag names no version. */

@@ -1,4 +1,7 @@
-/** Returns a container's `BroadcastChannel`. It has no threads, so it only connects the channels of its own code. */
+/**
+ * Returns the `BroadcastChannel` class for the Node.js program of a pod in a simulation. Such a program has no threads,
+ * so the class only connects the channels that the program's own code has opened.
+ */
 export function broadcastChannelClass(): object {
   const open = new Set<BroadcastChannel>();
 

@@ -1,4 +1,7 @@
-/** What a simulated process gets for each built-in module and global. A test compares it with this Node.js. */
+/**
+ * Lists what a simulated process (the Node.js program of a pod in a simulation) gets for each built-in module and each
+ * global of Node.js. A test compares these lists with the Node.js that runs it.
+ */
 
 /**
  * - `pure`: the real functions, which reach nothing outside of the process.

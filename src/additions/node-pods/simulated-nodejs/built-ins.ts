@@ -1,4 +1,7 @@
-/** The built-in modules of a simulated process. It shares none with others: see built-in-table.ts. */
+/**
+ * Creates the built-in modules, such as `node:fs`, for one simulated process (the Node.js program of a pod in a
+ * simulation). A process shares none of its module objects with other processes; built-in-table.ts lists what it gets.
+ */
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { sep } from 'node:path';

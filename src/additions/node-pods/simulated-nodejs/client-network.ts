@@ -1,4 +1,8 @@
-/** The network of a test's client. Its calls enter the simulation from outside, past the faults of that client. */
+/**
+ * The simulated network as a client in a test uses it to connect to pods. The test's code runs outside of the
+ * simulation, so each of its calls enters the simulation as an event, and is subject to the faults that apply to that
+ * client.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import type { ClientSockets } from '../../../kubernetes/ports/simulated-pods.ts';
 import { awaitImmediate } from '../../../platform/nodejs/scopes/finite-work.ts';

@@ -1,4 +1,7 @@
-/** The argument of a module's default export in simulation. See src/additions/node-pods/container/container.ts. */
+/**
+ * Builds the `Container` object that the default export of a pod's module is called with, for a pod in a simulation.
+ * Its interface is in src/additions/node-pods/container/container.ts.
+ */
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';

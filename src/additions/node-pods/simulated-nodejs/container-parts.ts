@@ -1,4 +1,7 @@
-/** The parts of a simulated container from which its built-in modules are made. */
+/**
+ * The state and services of a container in a simulation, as one type. The functions that create the built-in Node.js
+ * modules for the container's program take it as their argument.
+ */
 
 import type { SimulatedProcess } from '../../../platform/nodejs/scopes/simulated-process.ts';
 import type { ContainerModules } from '../modules/container-modules.ts';

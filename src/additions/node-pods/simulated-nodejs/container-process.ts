@@ -1,4 +1,8 @@
-/** The simulated process of a container, from the loading of its main module to its exit code. */
+/**
+ * Runs the Node.js program of a container in a simulation, from the loading of its main module to its exit code. This
+ * "simulated process" is no process of the operating system: it runs inside the process of the simulation, with
+ * built-in modules of its own.
+ */
 
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';

@@ -1,4 +1,7 @@
-/** A context of `node:vm` has its own `Date` and `Math`, which would read the machine. */
+/**
+ * Keeps `node:vm` deterministic for the program of a pod in a simulation. Each new context has its own `Date` and
+ * `Math`, which would otherwise read the real clock and real random numbers.
+ */
 import { types } from 'node:util';
 import vm from 'node:vm';
 

@@ -1,4 +1,7 @@
-/** The event loop of a simulated process with a network: a container, the prober of a kubelet, or a gateway. */
+/**
+ * The event loop of a simulated process that uses the network: the program of a container, the prober of a kubelet, or
+ * a gateway. All of them run inside one real process, and their callbacks run in the virtual time of the simulation.
+ */
 import { concatBytes } from '../../../base/bytes.ts';
 import { Random } from '../../../base/random.ts';
 import type { SocketCommand, SocketEvent } from '../../../kubernetes/ports/simulated-pods.ts';

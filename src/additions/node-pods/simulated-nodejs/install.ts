@@ -1,4 +1,7 @@
-/** The patches that only a simulation with pods needs. All else reaches a pod through the modules that it is given. */
+/**
+ * Installs the patches of the real Node.js process that only a simulation with pods needs. Everything else that is
+ * simulated reaches the program of a pod through the built-in modules that it is given, without a global patch.
+ */
 import { requireInternals } from '../../../platform/nodejs/internals.ts';
 import type { Restore } from '../../../platform/nodejs/patch.ts';
 import { currentSimulation, unscoped } from '../../../platform/nodejs/scopes/scope.ts';

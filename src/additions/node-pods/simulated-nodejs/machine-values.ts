@@ -1,4 +1,7 @@
-/** What a container measures of its heap and its event loop. It is the same on every machine, so that a run is, too. */
+/**
+ * The values that the program of a pod gets in a simulation when it measures its heap and its event loop. They are the
+ * same on every machine, so that a seed gives the same run everywhere.
+ */
 import { createHistogram, type EventLoopUtilization, type PerformanceEntry } from 'node:perf_hooks';
 import v8 from 'node:v8';
 import type { Restore } from '../../../platform/nodejs/patch.ts';

@@ -1,4 +1,7 @@
-/** A container's view of a built-in module has the real members, but keeps what is assigned to it. */
+/**
+ * Creates views of Node.js's built-in modules for the program of a pod in a simulation. A view has the members of the
+ * real module, but an assignment to it changes only the view, so one pod cannot patch a module for the others.
+ */
 import { unwatched, watchShared } from '../../../platform/nodejs/scopes/shared-objects.ts';
 
 const realModules = new Map<string, object | undefined>();

@@ -1,4 +1,4 @@
-/** The options of Node.js that a simulated process can have. */
+/** The command-line options of Node.js that the program of a pod can have in a simulation. */
 import { warnOnce } from '../projects/image-project.ts';
 
 /** These only change warnings, stack traces or the order of addresses, or ask for what a container has anyway. */

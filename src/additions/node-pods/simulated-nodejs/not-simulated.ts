@@ -1,4 +1,7 @@
-/** The error for what a pod can only do in real time. */
+/**
+ * The error that the program of a pod gets when it uses a feature of Node.js that works only in a real-time cluster,
+ * not in a simulation.
+ */
 
 export const inAnotherPod = 'run that code in another container, or leave out the option simulated';
 

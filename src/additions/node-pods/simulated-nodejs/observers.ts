@@ -1,4 +1,7 @@
-/** Diagnostics channels, async hooks and performance observers that see only their own container. */
+/**
+ * Diagnostics channels, async hooks and performance observers for the program of a pod in a simulation. All pods run in
+ * one real process, so these are limited to the activity of their own container.
+ */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import channels, { type Channel } from 'node:diagnostics_channel';
 import http2 from 'node:http2';

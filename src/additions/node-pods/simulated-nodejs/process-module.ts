@@ -1,4 +1,4 @@
-/** The `process` of a simulated process. */
+/** Builds the `process` object (`node:process`) that the program of a pod gets in a simulation. */
 import type fs from 'node:fs';
 import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';

@@ -1,4 +1,7 @@
-/** Keeps a pod from defining a member of a shared object in a way that could never be taken back. */
+/**
+ * In a simulation, all pods run in one real process and share its global objects. This file keeps the program of a pod
+ * from defining a property on such an object in a way that could never be undone.
+ */
 import { type Restore, redefine } from '../../../platform/nodejs/patch.ts';
 import { currentSimulation } from '../../../platform/nodejs/scopes/scope.ts';
 import { isWatched } from '../../../platform/nodejs/scopes/shared-objects.ts';

@@ -1,6 +1,6 @@
 /**
- * The processes of one simulated container, or of an exec in it. The first is Node.js, a server or the shell, which
- * starts the others. All of them end with the first.
+ * The processes of one container in a simulation, or of one `exec` in it. The first process is Node.js, a real server
+ * such as PostgreSQL, or the built-in shell, which starts the others. All of them end when the first one ends.
  */
 import { must } from '../../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';

@@ -1,4 +1,7 @@
-/** The Grpc port of a simulated master: the server of real threads on the simulated network, without TLS. */
+/**
+ * Implements the Grpc port (the I/O interface through which a master's actor serves the etcd API) in a simulation. It
+ * runs the same server as a real-time cluster does, but on the simulated network and without TLS.
+ */
 import { createServer, type Server } from 'node:net';
 import { adminGroup, etcdAdminName, etcdPodUser } from '../../../base/etcd-service.ts';
 import { addressOfEnd } from '../../../kubernetes/ports/pod-faults.ts';

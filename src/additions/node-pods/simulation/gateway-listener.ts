@@ -1,4 +1,7 @@
-/** The Listener port of a simulated master: `node:http` on the simulated network, without TLS and upgrades. */
+/**
+ * Implements the Listener port (the I/O interface through which a master's gateway actor serves HTTP) in a simulation.
+ * It runs `node:http` on the simulated network, without TLS and without protocol upgrades.
+ */
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import type { ListenerCommand, ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 import { ConnectionGates } from '../../../platform/io/http/connection-gates.ts';

@@ -1,4 +1,7 @@
-/** The NameServer port of a simulation. No name outside of the cluster exists. */
+/**
+ * Implements the NameServer port (the I/O interface through which an actor serves DNS to pods) in a simulation. No name
+ * outside of the cluster exists there.
+ */
 
 import {
   type NameAnswer,

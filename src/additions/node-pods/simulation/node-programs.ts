@@ -1,6 +1,7 @@
 /**
- * The Programs port of one node in simulation. It carries out the commands of the container runtime: it starts
- * containers as simulated processes, and serves their volumes, probes and forwarded ports.
+ * Implements the Programs port of one node in a simulation. That port is the I/O interface through which the node's
+ * container runtime actor runs programs. It starts containers as simulated processes, and serves their volumes, probes
+ * and forwarded ports.
  */
 
 import { resolve } from 'node:path';

@@ -1,4 +1,7 @@
-/** Where the connections of a simulated node's pods lead, by the routes and NetworkPolicies from its proxy. */
+/**
+ * Decides where a connection from a pod of one node goes in a simulation. It uses the Service routes and the
+ * NetworkPolicies that the node's proxy (its kube-proxy) has provided.
+ */
 import type { Random } from '../../../base/random.ts';
 import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import { isPermitted, unlimited } from '../../../kubernetes/ports/connection-rules.ts';

@@ -1,6 +1,7 @@
 /**
- * Records the traffic and events of pods as numbered messages, for triggers, traces and replays. The bytes stay in the
- * simulated network, and the inspectors get an envelope that describes them.
+ * Records the network traffic and the events of pods in a simulation as numbered messages, like the messages between
+ * actors, so that fault triggers, traces and replays can refer to them. The bytes stay in the simulated network; the
+ * observers of messages get an envelope that only describes them.
  */
 
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

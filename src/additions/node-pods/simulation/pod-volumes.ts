@@ -1,4 +1,7 @@
-/** The volumes of all pods. Those on a disk outlive the crash of their node, as far as they were synced. */
+/**
+ * The volumes of all pods in a simulation. A volume on a disk survives a crash of its node, but keeps only the data
+ * that was synced.
+ */
 import { Random } from '../../../base/random.ts';
 import type { VolumeContent } from '../../../kubernetes/ports/programs-port.ts';
 import { isWithin } from '../../../runtime/actor/address.ts';

@@ -1,4 +1,4 @@
-/** What the simulated ports of one cluster share. */
+/** The state that is shared by all ports (the I/O interfaces of actors) that run the pods of one simulated cluster. */
 import type { Random } from '../../../base/random.ts';
 import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

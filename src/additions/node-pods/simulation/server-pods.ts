@@ -1,4 +1,7 @@
-/** Runs the programs of real servers in the containers of one simulation. Their code is loaded for the first one. */
+/**
+ * Runs real server programs, such as PostgreSQL, in the containers of one simulation. The code that supports them is
+ * loaded only when the first such container starts.
+ */
 import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import { type ServerFacts } from '../../../kubernetes/ports/server-catalog.ts';

@@ -1,6 +1,7 @@
 /**
- * The ports with which `worker` pods run in a simulation. The actors above them are those of real threads. See
- * docs/internals/adr/0040-simulated-pods.md.
+ * Creates the ports (the I/O interfaces of actors) with which `worker` pods, which run real Node.js code, run in a
+ * simulation. The actors that use these ports, such as the container runtime, are the same as in a real-time cluster.
+ * See docs/internals/adr/0040-simulated-pods.md.
  */
 import { must } from '../../../base/assert.ts';
 import { Random } from '../../../base/random.ts';
@@ -35,8 +36,9 @@ export function openSimulatedPods(universe: Universe, simulation: ScopeSimulatio
 }
 
 /**
- * A Service gets its endpoints and names a moment after its pod is Ready. That race is not under test in a `setup`, so
- * its queries wait for a step, and its connections until the Service has an endpoint.
+ * A Service gets its endpoints and DNS names a moment after its pod is Ready. That race is not what the `setup` of a
+ * test is meant to test. So its DNS queries wait for a short time, and its connections wait until the Service has an
+ * endpoint.
  */
 const catchUpMs = { step: 20, max: 1_500 };
 
@@ -55,7 +57,11 @@ class Pods implements SimulatedPods, PodWorld {
   readonly #nodes = new Set<NodePrograms>();
   readonly #gateways = new Map<string, NetworkHost>();
   readonly #clients = new Map<number, SocketStack>();
-  /** The calls since the last event. A fork repeats those of clients first, so they have their own list. */
+  /**
+   * The calls from outside of the simulation that have been queued since its last event. A fork (a copy of a simulation
+   * that is made by replaying it) repeats the calls of a test's clients before any others. So those calls have their
+   * own list and are always delivered first, which gives both runs the same order.
+   */
   readonly #calls = { ofClients: [] as (() => void)[], ofPods: [] as (() => void)[] };
   #lastClient = 0;
   #leave: (() => void) | undefined = enterPodSimulation();

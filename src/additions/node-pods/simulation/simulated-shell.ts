@@ -1,4 +1,7 @@
-/** The built-in shell in a simulated process, with those of its tools that reach nothing of the machine. */
+/**
+ * Runs the built-in shell for a container in a simulation. It has only those of the shell's tools that cannot reach the
+ * real machine.
+ */
 import type fs from 'node:fs';
 import { posix } from 'node:path';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';

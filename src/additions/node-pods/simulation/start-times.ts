@@ -1,4 +1,4 @@
-/** How long the process of a container needs before it runs its first statement. */
+/** The simulated time that the process of a container needs to start, before it runs its first statement. */
 import { Random } from '../../../base/random.ts';
 import type { ProcessStarts } from '../../../kubernetes/ports/simulated-pods.ts';
 

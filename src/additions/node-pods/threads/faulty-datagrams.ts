@@ -1,4 +1,7 @@
-/** Loses and delays the datagrams of this thread as the faults of its pod say. */
+/**
+ * Runs in the worker thread of a container. It drops and delays the thread's UDP datagrams according to the network
+ * faults that were injected for its pod.
+ */
 
 import { inUsualNotation } from '../../../kubernetes/ports/connection-rules.ts';
 import { healthyLink, isHealthy, type Link } from '../../../kubernetes/ports/pod-faults.ts';

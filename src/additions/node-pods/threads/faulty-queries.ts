@@ -1,6 +1,7 @@
 /**
- * Holds and delays the DNS queries of this thread as the faults of its pod say. Node.js sends them from native code,
- * past all sockets, so they wait before they are handed to it.
+ * Runs in the worker thread of a container. It holds and delays the thread's DNS queries according to the network
+ * faults that were injected for its pod. Node.js sends these queries from native code, which bypasses the patched
+ * sockets, so they have to wait before they are handed to Node.js.
  */
 import type { ResolverOptions } from 'node:dns';
 import { nameServerEnd } from '../../../kubernetes/ports/pod-faults.ts';

@@ -1,6 +1,7 @@
 /**
- * The parts of the machine that stand for the image of a container: its project, installed packages, and the code that
- * it has loaded from elsewhere. It sees them at their paths on the machine, each through a writable layer.
+ * The folders of the machine that stand for the image of a container on a worker thread: its project, installed
+ * packages, and the code that it has loaded from elsewhere. The container sees them at their paths on the machine, each
+ * through a writable layer (see project-layer.ts).
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
@@ -8,7 +9,7 @@ import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts
 import { foldersAround, isWithin } from '../../../platform/nodejs/project-paths.ts';
 import { ProjectLayer } from './project-layer.ts';
 
-/** The original, because the patched one asks this file. */
+/** The original function is saved here, because the patched `node:fs` calls this file. */
 const { existsSync } = fs;
 
 export class ImageFolders {

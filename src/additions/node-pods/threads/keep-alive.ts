@@ -1,6 +1,7 @@
 /**
- * Fails the connections of this thread whose keep-alive probes a fault would lose. The real probes only go as far as
- * the node that relays a connection, which always responds.
+ * Runs in the worker thread of a container. It fails those TCP connections of the thread whose keep-alive probes would
+ * be lost because of an injected network fault. The real probes cannot detect that: they only go as far as the node
+ * that relays the connection, which always responds.
  */
 import { Socket } from 'node:net';
 import { BroadcastChannel } from 'node:worker_threads';

@@ -1,6 +1,7 @@
 /**
- * A file of the image that is open for reading is the one on the machine. A descriptor can still change its mode, owner
- * and times, so those calls are made with its path instead, which leads them into the layer of the container.
+ * Keeps a container on a worker thread from changing the user's files through a file descriptor. When a file of the
+ * image is opened for reading, it is the real file on the machine. Its descriptor could still change the file's mode,
+ * owner and times, so those calls are made with the path instead, which applies them to the container's writable layer.
  */
 import fs from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';

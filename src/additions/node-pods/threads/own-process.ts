@@ -1,4 +1,7 @@
-/** Makes the thread of a module a process of its own, whose signals and children do not concern the cluster. */
+/**
+ * Makes the worker thread of a container behave like a process of its own, so that the signals and child processes of
+ * its module do not affect the process of the cluster.
+ */
 import threads, { type MessagePort } from 'node:worker_threads';
 import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
 import { type InternalChildProcess, requireInternals } from '../../../platform/nodejs/internals.ts';

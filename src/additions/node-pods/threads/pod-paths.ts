@@ -49,7 +49,7 @@ export interface PathUse {
   readonly isOfLoader?: () => boolean;
 }
 
-/** The originals, because the patched ones ask this file. */
+/** The original functions are saved here, because the patched `node:fs` calls this file. */
 const { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } = fs;
 const devices = /^\/(?:dev\/(?:null|zero|full|u?random|std(?:in|out|err)|fd\/\d+)|proc\/self\/fd\/\d+)$/;
 const kernelFolders = /^\/(?:proc|sys)(?:\/|$)/;

@@ -1,6 +1,7 @@
 /**
- * Leads the Unix sockets of a module to the files of its container, so that it shares those in a volume with the other
- * containers of its pod, and reaches none of the machine. Names that are not files belong to the pod's network.
+ * Runs in the worker thread of a container, and maps the paths of its Unix sockets to the container's files. So it
+ * shares the sockets in a volume with the other containers of its pod, and reaches no socket of the machine. Socket
+ * names that are not files belong to the pod's network.
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Makes Node.js in the thread of a container look like that of a pod. The patches end with the thread. */
+/**
+ * Patches Node.js in the worker thread of a container, so that it looks to the container's module like Node.js in a
+ * real pod. The patches affect only this thread, and end with it.
+ */
 import os from 'node:os';
 import { Readable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';

@@ -1,7 +1,7 @@
 /**
- * The writable layer of a container over its project or a package, so that a program that empties its `workingDir`
- * leaves the files of the user alone. Before its first change, a file is copied, and a folder gets an empty placeholder
- * for each entry.
+ * The copy-on-write layer of a container over its project (the folder on the machine that stands for its image) or over
+ * a package, so that a program that empties its `workingDir` leaves the files of the user alone. Before its first
+ * change, a file is copied, and a folder gets an empty placeholder for each entry.
  */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ type Place = Pick<ProjectPlace, 'folder' | 'omissions'>;
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';
 
-/** The originals, because the patched ones ask this file. */
+/** The original functions are saved here, because the patched `node:fs` calls this file. */
 const { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } = fs;
 
 export class ProjectLayer {

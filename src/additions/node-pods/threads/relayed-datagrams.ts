@@ -1,6 +1,6 @@
 /**
- * Lets the UDP sockets of this thread exchange datagrams with pods of other machines, through the relay of the node.
- * The program sees the addresses of the pods.
+ * Runs in the worker thread of a container. It lets the thread's UDP sockets exchange datagrams with pods on other
+ * machines, through the relay of its node. The program sees the addresses of the pods, not those of the relay.
  */
 
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

@@ -1,4 +1,7 @@
-/** Gives the thread of a container a working directory of its own, although the process has only one. */
+/**
+ * Gives the worker thread of a container a working directory of its own, although Node.js has only one for the whole
+ * process.
+ */
 import children from 'node:child_process';
 import fs from 'node:fs';
 import { resolve } from 'node:path';

@@ -1,4 +1,7 @@
-/** The processes and threads that the module of a `worker` container has started. */
+/**
+ * Tracks the child processes and threads that the module of a `worker` container (one that runs on a worker thread) has
+ * started.
+ */
 import type { ContainerStartup, FromContainer } from '../../../kubernetes/ports/container-thread.ts';
 import type { PartialMisses } from '../../../kubernetes/ports/pod-faults.ts';
 import { signalGroup } from '../../../platform/system/processes.ts';

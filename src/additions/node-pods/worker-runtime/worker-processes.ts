@@ -1,4 +1,7 @@
-/** A container whose first process is the shell. That has one thread, and each process of Node.js another. */
+/**
+ * Runs a `worker` container whose first process is the built-in shell. The shell has one worker thread, and each
+ * Node.js process that it starts has another.
+ */
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';
 import type { ChildRequest, ProcessMessage } from '../../../kubernetes/ports/container-thread.ts';
 import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
@@ -31,7 +34,7 @@ export class WorkerProcesses implements ForegroundProgram {
       ...listener,
       started: () => this.#started(),
       output: (stream, bytes) => this.#output(this.#shell, stream, bytes),
-      onProcess: (message) => this.#heard(message),
+      onProcess: (message) => this.#handleMessage(message),
       exited: (exitCode, isOutOfMemory) => {
         this.#exitCode = exitCode;
         this.#wasOutOfMemory ||= isOutOfMemory;
@@ -96,7 +99,7 @@ export class WorkerProcesses implements ForegroundProgram {
     return [...(this.#exitCode === null ? [this.#shell] : []), ...this.#children.values()];
   }
 
-  #heard(message: ProcessMessage): void {
+  #handleMessage(message: ProcessMessage): void {
     if (message.type === 'startChild') this.#startChild(message.request);
     else if (message.type === 'signalChild') this.#children.get(message.pid)?.send(message.signal);
     else if (message.type === 'childInput')

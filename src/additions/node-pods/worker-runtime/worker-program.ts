@@ -1,4 +1,7 @@
-/** A program that is a worker thread. If the thread blocks, runs out of memory or throws, others are not affected. */
+/**
+ * The node's handle for one program of a container that runs on a worker thread. If the thread blocks, runs out of
+ * memory or throws, other programs are not affected.
+ */
 
 import { createRequire } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -145,8 +148,8 @@ export class WorkerProgram implements ForegroundProgram {
     this.#setRunState(runStates.killed);
     // A thread that waits in `execSync` cannot end before its child.
     this.#options.children?.kill();
-    const impatient = setTimeout(() => void this.#worker.terminate(), killWaitMs);
-    this.#worker.once('exit', () => clearTimeout(impatient));
+    const killTimer = setTimeout(() => void this.#worker.terminate(), killWaitMs);
+    this.#worker.once('exit', () => clearTimeout(killTimer));
   }
 
   interrupt(): void {
@@ -232,7 +235,7 @@ export class WorkerProgram implements ForegroundProgram {
   #listen(): void {
     const { listener } = this.#options;
     const worker = this.#worker;
-    worker.on('message', (message: FromContainer) => this.#heard(message));
+    worker.on('message', (message: FromContainer) => this.#handleMessage(message));
     worker.on('error', (error: Error & { readonly code?: string }) => {
       this.#isOutOfMemory = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
       const text = error instanceof Error ? (error.stack ?? error.message) : `Uncaught ${String(error)}`;
@@ -255,7 +258,7 @@ export class WorkerProgram implements ForegroundProgram {
     });
   }
 
-  #heard(message: FromContainer): void {
+  #handleMessage(message: FromContainer): void {
     switch (message.type) {
       case 'output':
         return this.#gather(message.stream, message.bytes);

@@ -1,4 +1,7 @@
-/** Runs the programs of the type `worker` on threads: JavaScript modules, built-in programs, images of registries. */
+/**
+ * Runs the programs of a node's containers of the type `worker`, in a real-time cluster. Each runs on a worker thread,
+ * and is a JavaScript module, a built-in program, or an image from a registry.
+ */
 
 import { mkdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,7 @@
-/** Turns the command of a container into what its thread needs to start a module as Node.js does. */
+/**
+ * Turns the command of a `worker` container into the data that its worker thread needs to start a module as the `node`
+ * command would.
+ */
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

@@ -9,7 +9,7 @@ import { ClusterOptionsError } from '../../../cluster/options/options.ts';
  * Executes a command. Rejects with ClusterOptionsError if there is no button for it, and with the errors of the Cluster
  * method that it calls.
  */
-export async function carryOut(
+export async function executeCommand(
   { faults, faultPlans, masters }: RunningCluster,
   command: ControlCommand,
 ): Promise<void> {

@@ -1,4 +1,7 @@
-/** A web page that shows a running cluster and can inject faults. */
+/**
+ * Opens the dashboard of a real-time cluster: a web page that shows the running cluster and can inject faults. The
+ * server is loaded only when a dashboard is first opened.
+ */
 import { X509Certificate } from 'node:crypto';
 import type { Dashboard, DashboardOptions } from '../../../cluster/api/dashboard.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';

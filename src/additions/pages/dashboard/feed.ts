@@ -1,6 +1,6 @@
 /**
- * The data that all pages of a dashboard receive: the state of the cluster, its events, and the rates of messages
- * between actors.
+ * Collects, in the dashboard server, the data that all open pages receive: the board (the state of the masters, nodes
+ * and pods), the events of the cluster, and the rates of messages between actors.
  */
 
 import {
@@ -30,16 +30,16 @@ import { RunRecorder } from '../../../lab/recorder/run-recorder.ts';
 import type { Recording } from '../../../lab/reports/core/picture/recording.ts';
 import { Board } from './core/board.ts';
 import { type BoardTexts, boardEncoder } from './core/board-texts.ts';
-import { Happenings } from './core/happenings.ts';
 import { ratePairsMax, recordingKeptMs } from './core/limits.ts';
 import type { MessageRate, TimelineRow } from './core/messages.ts';
 import { MessageRates } from './core/rates.ts';
+import { TimelineRows } from './core/timeline-rows.ts';
 import { nodeOutages } from './node-outages.ts';
 
 /** The minimum time between two updates of a page. */
 const changeMs = 250;
 /** How often the status of the masters is read. */
-const lookMs = 300;
+const statusPollMs = 300;
 /** How often rollouts are read. They take seconds, and each read lists all workloads. */
 const rolloutsMs = 1_500;
 const ratesMs = 1_000;
@@ -47,9 +47,9 @@ const ratesMs = 1_000;
 export class DashboardFeed {
   readonly #cluster: RunningCluster;
   readonly #subscription: Subscription;
-  readonly #happened$ = new Subject<void>();
+  readonly #timelineChanged$ = new Subject<void>();
   readonly #recorder: RunRecorder;
-  readonly #happenings = new Happenings();
+  readonly #timeline = new TimelineRows();
   /** All subscribers share one source. Nothing is read while no page is open. */
   readonly board$: Observable<BoardTexts>;
   /** Only for pages that show rates, because observing messages is expensive. */
@@ -60,11 +60,11 @@ export class DashboardFeed {
     this.#cluster = cluster;
     this.#recorder = new RunRecorder(viewCluster(cluster), { clients: false });
     const { events$, logs$ } = cluster.reports;
-    const happenings$ = eventFeed({ events$, logs$, storeLeader$: leadershipOf(cluster.parts) });
-    this.#subscription = happenings$.subscribe((entry) => {
+    const entries$ = eventFeed({ events$, logs$, storeLeader$: leadershipOf(cluster.parts) });
+    this.#subscription = entries$.subscribe((entry) => {
       this.#recorder.keepLast(recordingKeptMs);
-      this.#happenings.add(entry, cluster.parts.fabric.wallMs());
-      this.#happened$.next();
+      this.#timeline.add(entry, cluster.parts.fabric.wallMs());
+      this.#timelineChanged$.next();
     });
     const latest = { connector: () => new ReplaySubject<BoardTexts>(1) };
     this.board$ = this.#board().pipe(share(latest));
@@ -72,13 +72,13 @@ export class DashboardFeed {
   }
 
   /** Emits when the timeline has new entries, at most once for each update of the pages. */
-  get happened$(): Observable<void> {
-    return this.#happened$.pipe(audit(() => this.#after(changeMs)));
+  get timelineChanged$(): Observable<void> {
+    return this.#timelineChanged$.pipe(audit(() => this.#after(changeMs)));
   }
 
   /** Returns the entries after the one with this `id`, as far as they are kept. */
-  happeningsAfter(id: number): readonly TimelineRow[] {
-    return this.#happenings.after(id);
+  timelineRowsAfter(id: number): readonly TimelineRow[] {
+    return this.#timeline.after(id);
   }
 
   /** Returns the roles, logs and faults of the last minutes. Logs are only known for the time that a page was open. */
@@ -90,7 +90,7 @@ export class DashboardFeed {
   close(): void {
     this.#recorder.close();
     this.#subscription.unsubscribe();
-    this.#happened$.complete();
+    this.#timelineChanged$.complete();
   }
 
   #board(): Observable<BoardTexts> {
@@ -134,7 +134,7 @@ export class DashboardFeed {
         this.#recorder.keepLast(recordingKeptMs);
       }),
       map((status) => ({ ...status, rollouts })),
-      repeat({ delay: () => this.#after(lookMs) }),
+      repeat({ delay: () => this.#after(statusPollMs) }),
     );
     return merge(statuses$, rollouts$);
   }
@@ -151,7 +151,7 @@ export class DashboardFeed {
       first: () => this.#cluster.apiServers()[0],
       info,
       selection: {},
-      recheck$: this.#after(lookMs).pipe(repeat()),
+      recheck$: this.#after(statusPollMs).pipe(repeat()),
     });
   }
 

@@ -1,4 +1,7 @@
-/** Finds the nodes that do not run. That takes no message, so it is fast for thousands of nodes. */
+/**
+ * Finds the nodes that are down or paused, for the dashboard. It reads the injected faults and sends no message to an
+ * actor, so it is fast for thousands of nodes.
+ */
 import type { ClusterView } from '../../../cluster/inspection.ts';
 import type { NodeOutage } from './core/messages.ts';
 

@@ -1,4 +1,7 @@
-/** Responds to requests of a dashboard about objects: kinds, tables, YAML and logs. */
+/**
+ * The part of the dashboard server that responds to requests about Kubernetes objects: their kinds, tables, YAML and
+ * logs.
+ */
 
 import { firstValueFrom, toArray } from 'rxjs';
 import { concatBytes, utf8Text } from '../../../base/bytes.ts';

@@ -19,7 +19,7 @@ import { isSameText } from '../../../platform/io/crypto/same-text.ts';
 import { pageFile, pagePolicy } from '../../../platform/io/files/page-file.ts';
 import { collectBody, headersOf } from '../../../platform/io/http/incoming-request.ts';
 import { listenAt, OpenSockets } from '../../../platform/io/sockets/listening.ts';
-import { carryOut } from './actions.ts';
+import { executeCommand } from './actions.ts';
 import { actorsView } from './core/actors-view.ts';
 import { type BoardTexts, changeBetween } from './core/board-texts.ts';
 import { type Guard, judge, pageHeaders } from './core/guard.ts';
@@ -111,7 +111,7 @@ class Pages {
       case '/':
         return end(response, 200, htmlHeaders(), pageFile('dashboard', 'threemaster', null));
       case '/events':
-        return this.#stream(response, { board: this.#board(), happenings: this.#happenings() });
+        return this.#stream(response, { board: this.#board(), happenings: this.#timeline() });
       case '/rates':
         return this.#stream(response, { rates: this.#rates() });
       case '/recording':
@@ -145,7 +145,7 @@ class Pages {
       const take = async (body: Uint8Array): Promise<void> => {
         const parsed = parseControlCommand(utf8Text(body));
         if (parsed.type === 'malformed') return end(response, 400, text, `${parsed.message}\n`);
-        await carryOut(this.#cluster, parsed.command);
+        await executeCommand(this.#cluster, parsed.command);
         end(response, 200, json, '{}');
       };
       const whole = (body: Uint8Array): void => void take(body).then(resolve, reject);
@@ -178,14 +178,14 @@ class Pages {
     return { changes$, next };
   }
 
-  #happenings(): EventSource {
+  #timeline(): EventSource {
     let lastId = 0;
     const next = (): string | null => {
-      const rows = this.#feed.happeningsAfter(lastId);
+      const rows = this.#feed.timelineRowsAfter(lastId);
       lastId = rows.at(-1)?.id ?? lastId;
       return rows.length === 0 ? null : JSON.stringify(rows);
     };
-    return { changes$: this.#feed.happened$, next };
+    return { changes$: this.#feed.timelineChanged$, next };
   }
 
   #rates(): EventSource {

@@ -1,4 +1,7 @@
-/** Reads the state of simulated replicas and API servers. That takes no message, so it does not change the run. */
+/**
+ * Lets the playground read the state of the store replicas and API servers of its simulated cluster directly from their
+ * actors. That needs no message, so looking at the cluster does not change the deterministic run.
+ */
 import { utf8Text } from '../../../base/bytes.ts';
 import type { ClusterView } from '../../../cluster/inspection.ts';
 import { troubleOf } from '../../../cluster/reports/node-readiness.ts';
@@ -33,7 +36,7 @@ export class ActorStates {
     return this.#running(path, 'replica');
   }
 
-  /** Returns the value of a key in the replica that is furthest, or null. */
+  /** Returns the value of a key in the most up-to-date replica, or null. */
   stored(key: string): string | null {
     const replica = this.replicaAt(storePath(furthestAmong(this.stores())?.name ?? ''));
     const found = replica?.keyspace.latest(key) ?? null;
@@ -63,7 +66,7 @@ export class ActorStates {
     return server?.cache.entriesOf(server.catalog.mustServe({ group, version: 'v1', resource }).stored) ?? null;
   }
 
-  /** Returns the replies that the parts of the cluster would give for its status. */
+  /** Returns the replies that the cluster's components would give if they were asked for its status. */
   observation(): Observation {
     const ready = [...this.servers()].filter(([, server]) => readinessOf(server).isReady).map(([path]) => path);
     const nodes = this.entries('', 'nodes');

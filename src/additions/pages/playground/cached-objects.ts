@@ -1,4 +1,7 @@
-/** Serves the queries of a dashboard about objects from the cache of a simulated API server, without a request. */
+/**
+ * Serves the dashboard's queries about Kubernetes objects in the playground. It reads the watch cache of a simulated
+ * API server directly, because a request would change the deterministic run.
+ */
 import { decodeServed, formOf, tableOf } from '../../../control-plane/apiserver/objects/calls/form.ts';
 import type { ServedResource } from '../../../control-plane/apiserver/objects/storage/stored-resource.ts';
 import type { RequestEnvironment } from '../../../control-plane/apiserver/requests/environment.ts';
@@ -60,7 +63,8 @@ export class CachedObjects {
     const leaders = { controllers: leaderOf(elections?.controllers), scheduler: leaderOf(elections?.scheduler) };
     const gathered = { asker: '', controllerNames, hasStore, writes: [], silent: [], ...leaders };
     const flow = explainCached(server, gathered, stored, { namespace, name, sinceMs: null });
-    // The flow only asks the other API servers for the writes that they remember.
+    // `flow` is a generator that yields the requests that it wants to send. It only asks the other API servers for the
+    // writes that they remember, which can be read from them directly.
     for (let next = flow.next(); ; ) {
       if (next.done) return whyView(next.value);
       const asks = next.value.type === 'all' ? next.value.asks : [];

@@ -1,4 +1,8 @@
-/** The part of the playground that runs in a worker: it lets simulated time follow the clock, and serves the page. */
+/**
+ * The main class of the playground, a web page with a simulated cluster. It runs in a Web Worker, advances simulated
+ * time in step with the real clock, executes the page's commands, and sends the page the new state. A "link" is a
+ * shared URL with a recorded run, which is replayed at full speed.
+ */
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../../cluster/options/options.ts';
 import { raftMessageOf } from '../../../lab/engine/core/flood.ts';
@@ -26,13 +30,13 @@ export interface PlaygroundPorts {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** The real time between two pictures. */
+/** The real time between two updates of the page. */
 const frameMs = 100;
 /** Every so many frames, tables and the other slow views are read, too. */
 const slowFrames = 5;
 /** The simulated time after which a frame checks whether its real time is over. */
 const sliceMs = 100;
-/** Simulated time catches up after a stall of at most this real time. */
+/** After the computer has stalled, the simulation makes up for at most this much real time. */
 const owedMsMax = 1_000;
 /** How long a step waits for a message. */
 const stepLimitMs = 60_000;
@@ -44,17 +48,17 @@ export class Playground implements PlaygroundControls {
   readonly #views: SimulationViews;
   readonly #watches: Watches;
   #run: Pick<Run, 'setup' | 'guide'>;
-  /** The end of the link, until it is reached or the reader acts. */
+  /** The end of the run in the link that is being replayed. It is cleared when it is reached, or when the user acts. */
   #end: Run['end'];
   #guide: GuideView | null = null;
   #matchesLink: boolean | null = null;
   #stepped: readonly SentMessage[] = [];
   #isPlaying = true;
-  /** False if only a link has paused time. */
+  /** False if time is paused only because a link was made or has been replayed to its end. */
   #isPausedByUser = false;
   #hasFrames = false;
   #speed = 1;
-  /** The real time whose simulation is still due. */
+  /** The real time that has passed, but for which the simulation has not advanced yet. */
   #owedMs = 0;
   #reachedSpeed: number | null = null;
   /** Settles when the last job has ended. The session allows one at a time. */
@@ -115,7 +119,7 @@ export class Playground implements PlaygroundControls {
   followGuide(step: number): void {
     this.#enqueue(async () => {
       const { guide } = this.#run;
-      // A second click finds the next step.
+      // After a double click, the second call finds that the guide is at another step, and does nothing.
       if (guide === undefined || this.#guide?.step !== step || this.#guide.next === null) return;
       const { next, isRepair } = this.#guide;
       for (const call of next.calls) await this.#perform(() => call);
@@ -130,7 +134,8 @@ export class Playground implements PlaygroundControls {
       const end = { atMs: await this.#session.reachFreeMoment(), hash: this.#hash() };
       const { performed } = this.#session;
       const { setup } = this.#run;
-      // The step of a guide needs all actions before it.
+      // The step of a guide is only valid after all actions before it, so the link omits the guide while some of them
+      // have not been replayed.
       const run = this.#session.hasPlannedActions ? { setup } : this.#run;
       const address = addressOf({ ...run, actions: performed.map(({ action }) => action), end });
       done({ address, test: exportedTest(setup, performed, end) });
@@ -243,7 +248,10 @@ export class Playground implements PlaygroundControls {
     });
   }
 
-  /** The conclusion of a guide stays, whatever happens later. It says nothing while earlier actions are replayed. */
+  /**
+   * Once a guide has shown its conclusion, that text stays, whatever happens later. The guide is not updated while
+   * earlier actions are replayed.
+   */
   #updateGuide(facts: Facts): void {
     const { guide } = this.#run;
     const { hasPlannedActions } = this.#session;

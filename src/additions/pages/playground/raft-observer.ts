@@ -1,4 +1,7 @@
-/** Observes the Raft group of a simulated cluster without sending it a message. */
+/**
+ * Observes the Raft group of the playground's simulated cluster, for its drawing of replicas, logs and messages. It
+ * sends no message, so it does not change the deterministic run.
+ */
 import { Subject } from 'rxjs';
 import type { Leadership } from '../../../cluster/events.ts';
 import type { ClusterView } from '../../../cluster/inspection.ts';

@@ -1,9 +1,10 @@
 /**
- * A simulated cluster whose time passes only on request, and the calls that were made to it.
+ * The simulated cluster of the playground, whose time advances only on request, and the record of the calls that the
+ * user has made to it.
  *
- * A program that sleeps until the time of each call gets the same run, however time was divided here. That holds
- * because calls are made at whole milliseconds, which a sleep reaches without a rounding error, and never at the time
- * of another event, whose order would depend on when the sleep began.
+ * An exported test that sleeps until the time of each call gets the same run, no matter in which increments time was
+ * advanced here. That holds because calls are made at whole milliseconds, which a sleep reaches without a rounding
+ * error, and never at the time of another event, whose order would depend on when the sleep began.
  */
 import { must } from '../../../base/assert.ts';
 import type { LockHandle } from '../../../cluster/api/coordination.ts';
@@ -28,12 +29,15 @@ export class Session {
   readonly #cluster: Cluster;
   readonly #fabric: SimulatedFabric;
   readonly #performed: Performed[] = [];
-  /** Null while the holder waits, and if it has failed. */
+  /** The lock of each holder. It is null while the holder waits for the lock, and if acquiring it has failed. */
   readonly #locks = new Map<Holder, LockHandle | null>();
   #planned: readonly Action[];
   #release: () => void = () => {};
 
-  /** The `planned` actions happen when their time comes, unless `perform` is called before. */
+  /**
+   * The `planned` actions come from a link that is replayed. Each happens when its time comes, unless `perform` is
+   * called before.
+   */
   constructor(cluster: Cluster, planned: readonly Action[]) {
     this.#cluster = cluster;
     this.#fabric = cluster.inspection.clock as SimulatedFabric;
@@ -71,7 +75,10 @@ export class Session {
     return sent;
   }
 
-  /** Advances to the next moment at which a program can act, and resolves with it. */
+  /**
+   * Advances to the next free moment, and resolves with it. That is a whole millisecond at which no other event is due
+   * and the client that makes the calls is not paused.
+   */
   async reachFreeMoment(): Promise<number> {
     for (;;) {
       const atMs = Math.floor(this.#cluster.nowMs()) + 1;
@@ -134,7 +141,7 @@ export class Session {
     void this.#fabric.whileStill(() => released);
   }
 
-  /** Resolves when all calls wait for the cluster again. */
+  /** Resolves when the calls in progress have run as far as they can without simulated time passing. */
   #reacted(): Promise<void> {
     return this.#fabric.environment.nextTurn();
   }

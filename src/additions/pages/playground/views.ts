@@ -1,4 +1,7 @@
-/** The views of a dashboard for a simulated cluster. They are read without a message, so they do not change the run. */
+/**
+ * Builds the views of the dashboard for the simulated cluster of the playground. They are read without sending a
+ * message to an actor, so they do not change the deterministic run.
+ */
 import { must } from '../../../base/assert.ts';
 import { rolloutsIn } from '../../../cluster/api/rollouts.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -9,11 +12,11 @@ import { RunRecorder } from '../../../lab/recorder/run-recorder.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { actorsView } from '../dashboard/core/actors-view.ts';
 import { Board, type ObjectEvent } from '../dashboard/core/board.ts';
-import { Happenings } from '../dashboard/core/happenings.ts';
 import { ratePairsMax, recordingKeptMs } from '../dashboard/core/limits.ts';
 import type { BoardView, MessageRate } from '../dashboard/core/messages.ts';
 import { MessageRates } from '../dashboard/core/rates.ts';
 import type { Query, Views } from '../dashboard/core/source.ts';
+import { TimelineRows } from '../dashboard/core/timeline-rows.ts';
 import { nodeOutages } from '../dashboard/node-outages.ts';
 import { ActorStates } from './actor-states.ts';
 import { CachedObjects } from './cached-objects.ts';
@@ -34,7 +37,7 @@ export class SimulationViews {
   readonly #recorder: RunRecorder;
   readonly #raft: RaftObserver;
   readonly #board: Board;
-  readonly #happenings = new Happenings();
+  readonly #timeline = new TimelineRows();
   readonly #rates = new MessageRates();
   /** The objects that the board has, by resource and key. */
   readonly #shown = new Map<string, ReadonlyMap<string, CacheEntry>>();
@@ -51,7 +54,7 @@ export class SimulationViews {
     this.#board = new Board(cluster.name);
     const { events$, logs$, clock } = inspection;
     eventFeed({ events$, logs$, storeLeader$: this.#raft.leadership$ }).subscribe((entry) =>
-      this.#happenings.add(entry, clock.wallMs()),
+      this.#timeline.add(entry, clock.wallMs()),
     );
   }
 
@@ -61,7 +64,7 @@ export class SimulationViews {
       case 'board':
         return this.#boardView();
       case 'timeline':
-        return this.#happenings.after(0).map((row) => ({ ...row, text: withoutCommands(row.text) }));
+        return this.#timeline.after(0).map((row) => ({ ...row, text: withoutCommands(row.text) }));
       case 'recording':
         this.#recorder.keepLast(recordingKeptMs);
         return this.#recorder.recording();

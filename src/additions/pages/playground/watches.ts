@@ -1,4 +1,7 @@
-/** Keeps the views that a page watches up to date. */
+/**
+ * Runs in the worker of the playground. It reads the dashboard views that the page is watching again and again, and
+ * sends the page those that have changed.
+ */
 import type { Query, Update } from '../dashboard/core/source.ts';
 import type { SimulationViews } from './views.ts';
 
@@ -9,7 +12,7 @@ interface Watch {
   sent: string;
 }
 
-/** These are read for each frame, and the others less often. */
+/** These views change all the time, so they are read for each frame. The others are read less often. */
 const moving: ReadonlySet<Query['type']> = new Set(['board', 'timeline', 'recording']);
 
 export class Watches {

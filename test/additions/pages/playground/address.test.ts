@@ -3,20 +3,20 @@ import { parse } from 'yaml';
 import { addressOf, parseAddress, runOfScenario } from '../../../../src/additions/pages/playground/core/address.ts';
 import { editableManifest } from '../../../../src/additions/pages/playground/core/editable.ts';
 import { scenarios } from '../../../../src/additions/pages/playground/core/scenarios.ts';
-import { usualSetup } from '../../../../src/additions/pages/playground/core/setup.ts';
+import { defaultSetup } from '../../../../src/additions/pages/playground/core/setup.ts';
 import { exportedTest } from '../../../../src/additions/pages/playground/exported-test.ts';
 
 const withActions = (...actions: object[]): string => `seed=1&actions=${encodeURIComponent(JSON.stringify(actions))}`;
 
 test('a run round-trips through its address', () => {
   const run = {
-    setup: { ...usualSetup, seed: 7, masters: 5, layout: 'arbiter', preVote: false, emulatedVersion: '1.30' },
+    setup: { ...defaultSetup, seed: 7, masters: 5, layout: 'arbiter', preVote: false, emulatedVersion: '1.30' },
     actions: [{ atMs: 5, type: 'apply', manifest: 'a: "&=#% ü"\n' }],
     guide: { scenario: 'split-brain', step: 2 },
     end: { atMs: 9, hash: '0012' },
   };
   expect(parseAddress(new URL(`file:///p.html#${addressOf(run)}`).hash.slice(1))).toEqual({ type: 'run', run });
-  expect(addressOf({ setup: usualSetup, actions: [] })).toBe('seed=1');
+  expect(addressOf({ setup: defaultSetup, actions: [] })).toBe('seed=1');
 });
 
 test.each(Object.keys(scenarios))('the name %s is an address', (name) => {
@@ -50,7 +50,7 @@ test.each(["'", '`', '${1}', '\\', 'a\nb', 'a\r\n`', '\u2028', '"); throw 1; ("'
     const plan = JSON.parse(`{"__proto__": 1, ${JSON.stringify(text)}: ${JSON.stringify(text)}}`);
     const performed = [{ action: { atMs: 1, type: 'faults', plan }, end: { atMs: 1, error: null } }];
     const [, code] = /faults\.run\((.*)\);\n {2}await until/s.exec(
-      exportedTest(usualSetup, performed, { atMs: 2, hash: '' }),
+      exportedTest(defaultSetup, performed, { atMs: 2, hash: '' }),
     );
     expect(JSON.stringify(new Function(`return ${code}`)())).toBe(JSON.stringify(plan));
   },

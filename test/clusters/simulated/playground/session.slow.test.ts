@@ -4,7 +4,7 @@ import type { Query } from '../../../../src/additions/pages/dashboard/core/sourc
 import { addressOf, parseAddress } from '../../../../src/additions/pages/playground/core/address.ts';
 import type { Call } from '../../../../src/additions/pages/playground/core/calls.ts';
 import { webDeployment } from '../../../../src/additions/pages/playground/core/scenarios.ts';
-import { optionsOf, type Setup, usualSetup } from '../../../../src/additions/pages/playground/core/setup.ts';
+import { defaultSetup, optionsOf, type Setup } from '../../../../src/additions/pages/playground/core/setup.ts';
 import { exportedTest } from '../../../../src/additions/pages/playground/exported-test.ts';
 import { Session } from '../../../../src/additions/pages/playground/session.ts';
 import { SimulationViews } from '../../../../src/additions/pages/playground/views.ts';
@@ -54,7 +54,7 @@ const seeds = Array.from({ length: Number(process.env['PLAYGROUND_SEEDS'] ?? 6) 
 test.each(seeds)('seed %i: a link and an exported test repeat a run that was watched', async (seed) => {
   const random = new Random(seed, 'playground');
   const layout = (['stacked', 'external', 'arbiter'] as const)[seed % 3];
-  const setup: Setup = { ...usualSetup, seed, layout, profile: seed % 2 ? 'fast' : 'kubernetes' };
+  const setup: Setup = { ...defaultSetup, seed, layout, profile: seed % 2 ? 'fast' : 'kubernetes' };
   const { cluster, session } = await open(setup);
   const views = new SimulationViews(cluster);
   for (let round = 0; round < 14; round += 1) {
@@ -80,16 +80,16 @@ test.each(seeds)('seed %i: a link and an exported test repeat a run that was wat
 });
 
 test('an exported test fails for another run', async () => {
-  const { cluster, session } = await open(usualSetup);
+  const { cluster, session } = await open(defaultSetup);
   await session.perform({ type: 'kill', member: 'master-0' });
   await session.advanceTo(cluster.nowMs() + 500);
   const end = { atMs: await session.reachFreeMoment(), hash: cluster.traceHash() };
-  const changed = exportedTest(usualSetup, session.performed, end).replace("'master-0'", "'master-1'");
+  const changed = exportedTest(defaultSetup, session.performed, end).replace("'master-0'", "'master-1'");
   await expect(runExported(changed)).rejects.toThrow(end.hash);
 });
 
 test('time stands still between requests, also while a call is open', async () => {
-  const { cluster, session } = await open(usualSetup);
+  const { cluster, session } = await open(defaultSetup);
   await session.perform({ type: 'apply', manifest: webDeployment(1) });
   const { atMs } = session.actions[0];
   for (let turn = 0; turn < 20; turn += 1) await new Promise(setImmediate);
@@ -102,7 +102,7 @@ test('time stands still between requests, also while a call is open', async () =
 });
 
 test('the views agree with the API and the cluster status', async () => {
-  const { cluster, session } = await open(usualSetup);
+  const { cluster, session } = await open(defaultSetup);
   const views = new SimulationViews(cluster);
   await session.perform({ type: 'apply', manifest: webDeployment(4) });
   await session.perform({ type: 'kill', member: 'master-2' });
@@ -129,7 +129,7 @@ test('the views agree with the API and the cluster status', async () => {
 });
 
 test('a follower campaigns when its displayed timer runs out, and all views agree on the roles', async () => {
-  const { cluster, session } = await open({ ...usualSetup, nodes: 0, checkQuorum: false, profile: 'kubernetes' });
+  const { cluster, session } = await open({ ...defaultSetup, nodes: 0, checkQuorum: false, profile: 'kubernetes' });
   const views = new SimulationViews(cluster);
   let { raft, leaders } = await views.observe([]);
   await session.perform({ type: 'partition', groups: [[leaders[0].name]] });
@@ -149,7 +149,7 @@ test('a follower campaigns when its displayed timer runs out, and all views agre
 });
 
 test.each(['kill', 'pause'] as const)('after a %s, all views agree on the end of the log', async (fault) => {
-  const { cluster, session } = await open({ ...usualSetup, nodes: 0 });
+  const { cluster, session } = await open({ ...defaultSetup, nodes: 0 });
   const views = new SimulationViews(cluster);
   const lastOnCard = async () => (await views.read({ type: 'board' })).masters[0].log.last;
   const before = await lastOnCard();

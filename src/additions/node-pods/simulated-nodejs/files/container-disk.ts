@@ -1,4 +1,7 @@
-/** The files of a simulated process, as its module loader needs them. */
+/**
+ * Gives the module loader access to the in-memory files of a simulated process (the Node.js program of a pod in a
+ * simulation).
+ */
 import { join } from 'node:path';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
 import { isWithin, withoutAlias } from '../../../../platform/nodejs/project-paths.ts';

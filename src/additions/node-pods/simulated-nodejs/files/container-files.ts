@@ -1,4 +1,7 @@
-/** The files of one simulated process: its root with its mounts, and the system calls that change their names. */
+/**
+ * The file system as one simulated process (the program of a pod in a simulation) sees it: its root folder with the
+ * mounted volumes, and the system calls that create, rename and remove entries.
+ */
 import { isAbsolute, resolve } from 'node:path';
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';

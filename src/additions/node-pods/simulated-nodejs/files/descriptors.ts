@@ -1,4 +1,7 @@
-/** The open files of one simulated process. */
+/**
+ * The table of file descriptors of one simulated process (the program of a pod in a simulation), with the system calls
+ * that work on open files.
+ */
 import { constants } from 'node:fs';
 import type { FileInode } from '../../../../runtime/sim/disk/inode.ts';
 import type { SyncOptions } from '../../../../runtime/sim/disk/volume.ts';

@@ -1,4 +1,7 @@
-/** Each call of `node:fs` once, in its synchronous form. The other styles are derived from these. */
+/**
+ * Implements each function of `node:fs` for the program of a pod in a simulation, in its synchronous form only. The
+ * forms with callbacks and with promises are derived from these.
+ */
 import { constants, type Dirent, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Attributes } from '../../../../runtime/sim/disk/inode.ts';

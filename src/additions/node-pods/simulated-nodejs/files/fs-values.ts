@@ -1,4 +1,7 @@
-/** The arguments, results and errors of `node:fs`. */
+/**
+ * Parses the arguments, and builds the results and errors, of the `node:fs` that the program of a pod gets in a
+ * simulation.
+ */
 import fs, { type Dirent, type Stats } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { getSystemErrorMap, inspect, types } from 'node:util';

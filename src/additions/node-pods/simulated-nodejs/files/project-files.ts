@@ -1,6 +1,7 @@
 /**
- * Shows a simulated process the files of its project and of its packages, at the paths that they have on the machine.
- * Each is copied into the container's memory at its first use. Nothing else of the machine can be seen.
+ * Lets the program of a pod in a simulation read the files of its project (the folder on the machine that stands for
+ * its image) and of its packages, at the paths that they have on the machine. Each file is copied into the container's
+ * in-memory file system at its first use. No other file of the machine can be seen.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Writes the files of a volume such as a ConfigMap: to a new folder, to which the link `..data` then leads. Each name
- * of the volume is a link through that one. Models kubernetes pkg/volume/util/atomic_writer.go.
+ * Writes the files of a volume such as a ConfigMap in a simulation, so that they all change at once. The files go to a
+ * new folder, and the symbolic link `..data` is then pointed at that folder. Each name in the volume is a symbolic link
+ * through `..data`. Models kubernetes pkg/volume/util/atomic_writer.go.
  */
 import type { VolumeContent } from '../../../../kubernetes/ports/programs-port.ts';
 import { addLink, type FolderInode, type Inode } from '../../../../runtime/sim/disk/inode.ts';

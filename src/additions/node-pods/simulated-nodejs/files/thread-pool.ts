@@ -1,4 +1,7 @@
-/** Runs the asynchronous calls of `node:fs` as libuv does: on other threads, while the event loop goes on. */
+/**
+ * Models the thread pool of libuv for the program of a pod in a simulation: the asynchronous calls of `node:fs` behave
+ * as if they ran on other threads, while the event loop continues.
+ */
 import type { Random } from '../../../../base/random.ts';
 import type { SystemCalls } from '../../../../runtime/sim/disk/system-calls.ts';
 import type { EventLoop } from '../event-loop.ts';

@@ -1,4 +1,7 @@
-/** Node.js takes the payload of a ping, and the time until its acknowledgement, from the clock of the machine. */
+/**
+ * Makes HTTP/2 pings deterministic for the program of a pod in a simulation. Node.js would take the payload of a ping,
+ * and the time until its acknowledgement, from the real clock.
+ */
 import type { Http2SessionHandle } from '../../../../platform/nodejs/internals.ts';
 
 type Acknowledged = Parameters<Http2SessionHandle['settings']>[0];

@@ -1,4 +1,7 @@
-/** The replies of an HTTP/2 server, for which Node.js would read the clock and the files of the machine. */
+/**
+ * Makes the responses of an HTTP/2 server deterministic for the program of a pod in a simulation. Node.js would read
+ * the real clock and the real files of the machine for them.
+ */
 import type fs from 'node:fs';
 import type { OutgoingHttpHeaders, ServerHttp2Stream, ServerStreamFileResponseOptionsWithError } from 'node:http2';
 import { promisify } from 'node:util';

@@ -1,4 +1,7 @@
-/** HTTP/2 wraps a socket without a native handle in another one. This makes the wrapper act like a connection. */
+/**
+ * Adapts HTTP/2 to the sockets of the simulated network. They have no native handle, so Node.js wraps each in another
+ * socket for HTTP/2. This file makes that wrapper act like a real connection.
+ */
 import type { TLSSocket } from 'node:tls';
 import type { InternalSocket } from '../../../../platform/nodejs/internals.ts';
 import { StreamHandle } from './handles.ts';

@@ -1,4 +1,7 @@
-/** The native objects of a process that Node.js never collects. Each would keep its whole simulation in memory. */
+/**
+ * Tracks the native objects that the program of a pod creates in a simulation and that Node.js never garbage-collects,
+ * so that they can be released. Otherwise each of them would keep its whole simulation in memory.
+ */
 import type { Http2StreamHandle, HttpParser } from '../../../../platform/nodejs/internals.ts';
 
 export class NativeObjects {

@@ -1,4 +1,7 @@
-/** The network as one simulated process has it: a pod, or a client of a test. */
+/**
+ * The view that one simulated process has of the simulated network. The process is the program of a pod, or a client in
+ * a test.
+ */
 
 import type { SocketCommand, SocketEvent } from '../../../../kubernetes/ports/simulated-pods.ts';
 import type { Http2SessionHandle, Http2StreamHandle } from '../../../../platform/nodejs/internals.ts';

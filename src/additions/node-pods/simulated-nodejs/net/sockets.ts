@@ -1,6 +1,7 @@
 /**
- * Leads `node:net` and `node:tls` of a simulated process to the simulated network. TLS sends its plain text, because a
- * handshake has randomness that no seed reaches.
+ * Connects `node:net` and `node:tls` to the simulated network, for the program of a pod in a simulation. TLS
+ * connections send plain text, because a real handshake uses random numbers that the seed of the simulation cannot
+ * control.
  */
 import net from 'node:net';
 import tls from 'node:tls';

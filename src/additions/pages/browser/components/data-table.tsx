@@ -1,4 +1,4 @@
-/** A table that scrolls within its frame, also by keyboard. */
+/** A table component for all pages. It scrolls within its frame, also by keyboard. */
 import type { ComponentChild, VNode } from 'preact';
 
 interface DataTableProps {

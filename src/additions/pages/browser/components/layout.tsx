@@ -1,10 +1,10 @@
-/** The frame of a page, its sections, and dialogs. */
+/** The layout components that all pages share: the frame of a page, its sections, and modal dialogs. */
 import type { ComponentChildren, VNode } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 
 interface Titled {
   readonly title: string;
-  /** Stands in one row with the title. */
+  /** Is shown in the same row as the title. */
   readonly beside?: ComponentChildren;
   readonly children?: ComponentChildren;
 }

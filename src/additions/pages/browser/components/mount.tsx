@@ -1,4 +1,7 @@
-/** Starts a page that `pageFile` has written. */
+/**
+ * The start-up code of every page. `pageFile` writes a page as one HTML file with its data embedded as JSON, and this
+ * file renders that data in the browser.
+ */
 import './design.css';
 import { type ComponentChild, render } from 'preact';
 

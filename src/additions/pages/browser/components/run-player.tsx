@@ -1,4 +1,7 @@
-/** The picture of a run, with controls to move through time. */
+/**
+ * A component that draws the recording of a cluster's run: the roles of the masters and the operations of clients over
+ * time, and the cluster at one moment. It has controls to move through time.
+ */
 import './run-player.css';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';

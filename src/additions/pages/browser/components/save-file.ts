@@ -1,4 +1,4 @@
-/** Offers a text as a download. */
+/** Makes the browser save a text as a downloaded file. */
 export function saveFile(name: string, type: string, text: string): void {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([text], { type }));

@@ -1,2 +1,2 @@
-/** A component imports its styles, and the build collects them. */
+/** Lets TypeScript accept imports of CSS files. Each component imports its styles, and the build collects them. */
 declare module '*.css';

@@ -1,4 +1,4 @@
-/** Turns a drawing into elements. */
+/** A component that renders a `Drawing`, which describes SVG shapes as plain data, as real SVG elements. */
 import { type ComponentChild, h, type VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { type Drawing, type Shape, textStyle } from '../../../../lab/reports/core/picture/shapes.ts';
@@ -6,7 +6,10 @@ import { type Drawing, type Shape, textStyle } from '../../../../lab/reports/cor
 interface SvgProps {
   readonly label: string;
   readonly drawing: Drawing;
-  /** Lies on top. A drawing can have thousands of marks, which are not drawn again when only this changes. */
+  /**
+   * A shape on top of the drawing, such as a cursor. A drawing can have thousands of shapes, which are not rendered
+   * again when only the overlay changes.
+   */
   readonly overlay?: Shape;
 }
 

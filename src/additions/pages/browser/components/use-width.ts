@@ -1,4 +1,4 @@
-/** Lets a drawing follow the real width of its element. */
+/** A React hook that measures an element, so that a drawing in it can follow its real width. */
 import type { RefCallback } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 

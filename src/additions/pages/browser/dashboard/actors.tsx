@@ -1,4 +1,7 @@
-/** The tree of actors, and the rates of their messages. Each is read only while it is open, because that takes time. */
+/**
+ * The dashboard's sections with the tree of the cluster's actors and with the rates of their messages. The data of a
+ * section is read only while it is open, because reading it takes time.
+ */
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';

@@ -1,4 +1,7 @@
-/** What all components of the dashboard share: its source, its commands and its dialog. */
+/**
+ * The React context that all components of the dashboard share: the source of its data, and the functions that send a
+ * command, show a notice and open the dialog.
+ */
 import { type Context, createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import type { DashboardCommand, DashboardSource, ObjectName, Query, Views } from '../../dashboard/core/source.ts';
@@ -11,7 +14,7 @@ export type Opened =
 
 export interface Controls {
   readonly source: DashboardSource;
-  /** Sends a command, and says `doing`, and then `done` or the problem. */
+  /** Sends a command. Shows the text `doing` while it runs, and then `done` or the reason why it failed. */
   readonly act: (command: DashboardCommand, doing: string, done: string) => void;
   /** Shows a short text for a while. Screen readers read it. */
   readonly say: (text: string) => void;
@@ -23,7 +26,7 @@ export interface Failure {
   readonly ageMs?: number;
 }
 
-/** The last view, and why it could not be read again. */
+/** The last view that was read and, if a later read has failed, the reason. */
 export interface Watched<View> {
   readonly view: View | null;
   readonly failure: Failure | null;

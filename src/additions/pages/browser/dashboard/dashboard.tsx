@@ -1,4 +1,7 @@
-/** Shows a cluster, and injects faults into it. It knows the cluster only through a `DashboardSource`. */
+/**
+ * The root component of the dashboard, which shows a cluster and injects faults into it. It knows the cluster only
+ * through a `DashboardSource`, so the playground uses it for its simulated cluster, too.
+ */
 import './dashboard.css';
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -17,11 +20,11 @@ import { Timeline, timeOfDay } from './timeline.tsx';
 import { Viewer } from './viewer.tsx';
 
 interface DashboardProps {
-  /** Another source is another cluster. */
+  /** A change of the source means that another cluster is shown. */
   readonly source: DashboardSource;
   /** Default: `threemaster` and the name of the cluster. */
   readonly title?: string;
-  /** Stands between the title and the sections. */
+  /** Are shown between the title and the sections. */
   readonly children?: ComponentChildren;
   /** Adds the button Edit to the YAML of an object. The button closes the dialog, and passes the YAML. */
   readonly onEdit?: (yaml: string) => void;

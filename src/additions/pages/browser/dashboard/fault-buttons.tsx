@@ -1,4 +1,4 @@
-/** The buttons that kill, restart, pause and resume a master, a node, a pod or one actor. */
+/** The dashboard's buttons that kill, restart, pause and resume a master, a node, a pod or one actor. */
 
 import type { VNode } from 'preact';
 import { podTargetName } from '../../../../cluster/fabric/core/pod-reach.ts';

@@ -1,4 +1,4 @@
-/** Forms for one fault of any kind, and for a partition of the masters. */
+/** The dashboard's section with two forms: one injects a fault of any kind, and one partitions the masters. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { KindDescription } from '../../../../cluster/faults/core/entered-fault.ts';

@@ -1,6 +1,10 @@
-/** Reads a cluster from the server of its dashboard: by server-sent events, or by repeating a request. */
+/**
+ * Runs in the browser, and gets the dashboard's data from the dashboard server of a real-time cluster. The board (the
+ * masters, nodes and pods), the timeline and the message rates arrive as server-sent events; all other views are
+ * polled.
+ */
 import { boardDecoder } from '../../dashboard/core/board-texts.ts';
-import { happeningsKept } from '../../dashboard/core/limits.ts';
+import { timelineRowsKept } from '../../dashboard/core/limits.ts';
 import type { BoardChange, TimelineRow } from '../../dashboard/core/messages.ts';
 import type { DashboardCommand, DashboardSource, Query, Update, Views } from '../../dashboard/core/source.ts';
 
@@ -30,9 +34,9 @@ export class HttpSource implements DashboardSource {
     const events = new EventSource('/events');
     let decode = boardDecoder();
     let rows: readonly TimelineRow[] = [];
-    let heardMs = performance.now();
+    let lastBoardMs = performance.now();
     const check = (): void => {
-      const ageMs = performance.now() - heardMs;
+      const ageMs = performance.now() - lastBoardMs;
       if (events.readyState === EventSource.OPEN && ageMs < silenceMs) return;
       this.#report('board', { type: 'failed', message: troubleOf(events), ageMs });
     };
@@ -42,11 +46,11 @@ export class HttpSource implements DashboardSource {
       rows = [];
     });
     events.addEventListener('board', ({ data }) => {
-      heardMs = performance.now();
+      lastBoardMs = performance.now();
       this.#report('board', { type: 'view', view: decode(JSON.parse(data) as BoardChange) });
     });
     events.addEventListener('happenings', ({ data }) => {
-      rows = [...rows, ...(JSON.parse(data) as readonly TimelineRow[])].slice(-happeningsKept);
+      rows = [...rows, ...(JSON.parse(data) as readonly TimelineRow[])].slice(-timelineRowsKept);
       this.#report('timeline', { type: 'view', view: rows });
     });
     events.addEventListener('error', check);

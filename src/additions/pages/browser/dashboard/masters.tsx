@@ -1,4 +1,7 @@
-/** A card for each master, with its parts, its log, and buttons for faults and repairs. */
+/**
+ * The dashboard's section about the masters. Each has a card with its parts (components such as the store replica and
+ * the API server), the positions in its Raft log, and buttons for faults and repairs.
+ */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { LogPositions } from '../../../../cluster/reports/core/cluster-status.ts';

@@ -1,4 +1,4 @@
-/** The nodes, each with a mark for each of its first pods. */
+/** The dashboard's section about the nodes. Each has a card with a small button for each of its first pods. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { nodesShownMax } from '../../dashboard/core/limits.ts';
@@ -101,7 +101,10 @@ function Pods({ pods: { count, ready, marks } }: { readonly pods: PodsView }): V
   );
 }
 
-/** Is no tab stop, because there can be hundreds. The name of the node leads to the same pods. */
+/**
+ * The button of a pod. The Tab key skips it, because there can be hundreds. Keyboard users reach the same pods through
+ * the name of the node.
+ */
 function Pod({ mark: { namespace, name, state } }: { readonly mark: PodMark }): VNode {
   const { open } = useControls();
   const short = name.replace(templateHash, '');

@@ -1,4 +1,4 @@
-/** Tables of objects of any kind, which follow their changes. */
+/** The dashboard's section with a table of Kubernetes objects of any kind, which is updated when they change. */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { KindView, TableView } from '../../dashboard/core/messages.ts';

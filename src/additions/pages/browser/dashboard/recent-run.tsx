@@ -1,4 +1,7 @@
-/** The picture of the last minutes. It follows the cluster while its slider is at the end. */
+/**
+ * The dashboard's chart of the last minutes: the roles of the masters, their logs and the faults. It follows the live
+ * cluster while its slider is at the end, and otherwise shows the chosen moment.
+ */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Recording } from '../../../../lab/reports/core/picture/recording.ts';

@@ -1,4 +1,4 @@
-/** Marks data that may no longer be true. */
+/** Components with which the dashboard marks data that may no longer be true, and says why and since when. */
 import type { ComponentChildren, VNode } from 'preact';
 import type { Staleness } from '../../dashboard/core/messages.ts';
 import type { Failure, Watched } from './context.ts';

@@ -1,4 +1,4 @@
-/** The events of the cluster, the newest first. */
+/** The dashboard's section that lists the events of the cluster, the newest first. */
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { TimelineRow } from '../../dashboard/core/messages.ts';

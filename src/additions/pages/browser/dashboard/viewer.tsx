@@ -1,4 +1,7 @@
-/** The dialog with the pods of a node, an object with its causes and events, or the log of a pod. */
+/**
+ * The dashboard's dialog for details. It shows the pods of a node, the log of a pod, or one object with its events and
+ * the causes of its state.
+ */
 
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';

@@ -1,4 +1,7 @@
-/** Starts a run in a Web Worker. */
+/**
+ * Runs in the page of the playground. It starts the simulated cluster in a Web Worker, and gives the page the means to
+ * control and to watch it.
+ */
 import { proxy, type Remote, wrap } from 'comlink';
 import type { DashboardSource, Update } from '../../dashboard/core/source.ts';
 import type { Run } from '../../playground/core/address.ts';

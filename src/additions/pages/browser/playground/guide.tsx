@@ -1,4 +1,7 @@
-/** What the playground says about the run: the step of its scenario, the result of a link, and the actions. */
+/**
+ * The playground's panels about the current run: the guide, which explains the step of a scenario and says whether a
+ * replayed link gave the same run, and the list of the user's actions.
+ */
 
 import type { VNode } from 'preact';
 import { secondsText } from '../../../../lab/reports/core/format.ts';

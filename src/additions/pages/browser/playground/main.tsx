@@ -1,11 +1,14 @@
-/** The playground: a simulated cluster in a Web Worker, behind the dashboard. The address holds the run. */
+/**
+ * The entry point of the playground: a page that shows the dashboard for a simulated cluster in a Web Worker. The
+ * fragment of the URL holds the run, which is the cluster's settings and the user's actions.
+ */
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { addressOf, parseAddress, type Run, runOfScenario } from '../../playground/core/address.ts';
 import { Page } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
 import { RunView } from './run-view.tsx';
-// These rules come last, because they refine the design.
+// These CSS rules are imported last, because they override the shared styles.
 import './playground.css';
 
 function Playground({ worker }: { readonly worker: string }): VNode {

@@ -1,4 +1,4 @@
-/** Edits a manifest, and applies it. */
+/** The playground's dialog in which the user edits a Kubernetes manifest and applies it. */
 import { proxy } from 'comlink';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';

@@ -1,4 +1,7 @@
-/** Lists the messages of the last step or, without a step, those of the last election. A click shows their fields. */
+/**
+ * The playground's list of messages between actors. It shows those of the user's last single step or, without a step,
+ * those of the last Raft election. A click on a message shows its fields.
+ */
 import type { VNode } from 'preact';
 import { secondsText } from '../../../../lab/reports/core/format.ts';
 import type { MessagesView } from '../../playground/core/message-history.ts';

@@ -1,4 +1,7 @@
-/** Shows Raft at work: the replicas with their roles, election timers and logs, and the messages between them. */
+/**
+ * The playground's panel about Raft: the replicas with their roles, election timers and logs, and the messages between
+ * them.
+ */
 import './raft.css';
 import type { VNode } from 'preact';
 import { attributesOf, inkOn } from '../../../../lab/reports/core/picture/looks.ts';

@@ -1,4 +1,7 @@
-/** One run of the playground: the dashboard, with the scenarios, the time, the guide and the Raft panel above it. */
+/**
+ * The playground's page for one run of a simulated cluster: the dashboard, and above it the choice of scenarios, the
+ * controls of time, the guide and the Raft panel.
+ */
 import { proxy } from 'comlink';
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -88,7 +91,7 @@ interface ScenariosProps {
   readonly chosen: ScenarioName | undefined;
   readonly open: (run: Run) => void;
   readonly onSetup: () => void;
-  /** Stands at the end. */
+  /** Are shown at the end of the row. */
   readonly children: ComponentChildren;
 }
 

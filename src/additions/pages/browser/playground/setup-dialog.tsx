@@ -1,4 +1,4 @@
-/** Chooses the cluster of a new run. */
+/** The playground's dialog in which the user chooses the settings of a simulated cluster, and starts a new run. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { mastersMax } from '../../../../cluster/options/core/control-plane.ts';

@@ -1,4 +1,4 @@
-/** Shows the run as a link and as a test. */
+/** The playground's dialog that offers the run so far as a link and as a Vitest test. Both repeat it exactly. */
 
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';

@@ -1,4 +1,6 @@
-/** The controls of simulated time. They stay at the top of the screen. */
+/**
+ * The playground's controls for simulated time: play, pause, single step and speed. They stay at the top of the screen.
+ */
 
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';

@@ -1,4 +1,4 @@
-/** Charts of Observable Plot, and their legends. */
+/** The components with which a report page shows a chart of the library Observable Plot, and its legend. */
 import { type PlotOptions, plot } from '@observablehq/plot';
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';

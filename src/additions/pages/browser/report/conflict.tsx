@@ -1,4 +1,7 @@
-/** The operations of a history that conflict. Calls and returns are evenly spaced, because only their order matters. */
+/**
+ * A report's chart of the client operations that make a history not linearizable. Calls and returns are evenly spaced,
+ * because only their order matters.
+ */
 import type { VNode } from 'preact';
 import type { ConflictRow } from '../../../../lab/checks/core/linearizability/conflict.ts';
 

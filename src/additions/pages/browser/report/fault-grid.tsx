@@ -1,4 +1,7 @@
-/** The single faults of a search: a row for each place, a column for each fault, and a mark for each duration. */
+/**
+ * A report's grid of the single faults that a fault search has tried. It has a row for each place where a fault can be
+ * injected, a column for each kind of fault, and a mark for each duration.
+ */
 import type { VNode } from 'preact';
 import { countText } from '../../../../lab/reports/core/format.ts';
 import type { FaultGrid, GridMark } from '../../../../lab/reports/core/report-page.ts';

@@ -1,4 +1,7 @@
-/** Figures side by side: for each setup its median, the interval around it, and the single runs. */
+/**
+ * A report's charts that compare a measurement between setups. For each setup, they show the median, its confidence
+ * interval, and the values of the single runs.
+ */
 import { axisX, dot, type PlotOptions, ruleX, ruleY, text } from '@observablehq/plot';
 import type { VNode } from 'preact';
 import { textWidth, wrapped } from '../../../../lab/reports/core/picture/text-width.ts';

@@ -1,4 +1,7 @@
-/** For each design, its latency over time, and below that its failed operations and outages. */
+/**
+ * The latency charts in the report of an experiment. For each design (one of the cluster configurations that are
+ * compared), they show the latency over time, and below that the failed operations and outages.
+ */
 import { axisX, axisY, dot, gridY, line, type Markish, type PlotOptions, rect, ruleY } from '@observablehq/plot';
 import type { VNode } from 'preact';
 import { groupBy } from '../../../../base/group-by.ts';

@@ -1,4 +1,7 @@
-/** The page of an experiment, a stress test, a search or a timeline. */
+/**
+ * The entry point of the HTML report of an experiment, a stress test, a fault search or a timeline. It renders the
+ * sections and blocks of a `ReportPage`.
+ */
 import type { VNode } from 'preact';
 import type { Table } from '../../../../lab/reports/core/format.ts';
 import type { Block, CheckRow, Condition, ReportPage } from '../../../../lab/reports/core/report-page.ts';

@@ -1,4 +1,4 @@
-/** The picture of one of several runs. */
+/** The part of a report in which the reader chooses one of several recorded runs, and plays it. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { initialMoment, type Recording } from '../../../../lab/reports/core/picture/recording.ts';

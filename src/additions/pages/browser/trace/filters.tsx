@@ -1,4 +1,4 @@
-/** The controls that choose which messages are listed. */
+/** The controls of the trace viewer that choose which messages are listed. */
 import type { VNode } from 'preact';
 import { useId, useMemo } from 'preact/hooks';
 import { actorsOf } from '../../../../lab/replay/core/view/listing.ts';

@@ -1,4 +1,7 @@
-/** The trace viewer. Its data are JSON, compressed with gzip and encoded in base64. */
+/**
+ * The entry point of the trace viewer, a page that lists the messages of a simulated run. Its data is embedded as JSON,
+ * compressed with gzip and encoded in base64.
+ */
 import { mount } from '../components/mount.tsx';
 import './trace.css';
 import type { VNode } from 'preact';

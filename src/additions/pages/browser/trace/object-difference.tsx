@@ -1,4 +1,7 @@
-/** A key or an object before and after a message. */
+/**
+ * The part of the trace viewer that shows how the selected message has changed a key of the store or a Kubernetes
+ * object, as a diff.
+ */
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { differenceOf } from '../../../../lab/replay/core/view/difference.ts';

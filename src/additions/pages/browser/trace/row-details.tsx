@@ -1,4 +1,7 @@
-/** All about the selected row: its content, its objects before and after, its causes and effects, and its source. */
+/**
+ * The trace viewer's panel about the selected row, which is a message, an event or the violation of a check. It shows
+ * the row's content, its objects before and after, its causes and effects, and the code that sent it.
+ */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { seconds } from '../../../../lab/replay/core/lines.ts';

@@ -1,6 +1,7 @@
 /**
- * The list of messages. Only the rows near the scroll position are drawn, and spacers stand for the others, which all
- * have one height. Causes take as many lines as they need, so they are always drawn.
+ * The trace viewer's list of messages. Only the rows near the scroll position are rendered, and spacers stand for the
+ * others, which all have the same height. The rows that caused the violation of a check take as many lines as they
+ * need, so they are always rendered.
  */
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';

@@ -1,4 +1,7 @@
-/** A slider through time, over a histogram of the matching messages with marks for the causes and the violation. */
+/**
+ * The trace viewer's slider through time. Behind it is a histogram of the messages that match the filter, with marks
+ * for the violation of a check and for its causes.
+ */
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { seconds } from '../../../../lab/replay/core/lines.ts';
@@ -44,7 +47,7 @@ function marksOf(rows: readonly TraceRow[], matching: readonly number[], shareOf
     const bin = Math.min(bins - 1, Math.floor(shareOf(rows[index]?.atMs ?? 0) * bins));
     counts[bin] = (counts[bin] ?? 0) + 1;
   }
-  // With the root, a burst does not flatten all other bars.
+  // With the square root, a burst does not flatten all other bars.
   const scale = height / Math.sqrt(Math.max(1, ...counts));
   const bars = counts.map((count, bin) => `M${bin} ${height}v${-Math.sqrt(count) * scale}h1V${height}z`);
   return (

@@ -1,4 +1,4 @@
-/** The user's code around one line. */
+/** The part of the trace viewer that shows an excerpt of the user's source code, with one line highlighted. */
 import type { ComponentChild, VNode } from 'preact';
 import type { SourceExcerpt } from '../../../../lab/replay/core/view/trace-view.ts';
 
@@ -27,7 +27,7 @@ export function Source({ place, excerpts, isViolation = false }: SourceProps): V
   );
 }
 
-/** `split` puts the tokens at the odd places. */
+/** Highlights the syntax of a line. `split` with a capturing group puts the matched tokens at the odd indexes. */
 function highlighted(line: string): readonly ComponentChild[] {
   const classOf = (text: string): string => (text.startsWith('/') ? 'soft' : /^\w/.test(text) ? 'keyword' : 'string');
   return line.split(token).map((text, index) => (index % 2 === 0 ? text : <span class={classOf(text)}>{text}</span>));

@@ -1,4 +1,7 @@
-/** The whole page: the violation and its source, the messages, the selected message, and the picture of the run. */
+/**
+ * The root component of the trace viewer, a page for debugging a simulated run. It shows the violation of a check with
+ * its source code, the list of messages, the selected message, and a chart of the run.
+ */
 import type { VNode } from 'preact';
 import type { TracePage } from '../../../../lab/replay/core/view/trace-view.ts';
 import { Page, Section } from '../components/layout.tsx';

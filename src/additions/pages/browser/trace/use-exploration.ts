@@ -1,4 +1,7 @@
-/** What the reader has chosen: the filter, the expanded rows, the selected row and the moment. */
+/**
+ * The state of the page that shows the trace of a run, as a React hook. It holds what the reader has chosen: the
+ * filter, the expanded rows, the selected row and the point in time.
+ */
 import { useMemo, useState } from 'preact/hooks';
 import {
   type Gap,
@@ -19,7 +22,7 @@ export interface Exploration {
   readonly filter: RowFilter;
   readonly matching: readonly number[];
   readonly listing: readonly (number | Gap)[];
-  /** `some` if single gaps are expanded. */
+  /** `some` if the reader has expanded individual gaps. A gap stands for consecutive rows that are hidden. */
   readonly expansion: 'none' | 'some' | 'all';
   /** The index of a row, or -1 if there is none. */
   readonly selected: number;

@@ -1,4 +1,4 @@
-/** Reduces the tree of actors to what a dashboard can show. */
+/** Filters and shortens the tree of a cluster's actors to the number of rows that the dashboard can show. */
 import { groupBy } from '../../../../base/group-by.ts';
 import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';

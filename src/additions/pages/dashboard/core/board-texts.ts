@@ -1,6 +1,7 @@
 /**
- * Carries a board from a server to its pages, as strings by key; see BoardChange. Each page gets the difference between
- * its texts and the current ones. So nothing waits for a slow page, which skips intermediate states.
+ * Encodes a board (the dashboard's view of the masters, nodes and pods) for the way from the server to the open pages,
+ * as JSON strings by key; see BoardChange. Each page gets the difference between the strings that it has and the
+ * current ones. So nothing is queued for a slow page, which just skips intermediate states.
  */
 import { byName, orderNodes } from './member-order.ts';
 import type { BoardChange, BoardView, ClusterView, MasterView, NodeView } from './messages.ts';

@@ -1,6 +1,7 @@
 /**
- * Keeps the masters, nodes and pods that a dashboard shows, from the status of a cluster and the changes of its
- * objects. All pods are counted, but only the first pods of the first nodes are named.
+ * Maintains the board: the dashboard's view of the masters, nodes and pods. It is built from the status of a cluster
+ * and from watch events for its Nodes and Pods. All pods are counted, but only the first pods of the first nodes are
+ * listed by name.
  */
 
 import type { ClusterStatus } from '../../../../cluster/reports/core/cluster-status.ts';
@@ -39,7 +40,7 @@ interface WithStatus {
   readonly status?: { readonly phase?: string; readonly conditions?: readonly Condition[] };
 }
 
-/** The place of the pods that have no node. */
+/** The node name under which unscheduled pods are kept. */
 const nowhere = '';
 
 export class Board {
@@ -48,7 +49,9 @@ export class Board {
   readonly #nodes = new Map<string, string>();
   readonly #nodeOfPod = new Map<string, string>();
   readonly #podsByNode = new Map<string, Map<string, PodMark>>();
-  /** The views of the nodes that have not changed since, with whether they name their pods. */
+  /**
+   * The cached view of each node that has not changed since it was built, and whether that view lists its pods by name.
+   */
   readonly #views = new Map<string, { readonly view: NodeView; readonly hasMarks: boolean }>();
   #outages: ReadonlyMap<string, { readonly outage: NodeOutage; readonly stale: Staleness | null }> = new Map();
   #masters: readonly MasterView[] = [];
@@ -63,7 +66,10 @@ export class Board {
     this.#name = name;
   }
 
-  /** Takes a status, of which only the masters are used, the nodes that do not run, and the Raft roles. */
+  /**
+   * Updates the board from the status of the cluster (of which only the masters are used, not the nodes), from the
+   * nodes that are down or paused, and from the Raft roles of the replicas.
+   */
   takeStatus(
     status: ClusterStatus,
     nowMs: number,

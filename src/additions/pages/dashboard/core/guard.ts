@@ -1,8 +1,8 @@
 /**
- * Decides who can see a dashboard. Browsers also run pages from other sites, so each request must meet three
- * conditions. It must be addressed to this server, not to another name that false DNS answers lead here. It must come
- * from the dashboard's own page. And it must have the secret cookie, which the browser gets for the token in the
- * printed address.
+ * Decides which HTTP requests the dashboard server accepts. Browsers also run pages from other sites, so each request
+ * must meet three conditions. It must be addressed to this server, not to another name that resolves to it (DNS
+ * rebinding). It must come from the dashboard's own page. And it must have the secret cookie, which the browser gets in
+ * exchange for the token in the address that was printed for the user.
  */
 
 export interface Visit {

@@ -1,4 +1,7 @@
-/** Describes the masters from the status of a cluster, and decides which of their data is stale. */
+/**
+ * Builds the dashboard's view of each master from the status of a cluster, and decides which of the shown data is
+ * stale. A part is one component of a master, such as its store replica or its API server.
+ */
 import { troubleOf } from '../../../../cli/core/reports.ts';
 import type { ClusterStatus, MemberStatus, PartStatus } from '../../../../cluster/reports/core/cluster-status.ts';
 import type { ReplicaRole } from '../../../../lab/reports/core/picture/recording.ts';
@@ -15,7 +18,7 @@ const titles: ReadonlyMap<string, string> = new Map([
   ['etcd', 'etcd API'],
 ]);
 
-/** `former` is its view at `formerMs`, the time of the status before. */
+/** `former` is the view of the same master from the previous status, which was read at `formerMs`. */
 export function masterView(
   master: MemberStatus,
   status: ClusterStatus,
@@ -65,7 +68,10 @@ export function whyObjectsAreStale(status: ClusterStatus): string | null {
   return servers.every((master) => isCutOff(master, status)) ? 'no API server reaches a majority' : null;
 }
 
-/** A link between two followers can be cut while both are ready. */
+/**
+ * Returns whether a master is not ready, or is cut off from a master that is. Readiness alone is not enough, because
+ * the link between two followers can be cut while both are ready.
+ */
 export function isImpaired({ ready, cutOffFrom = [] }: MemberStatus, { masters }: ClusterStatus): boolean {
   const isReadyMaster = (other: string): boolean => masters.some((each) => each.ready && each.name === memberOf(other));
   return !ready || cutOffFrom.some((other) => other === '*' || isReadyMaster(other));

@@ -1,4 +1,4 @@
-/** The order of masters, nodes and pods on a board. */
+/** The order in which the dashboard shows masters, nodes and pods. */
 import { nodesShownMax } from './limits.ts';
 import type { NodeView } from './messages.ts';
 

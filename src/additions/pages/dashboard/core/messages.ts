@@ -1,4 +1,7 @@
-/** The views that a dashboard draws: plain data, sent as JSON. */
+/**
+ * The types of the views that the dashboard draws. They are plain data, which the dashboard server or the worker of the
+ * playground sends to the page as JSON.
+ */
 
 import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';
 import type { LifeState, LogPositions } from '../../../../cluster/reports/core/cluster-status.ts';
@@ -117,7 +120,7 @@ export interface TimelineRow {
   readonly id: number;
   readonly wallMs: number;
   readonly type: 'event' | 'leader' | 'log';
-  /** A member or a part of one. Empty for the whole cluster. */
+  /** The master or node that the entry is about, or one of its components. Empty for the whole cluster. */
   readonly about: string;
   readonly text: string;
 }
@@ -172,7 +175,7 @@ export interface TableView {
   readonly isCut: boolean;
 }
 
-/** The tree of actors, below the member to which each belongs. */
+/** The tree of actors, grouped by the member (a master or a node) to which each belongs. */
 export interface ActorsView {
   readonly members: readonly { readonly name: string; readonly actors: readonly ActorInfo[] }[];
   /** The number of actors that were left out, because there are too many. */

@@ -1,4 +1,7 @@
-/** Turns kinds, tables, objects and causes into what a dashboard shows of them. */
+/**
+ * Converts API data into the views that the dashboard shows: the list of kinds, a table of objects, the YAML of an
+ * object, and the explanation of why an object is in its state.
+ */
 import { spentText } from '../../../../control-plane/why/spent-time.ts';
 import type { Why } from '../../../../control-plane/why/why.ts';
 import { textOfProgram } from '../../../../kubernetes/api/json/json-for-programs.ts';

@@ -1,6 +1,6 @@
 /**
- * Counts messages between actors for a short table. All nodes are counted together, and so are the pairs with the
- * fewest messages.
+ * Counts the messages between each pair of actors, for the dashboard's table of message rates. To keep that table
+ * short, all nodes are counted together, and so are the pairs with the fewest messages.
  */
 import type { MessageRate } from './messages.ts';
 

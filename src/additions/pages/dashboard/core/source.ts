@@ -1,6 +1,7 @@
 /**
- * All that the dashboard knows of a cluster. Queries, updates and commands are plain data, so they can be sent as JSON
- * or with `postMessage`. The source decides when a view is read again: the dashboard has no clock.
+ * The interface through which the dashboard's components read and control a cluster. It is implemented over HTTP for a
+ * real-time cluster, and over a Web Worker in the playground. Queries, updates and commands are plain data, so they can
+ * be sent as JSON or with `postMessage`. The source decides when a view is read again: the dashboard has no clock.
  */
 import type { ControlCommand } from '../../../../cli/core/control.ts';
 import type { KindDescription } from '../../../../cluster/faults/core/entered-fault.ts';

@@ -1,4 +1,7 @@
-/** A run of the playground, and its form after the `#` of an address. */
+/**
+ * Encodes a run of the playground (the options of its simulated cluster and the user's actions) in the fragment of a
+ * URL, and parses it again. The simulation is deterministic, so such a link repeats the run.
+ */
 import {
   argumentProblem,
   exactFields,
@@ -11,14 +14,14 @@ import {
 import { type Action, callProblem } from './calls.ts';
 import { playgroundActionsMax, playgroundAddressMax, playgroundRunMsMax } from './limits.ts';
 import { type ScenarioName, scenarios } from './scenarios.ts';
-import { type Setup, setupCheck, usualSetup } from './setup.ts';
+import { defaultSetup, type Setup, setupCheck } from './setup.ts';
 
 /** All that is needed to repeat a run. */
 export interface Run {
   readonly setup: Setup;
   /** In the order of their times, which all differ. */
   readonly actions: readonly Action[];
-  /** The guide, and the number of its steps that are done. */
+  /** The guided scenario, and the number of its steps that are done. */
   readonly guide?: { readonly scenario: ScenarioName; readonly step: number };
   /** The moment at which a link was made, and the trace hash at that moment. */
   readonly end?: { readonly atMs: number; readonly hash: string };
@@ -28,7 +31,7 @@ export type ParsedAddress =
   | { readonly type: 'run'; readonly run: Run }
   | { readonly type: 'malformed'; readonly message: string };
 
-/** The other fields are JSON. */
+/** The fields of the fragment whose values are plain text. The other fields are JSON. */
 const textFields: ReadonlySet<string> = new Set([
   'layout',
   'profile',
@@ -37,17 +40,22 @@ const textFields: ReadonlySet<string> = new Set([
   'scenario',
   'hash',
 ]);
-/** A link is made at a free moment, which can be a little after time has stopped. */
+/**
+ * A link ends at the next whole millisecond without an event (see `Session.reachFreeMoment`), which can be a little
+ * after the time limit of a run.
+ */
 const moment = wholeNumber(1, 2 * playgroundRunMsMax);
 
 export function runOfScenario(scenario: ScenarioName): Run {
-  return { setup: { ...usualSetup, ...scenarios[scenario].setup }, actions: [], guide: { scenario, step: 0 } };
+  return { setup: { ...defaultSetup, ...scenarios[scenario].setup }, actions: [], guide: { scenario, step: 0 } };
 }
 
-/** Returns a text such as `seed=1&masters=5&actions=…`. Besides the seed, it leaves out what is usual. */
+/**
+ * Returns a text such as `seed=1&masters=5&actions=…`. Options with their default value are left out, except the seed.
+ */
 export function addressOf({ setup, actions, guide, end }: Run): string {
-  const usual = guide === undefined ? usualSetup : runOfScenario(guide.scenario).setup;
-  const chosen = Object.entries(setup).filter(([name, value]) => value !== usual[name as keyof Setup]);
+  const defaults = guide === undefined ? defaultSetup : runOfScenario(guide.scenario).setup;
+  const chosen = Object.entries(setup).filter(([name, value]) => value !== defaults[name as keyof Setup]);
   const all = { seed: setup.seed, ...Object.fromEntries(chosen), ...guide, ...end };
   return Object.entries(actions.length === 0 ? all : { ...all, actions })
     .map(
@@ -79,7 +87,7 @@ function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<s
   const guideCheck = exactFields({ scenario: oneOf(...Object.keys(scenarios)), step: wholeNumber(0, 100) });
   const guideProblem = guide && argumentProblem('', guideCheck, guide);
   if (guideProblem) return malformed(guideProblem);
-  const setup = { ...(guide ? runOfScenario(scenario as ScenarioName).setup : usualSetup), ...chosen };
+  const setup = { ...(guide ? runOfScenario(scenario as ScenarioName).setup : defaultSetup), ...chosen };
   const problem =
     argumentProblem('', setupCheck, setup) ??
     (end && argumentProblem('', exactFields({ atMs: moment, hash: text() }), end)) ??

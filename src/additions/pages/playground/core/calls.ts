@@ -1,6 +1,6 @@
 /**
- * What can be done to the cluster of a playground. Each call is one call of the library, as data. So the playground, a
- * link and an exported test all do the same.
+ * The actions that a user can perform on the simulated cluster of the playground. Each `Call` describes one call of the
+ * library's `Cluster` API as plain data. So the playground, a shared link and an exported test all do exactly the same.
  */
 import {
   accepting,
@@ -18,7 +18,9 @@ import type { FaultPlan } from '../../../../cluster/faults/core/plan.ts';
 import type { DashboardCommand } from '../../dashboard/core/source.ts';
 import { playgroundManifestMax } from './limits.ts';
 
-/** The names of the variables that hold locks. */
+/**
+ * The two lock holders of the playground. An exported test uses these names for the variables that hold their locks.
+ */
 export type Holder = 'ann' | 'bob';
 
 export type Call =
@@ -36,13 +38,13 @@ export type Call =
 /** A call at a whole millisecond of simulated time. */
 export type Action = Call & { readonly atMs: number };
 
-/** An action that has begun. `end` is null while it is open. */
+/** An action that has begun. `end` is null until its call has returned or failed. */
 export interface Performed {
   readonly action: Action;
   readonly end: { readonly atMs: number; readonly error: string | null } | null;
 }
 
-/** The options of the calls that have some. */
+/** The fixed options with which `apply` and `acquireLock` are called. */
 export const applyOptions = { validate: 'strict', timeoutMs: 5_000 } as const;
 export const lockOptions = { ttlSeconds: 1 } as const;
 

@@ -1,4 +1,4 @@
-/** Prepares a stored object for `apply`. */
+/** Prepares the YAML of a stored object so that the user of the playground can edit it and apply it again. */
 import { isJsonObject, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { writeYaml } from '../../../../kubernetes/api/yaml/write-yaml.ts';
 import { readYaml } from '../../../../kubernetes/api/yaml/yaml-text.ts';

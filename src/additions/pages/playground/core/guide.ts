@@ -1,6 +1,7 @@
 /**
- * Decides what the guide of a scenario says. It follows the state of the cluster, so it skips a step that the user has
- * already done, and offers a repair if the user has broken something that the scenario needs.
+ * Decides what the guide says: the panel of the playground that leads the user through the steps of a scenario (see
+ * scenarios.ts). It follows the state of the cluster, so it skips a step that the user has already done, and offers a
+ * repair if the user has broken something that the scenario needs.
  */
 import type { Call, Performed } from './calls.ts';
 
@@ -38,7 +39,10 @@ interface Repair {
 }
 
 export interface Step {
-  /** What the step waits for, as in "Waiting for …". It also waits until the program can act. */
+  /**
+   * What the step waits for, as in "Waiting for …". A step also waits while a call is in progress, or while the client
+   * that makes the calls is paused.
+   */
   readonly awaits: string;
   /** Explains what happens during the wait. */
   readonly meanwhile?: string;
@@ -99,7 +103,7 @@ export function recovery({ member, type }: Outage): Offer {
   return { label: `Restart ${member}`, calls: [{ type: 'restart', member }] };
 }
 
-/** Returns what the guide says if `done` steps were done when it last looked. */
+/** Returns what the guide says now. `done` is the number of steps that were done at the previous call. */
 export function guideView({ title, steps }: Guide, done: number, facts: Facts): GuideView {
   const isBusy = facts.isProgramPaused || facts.performed.some(({ end }) => end === null);
   let index = steps.findIndex((each, at) => at === steps.length - 1 || (at >= done && !each.isDone?.(facts)));

@@ -1,4 +1,7 @@
-/** Keeps the latest Raft messages, and those of the last election, which is over too quickly to be watched. */
+/**
+ * Keeps the latest Raft messages of the playground's simulated cluster for its list of messages. It also keeps those of
+ * the last election, which is over too quickly to be watched.
+ */
 import { raftMessageOf } from '../../../../lab/engine/core/flood.ts';
 import type { Body } from '../../../../runtime/actor/protocol.ts';
 import { operation } from '../../../../runtime/host/delivery/envelope.ts';
@@ -7,7 +10,7 @@ import type { SentMessage } from '../../../../runtime/host/inspector.ts';
 import { isElectionMessage, type MessageView, messageView, type ObservedMessage } from './message-view.ts';
 
 export interface MessagesView {
-  /** The messages of the last step, while time stands still after it. */
+  /** The messages that were sent in the user's last single step, as long as the simulation stays paused after it. */
   readonly stepped: readonly MessageView[];
   /** The Raft messages before those, the newest first. */
   readonly earlier: readonly MessageView[];
@@ -26,7 +29,10 @@ export class MessageHistory {
   #election: ObservedMessage[] = [];
   #electedTerm = 0;
   readonly #views = new WeakMap<ObservedMessage, MessageView>();
-  /** The latest asks, by thread and id. */
+  /**
+   * The bodies of the latest requests between actors, by thread and request id. They are needed to describe the
+   * replies.
+   */
   readonly #requests = new Map<string, Body>();
 
   constructor(rules: () => readonly FaultRule[], subscriptions: ReadonlyMap<string, SentMessage>) {

@@ -1,6 +1,7 @@
 /**
- * A message as the playground lists it. Its content comes from the descriptions of `lab replay`. A Raft message also
- * gets its name from the Raft paper, and the rule that it follows.
+ * Describes a message between actors for the playground's list of messages. The content is described as the command
+ * `lab replay` does it. A Raft message also gets its name from the Raft paper, and a sentence about the rule that it
+ * follows.
  */
 import { raftMessageOf } from '../../../../lab/engine/core/flood.ts';
 import { describe } from '../../../../lab/replay/core/messages/describe.ts';

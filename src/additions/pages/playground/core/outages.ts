@@ -1,9 +1,12 @@
-/** Finds the outages that can keep a scenario from continuing. */
+/**
+ * Finds the masters, components and nodes of the playground's cluster that are down, paused or cut off. The guide uses
+ * them to tell the user what keeps a scenario from continuing.
+ */
 import type { BoardView, MasterView } from '../../dashboard/core/messages.ts';
 import type { Outage } from './guide.ts';
 import { isCutOff, type RaftView } from './raft-view.ts';
 
-/** Pods move to other nodes, so nodes count only if none is left. */
+/** Pods move to other nodes, so the outages of nodes are included only if no node is left running. */
 export function outagesOf({ masters, nodes }: BoardView, raft: RaftView): readonly Outage[] {
   const ofNodes = nodes.flatMap(({ name, outage }) => (outage === null ? [] : { member: name, type: outage }));
   const cutOff = raft.replicas.filter((replica) => isCutOff(replica, raft));

@@ -1,4 +1,7 @@
-/** What the page of the playground and its worker tell each other. */
+/**
+ * The interface between the page of the playground and the Web Worker that runs its simulated cluster: the state that
+ * the worker reports, and the controls that the page calls.
+ */
 import type { DashboardCommand, Query, Update } from '../../dashboard/core/source.ts';
 import type { Run } from './address.ts';
 import type { Call, Performed } from './calls.ts';

@@ -1,6 +1,7 @@
 /**
- * The guided scenarios. A step waits for a state of the cluster, explains it, and offers the next calls. Its text takes
- * names and results from the run, so that it stays true for another seed.
+ * The guided scenarios of the playground, such as a leader failover; guide.ts runs them. A step waits for a state of
+ * the cluster, explains it, and offers the next calls. Its text takes names and results from the run, so that it stays
+ * true for another seed.
  */
 import { must } from '../../../../base/assert.ts';
 import type { Call } from './calls.ts';

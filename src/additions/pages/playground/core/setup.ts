@@ -1,4 +1,7 @@
-/** What can be chosen of the cluster of a playground, and the options that follow from it. */
+/**
+ * The settings that the user of the playground can choose for its simulated cluster, and their conversion to the
+ * options of `Cluster.start`.
+ */
 import {
   type Check,
   exactFields,
@@ -31,7 +34,7 @@ export interface Setup {
   readonly emulatedVersion?: string;
 }
 
-export const usualSetup: Setup = {
+export const defaultSetup: Setup = {
   seed: 1,
   masters: 3,
   nodes: 3,

@@ -1,4 +1,7 @@
-/* Random bytes, for the C library, OpenSSL and libuuid. They all follow from the seed. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Gives the
+ * server random bytes, for the C library, OpenSSL and libuuid, that all follow from the seed.
+ */
 #include "lockstep.h"
 #include <sys/random.h>
 

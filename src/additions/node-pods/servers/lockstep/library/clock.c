@@ -1,4 +1,7 @@
-/* The clocks of the pod, and the calls that wait for them. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Replaces the
+ * clocks of the server with the virtual clocks of its pod, and the calls that sleep.
+ */
 #include "lockstep.h"
 #include <sys/resource.h>
 

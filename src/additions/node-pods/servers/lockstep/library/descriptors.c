@@ -1,4 +1,7 @@
-/* The table of descriptors, and what all of them can do: read, write, be copied and be closed. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Holds the
+ * server's table of file descriptors, and the calls that all of them support: read, write, dup and close.
+ */
 #include "lockstep.h"
 #include <sys/random.h>
 #include <sys/uio.h>

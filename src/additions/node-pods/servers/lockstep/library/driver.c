@@ -1,4 +1,8 @@
-/* The messages between the program and its driver. All fields are doubles, which JavaScript reads as they are. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Exchanges
+ * messages with the driver (lockstep-process.ts), which executes the calls of the server in the simulation. All fields
+ * are doubles, which JavaScript reads without a conversion.
+ */
 #include "lockstep.h"
 #include <sys/socket.h>
 

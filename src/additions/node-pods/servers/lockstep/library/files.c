@@ -1,4 +1,8 @@
-/* The files of the pod, in place of those of the machine. A program's hook can exempt some paths. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Redirects the
+ * server's file calls to the simulated files of its pod, in place of those of the machine. A hook for a specific
+ * program can exempt some paths.
+ */
 #include "lockstep.h"
 #include <dirent.h>
 #include <glob.h>

@@ -1,7 +1,8 @@
 /*
- * A program or the C library can make system calls past our functions. So the kernel lets only those pass that stay
- * within the program, or that read the machine's files as the loader must. All others fail with ENOSYS. This guards
- * against accidents, and is no security boundary.
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. The server or
+ * the C library can make system calls that bypass our functions. So a seccomp filter lets only those pass that stay
+ * within the program, or that read the files of the machine as the loader must. All others fail with ENOSYS. This
+ * guards against accidents, and is no security boundary.
  */
 #include "lockstep.h"
 #include <linux/audit.h>

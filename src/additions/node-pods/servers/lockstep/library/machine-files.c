@@ -1,6 +1,8 @@
 /*
- * For a program whose files all stay on the machine, in place of files.c. Only the time of a flush is simulated. It can
- * change only the files of its own folder, which is also its working directory, and read only those and its installation.
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Is used in
+ * place of files.c for a program whose files all stay on the machine. Only the time of a flush is simulated. The
+ * program can change only the files of its own folder, which is also its working directory, and read only those and its
+ * installation.
  */
 #include "lockstep.h"
 #include <dirent.h>

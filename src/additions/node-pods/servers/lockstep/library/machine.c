@@ -1,4 +1,7 @@
-/* What a program learns about its machine, which is the same everywhere. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Replaces the
+ * calls with which the server learns about its machine, so that it gets the same answers everywhere.
+ */
 #include "lockstep.h"
 #include <sys/mman.h>
 #include <sys/resource.h>

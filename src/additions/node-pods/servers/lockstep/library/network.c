@@ -1,4 +1,8 @@
-/* TCP over IPv4, and names. For the driver, an end of a connection is its address * 65536 + its port. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Simulates the
+ * server's TCP over IPv4 and its name lookups. In calls to the driver, the endpoint of a connection is one number: its
+ * address * 65536 + its port.
+ */
 #include "lockstep.h"
 #include <arpa/inet.h>
 #include <netdb.h>

@@ -1,4 +1,8 @@
-/* Waits for descriptors. Each call looks without blocking, and again in each turn in which one may have changed. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Implements the
+ * calls that wait for descriptors, such as poll. Each checks without blocking, and checks again whenever its thread
+ * runs after one of them may have changed.
+ */
 #include "lockstep.h"
 #include <sys/epoll.h>
 

@@ -1,4 +1,7 @@
-/* Processes and signals. Only the main task can start a process. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Simulates the
+ * server's processes and signals. Only its main thread can start a process.
+ */
 #include "lockstep.h"
 #include <sys/prctl.h>
 #include <sys/shm.h>

@@ -1,4 +1,7 @@
-/* The calls that a user can make a server try, but that are not simulated. Each is reported. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Rejects and
+ * reports the calls that a user can make a server try, but that are not simulated.
+ */
 #include "lockstep.h"
 #include <sys/eventfd.h>
 

@@ -1,4 +1,7 @@
-/* Takes the program over before its main function. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Takes control
+ * of the server before its main function runs.
+ */
 #include "lockstep.h"
 #include <sys/auxv.h>
 #include <sys/mman.h>

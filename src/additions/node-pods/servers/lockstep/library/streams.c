@@ -1,4 +1,8 @@
-/* The streams of the C library make their system calls past us, unless they have functions of their own. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Gives the stdio
+ * streams read and write functions of their own. Otherwise, the C library would make their system calls directly, and
+ * bypass the simulation.
+ */
 #include "lockstep.h"
 
 static ssize_t read_stream(void *fd, char *bytes, size_t length) { return read((intptr_t)fd, bytes, length); }

@@ -1,4 +1,7 @@
-/* Threads, and the locks on which tasks wait for each other. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. Simulates the
+ * server's threads, and the locks on which its threads and processes wait for each other.
+ */
 #include "lockstep.h"
 #include <semaphore.h>
 

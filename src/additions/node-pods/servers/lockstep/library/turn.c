@@ -1,4 +1,8 @@
-/* Passes the turn from one task to the next. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. The scheduler.
+ * Only one task (a thread or process of the server) runs at a time, and this file passes that turn from one task to the
+ * next.
+ */
 #include "lockstep.h"
 #include <linux/futex.h>
 #include <sys/wait.h>

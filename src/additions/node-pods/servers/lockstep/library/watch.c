@@ -1,4 +1,8 @@
-/* The only thread outside of the turn. It notices that the driver is gone, a crash, and work that does not end. */
+/*
+ * Part of the preloaded library that makes a real server deterministic in a simulation; see lockstep.h. A watchdog, the
+ * only thread that our scheduler does not control. It notices that the driver is gone, a crash, and work that does not
+ * end.
+ */
 #include "lockstep.h"
 #include <sys/wait.h>
 
