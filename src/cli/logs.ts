@@ -12,7 +12,7 @@ import { absenceReport } from './core/reports.ts';
 import type { ClusterRecord, Home } from './home.ts';
 
 /** How often the file is checked for new lines. */
-const pollMs = 200;
+const lookMs = 200;
 
 /** Returns the exit code. */
 export async function printLogs(
@@ -41,7 +41,7 @@ export async function printLogs(
   for (const text of last) terminal.print(text);
   if (follow) {
     while (await isOn(home, name)) {
-      await sleep(pollMs);
+      await sleep(lookMs);
       at = await read(at, terminal.print);
     }
   }

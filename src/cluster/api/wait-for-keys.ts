@@ -72,7 +72,9 @@ function isTemporary(error: unknown): boolean {
   );
 }
 
-/** Passes each change to `show` until the returned function is called. Calls `reread` once, when the next read is due. */
+/**
+ * Passes each change to `show` until the returned function is called. Calls `reread` once, when the next read is due.
+ */
 function follow(
   events$: Observable<Event>,
   fabric: FabricClock,

@@ -218,9 +218,7 @@ export class Masters {
     return this.#sources.queue.change(stoppingError, subject, work);
   }
 
-  /**
-   * Like `change`, but for a disaster recovery. Earlier changes then stop waiting for a majority that is not running.
-   */
+  /** Like `change`, but for a recovery. Earlier changes then stop waiting for a majority that is not running. */
   recover<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#waitingRecoveries += 1;
     return this.change(() => {
@@ -279,10 +277,7 @@ export class Masters {
     });
   }
 
-  /**
-   * Rejects unless the other masters are a majority without this one. It waits a little, because there may be an
-   * election.
-   */
+  /** Rejects unless the other masters are a majority. It waits a little, because there may be an election. */
   async #assertDispensable(name: string): Promise<void> {
     const { status, hasReplicas } = this.#sources;
     if (!hasReplicas) return;
@@ -402,10 +397,7 @@ export class Masters {
     });
   }
 
-  /**
-   * Waits until the other replicas have confirmed the removal. Rejects at the deadline; the replica then keeps running,
-   * and its removal is finished later.
-   */
+  /** Rejects at the deadline. The replica then keeps running, and its removal is finished later. */
   async #untilForgotten(name: string, deadline: Deadline): Promise<void> {
     if (!this.#sources.roster.has(name, 'store')) return;
     await this.#changeStore(forgetPlan(replicaIdOf(name)), { what: `${name} to leave`, deadline });
@@ -427,8 +419,8 @@ export class Masters {
   }
 
   /**
-   * Sends the requests that `nextRequest` returns, until it returns none, or until `isLast` returns true for a reply. Rejects
-   * at the deadline.
+   * Sends the requests that `nextRequest` returns, until it returns none, or until `isLast` returns true for a reply.
+   * Rejects at the deadline.
    */
   async #changeStore(nextRequest: StepChooser, { what, deadline, before, isLast }: StoreChangeOptions): Promise<void> {
     const { status, store, hasReplicas } = this.#sources;
@@ -441,8 +433,7 @@ export class Masters {
       await before?.(step.request);
       // A transfer is sent to the leader, because any replica accepts one, even if it cannot pass it on.
       const leader = step.request.type === 'transferLeadership' ? leaderAmong(statuses) : undefined;
-      // The timeout grows with each request that got no reply, because the replica may be dead, or its disk may only be
-      // slow.
+      // The timeout grows with each missing reply, because the replica may be dead, or its disk may only be slow.
       const timeoutMs = backoffMs(silences, requestTimeoutMs, remainingMs, 4);
       const options = { timeoutMs, ...(leader && { replica: storePath(leader.name) }) };
       const outcome = await store
