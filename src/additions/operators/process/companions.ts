@@ -1,4 +1,8 @@
-/** The programs that run beside the operator, such as a webhook server, and the workloads that lack one. */
+/**
+ * Checks the backends of an operator test, which are the workloads that API servers call, such as a webhook server. It
+ * waits for those that run as a companion (a local program beside the operator), and reports a call to one that has no
+ * program.
+ */
 
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';

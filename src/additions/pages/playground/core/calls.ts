@@ -1,6 +1,6 @@
 /**
- * What can be done to the cluster of a playground. Each call is one call of the library, as data. So the playground, a
- * link and an exported test all do the same.
+ * The actions that a user can perform on the simulated cluster of the playground. Each `Call` describes one call of the
+ * library's `Cluster` API as plain data. So the playground, a shared link and an exported test all do exactly the same.
  */
 import {
   accepting,
@@ -13,12 +13,14 @@ import {
   text,
   wholeNumber,
 } from '../../../../base/argument-checks.ts';
+import { planOfEnteredFault } from '../../../../cluster/faults/core/entered-fault.ts';
 import type { FaultPlan } from '../../../../cluster/faults/core/plan.ts';
-import { planOfTyped } from '../../../../cluster/faults/core/typed-fault.ts';
 import type { DashboardCommand } from '../../dashboard/core/source.ts';
 import { playgroundManifestMax } from './limits.ts';
 
-/** The names of the variables that hold locks. */
+/**
+ * The two lock holders of the playground. An exported test uses these names for the variables that hold their locks.
+ */
 export type Holder = 'ann' | 'bob';
 
 export type Call =
@@ -36,13 +38,13 @@ export type Call =
 /** A call at a whole millisecond of simulated time. */
 export type Action = Call & { readonly atMs: number };
 
-/** An action that has begun. `end` is null while it is open. */
+/** An action that has begun. `end` is null until its call has returned or failed. */
 export interface Performed {
   readonly action: Action;
   readonly end: { readonly atMs: number; readonly error: string | null } | null;
 }
 
-/** The options of the calls that have some. */
+/** The fixed options with which `apply` and `acquireLock` are called. */
 export const applyOptions = { validate: 'strict', timeoutMs: 5_000 } as const;
 export const lockOptions = { ttlSeconds: 1 } as const;
 
@@ -83,7 +85,7 @@ export function callProblem(name: string, value: { readonly type?: unknown }): s
 export function callOf(command: DashboardCommand): Call {
   switch (command.type) {
     case 'injectFault':
-      return { type: 'faults', plan: planOfTyped(command) };
+      return { type: 'faults', plan: planOfEnteredFault(command) };
     case 'pause':
       return { type: 'pause', member: command.member, ...(command.forMs !== null && { forMs: command.forMs }) };
     case 'addMaster':
