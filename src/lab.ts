@@ -73,7 +73,7 @@ export { shrink } from './lab/engine/shrink.ts';
 export type { AppliedCheck } from './lab/fuzz/core/check-tally.ts';
 export type { FuzzFailure, FuzzProgress, FuzzReport } from './lab/fuzz/core/report.ts';
 export { type FuzzOptions, fuzz } from './lab/fuzz/fuzz.ts';
-export type { ReplayOptions, ReplaySearch } from './lab/fuzz/search-again.ts';
+export type { ReplayOptions, ReplaySearch } from './lab/fuzz/search-variations.ts';
 export type { LabTest } from './lab/fuzz/setups.ts';
 export type { RunChange } from './lab/replay/core/changed-trial.ts';
 export { Run, replay } from './lab/replay/replay.ts';

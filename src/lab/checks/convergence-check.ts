@@ -1,4 +1,10 @@
-/** Waits until a cluster has converged, and reports the work that is still pending after a long time. */
+/**
+ * The liveness check of a stress run. It polls the cluster until it has converged, and reports the work that is still
+ * pending after a long time, such as a pod that does not start or a cache that lags.
+ *
+ * While faults last, it judges only the core: the masters and nodes that are healthy and connected, and so must work. A
+ * claim is one invariant in the verdict.
+ */
 
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
@@ -50,7 +56,7 @@ export interface ConvergenceSources {
 const liveness = 'a healthy majority converges while faults last';
 const fullStore = { skipped: 'the store is full, and refuses the writes of components' };
 const pauseMinMs = 100;
-/** The pause between two looks is this share of the time waited, so that a long wait is cheap. */
+/** The pause between two inspections is this share of the time waited, so that a long wait is cheap. */
 const pauseShare = 0.25;
 /** Short faults may still be there when the clients end. */
 const coreWithinMs = 5_000;
@@ -69,9 +75,9 @@ export class ConvergenceCheck {
   readonly #cluster: Cluster;
   readonly #objects: StoredObjects;
   readonly #servers = new Map<string, ApiClient>();
-  /** The invariants that a look has tested. */
+  /** The invariants that an inspection has tested. */
   readonly #tested = new Set<PendingWork['claim']>();
-  /** What the last look could not judge. */
+  /** What the last inspection could not judge. */
   #skipped: ObjectWork['skipped'][number][] = [];
 
   constructor(sources: ConvergenceSources) {
@@ -88,7 +94,7 @@ export class ConvergenceCheck {
     let pending = new PendingWorkTracker();
     let startMs = cluster.nowMs();
     let fewest = Number.POSITIVE_INFINITY;
-    let former = '';
+    let previousShape = '';
     const firstMs = startMs;
     for (let core = coreOf(cluster); !this.#sources.isOver(); core = coreOf(cluster)) {
       const hasCore = core.masters.length > 0;
@@ -102,12 +108,13 @@ export class ConvergenceCheck {
           ),
         ];
       const shape = JSON.stringify([core.masters, [...core.nodes]]);
-      if (shape !== former) pending = new PendingWorkTracker();
-      const found = hasCore ? await this.#look(core, pending.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
+      if (shape !== previousShape) pending = new PendingWorkTracker();
+      const found = hasCore ? await this.#inspect(core, pending.isBusy, cluster.nowMs() - startMs > suspiciousMs) : [];
       pending.take(found, cluster.nowMs());
       if (hasCore && pending.areSettled) break;
       // The cluster gets the whole time again after each change of its faults, and while it works off a backlog.
-      if (shape !== former || found.length < fewest) [startMs, fewest, former] = [cluster.nowMs(), found.length, shape];
+      if (shape !== previousShape || found.length < fewest)
+        [startMs, fewest, previousShape] = [cluster.nowMs(), found.length, shape];
       const waitedMs = cluster.nowMs() - startMs;
       if (waitedMs >= maxWaitMs) break;
       await cluster.sleep(Math.max(pauseMinMs, waitedMs * pauseShare));
@@ -128,7 +135,7 @@ export class ConvergenceCheck {
     if (named === undefined) return null;
     const object = this.#objects.of(named);
     // The names of dependents begin with that of their owner.
-    const pending = await this.#look(coreOf(this.#cluster), false, false);
+    const pending = await this.#inspect(coreOf(this.#cluster), false, false);
     const own = pending.find(({ key = '' }) => `${lastSegment(key)}-`.startsWith(`${nameOf(object)}-`));
     const stuck = await explainPendingWork(this.#cluster, own ?? { key: named.key, object, text: violation }, []);
     return own === undefined ? stuck : { ...stuck, notes: [`${own.text}.`, ...stuck.notes] };
@@ -157,7 +164,7 @@ export class ConvergenceCheck {
   }
 
   /** Asks the members only when the objects are in order or will never be, because that takes many messages. */
-  async #look(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly PendingWork[]> {
+  async #inspect(core: Core, isBusy: boolean, isSuspicious: boolean): Promise<readonly PendingWork[]> {
     const { model } = this.#sources;
     this.#tested.add('progress');
     const read = await attempt(async () => {
@@ -292,7 +299,8 @@ export class ConvergenceCheck {
   }
 
   /**
-   * An informer has the objects of the store, and has reported its subscriber of them. Only a simulation shows them.
+   * Checks that each informer has the objects of the store, and has passed them on to its subscriber. Only a simulation
+   * can look into informers.
    */
   #pendingInformerWork(members: ReadonlySet<string>): readonly PendingWork[] {
     const { model } = this.#sources;

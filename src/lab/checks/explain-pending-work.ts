@@ -1,4 +1,7 @@
-/** Collects what a trace needs to explain pending work: the responsible actor, and the result of `why`. */
+/**
+ * Explains why an object has not converged, for the report of a liveness violation. It finds the actor that is
+ * responsible for the next step (the `debtor`), and adds the diagnosis of `cluster.why`.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { controllersPath, schedulerPath } from '../../cluster/topology/names.ts';

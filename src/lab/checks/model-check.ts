@@ -1,7 +1,9 @@
 /**
- * Compares every reply and watch event in a simulated cluster with the committed log, whoever the client is, and the
- * messages between replicas with the rules of Raft, and audits each commit. It only listens, so the run is the same as
- * without it. Without the audit, it only keeps the committed log for other checks.
+ * The audit of a simulated stress run. It keeps the committed log, a record of every change that the store commits, and
+ * compares every reply and watch event with it, whoever the client is. It also checks each commit, and the messages
+ * between replicas against the rules of Raft. It only listens, so the run is the same as without it.
+ *
+ * With `audits: false`, it only keeps the committed log for other checks.
  */
 
 import { filter, type Observable, Subject, startWith } from 'rxjs';
@@ -38,12 +40,12 @@ import { compactionProblem, ReplicaFollower, storeReplyProblem, storeWatchJudge 
 import { StoredObjects } from './core/view.ts';
 import { Writers } from './core/writers.ts';
 
-/** An open question or watch. `judge` returns what is wrong with a reply or an item, or null. */
+/** An open request or watch. `judge` returns what is wrong with a reply or an item, or null. */
 interface Exchange {
   readonly client: string;
   readonly server: string;
   readonly judge: (body: never, serverThread: string) => string | null;
-  /** Judges the news that the request has not arrived. */
+  /** Returns what is wrong if the request is reported as never delivered, or null. */
   readonly judgeLoss?: () => string | null;
   /** The sequence number of the last item that was judged. */
   lastItem?: number;
@@ -127,7 +129,7 @@ export class ModelCheck {
     return [...exposed].filter(([, its]) => its === type).map(([state]) => state as T);
   }
 
-  /** An error here would count as one of the sender. */
+  /** Catches its own errors, because they would otherwise be blamed on the sender of the message. */
   readonly #listener = (message: SentMessage): void => {
     try {
       if (!this.#options.audits) return this.#follow(message.thread, message.from);
@@ -221,9 +223,9 @@ export class ModelCheck {
     const known = log.revision;
     if (type === 'watch') return { judge: storeWatchJudge(log, (request as WatchRequest).options, isNew) };
     if (type !== 'request') return null;
-    const settle = this.#ledger.asked(request as StoreRequest, this.#universe.nowMs);
+    const settle = this.#ledger.onRequest(request as StoreRequest, this.#universe.nowMs);
     const leaderProblem =
-      this.#options.confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.asked() : null;
+      this.#options.confirmsReads && needsLeader(request as StoreRequest) ? this.#raft.onRequest() : null;
     const judge = (reply: StoreReply, thread: string): string | null => {
       const problem = settle(reply) ?? storeReplyProblem(log, request as StoreRequest, reply, known);
       const [replica] = this.#exposed<Replica>(thread, server, 'replica');
@@ -240,8 +242,8 @@ export class ModelCheck {
     const known = this.log.revision;
     const asked = apiRequestIn(server, body);
     if (asked?.type !== 'resource') return null;
-    const settle = this.#deletions.asked(asked);
-    this.#commits.asked(asked);
+    const settle = this.#deletions.onRequest(asked);
+    this.#commits.onRequest(asked);
     const judgeReply = (response: ApiResponse): string | null => {
       if (response.ticket !== undefined) {
         this.#slowCalls.set(`${server} ${response.ticket}`, { judge: judgeReply });

@@ -1,4 +1,7 @@
-/** Reads the state of the store at a revision. */
+/**
+ * Reads the keys or objects that the store had at a revision, page by page, for checks that need the true state and
+ * cannot look into a simulation.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type KeyRange, prefixRange } from '../../store/mvcc/key-range.ts';

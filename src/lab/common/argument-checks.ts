@@ -1,4 +1,7 @@
-/** Checks of arguments that several functions of `threemaster/lab` have. A cluster checks its own when it starts. */
+/**
+ * Validators for the arguments that several functions of `threemaster/lab` have in common. Cluster options are
+ * validated by the cluster itself when it starts.
+ */
 
 import { accepting, anything, type Check, callback, fields, options, wholeNumber } from '../../base/argument-checks.ts';
 import { collect } from '../../cluster/options/core/row.ts';

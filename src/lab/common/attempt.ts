@@ -1,4 +1,8 @@
-/** The outcome of an operation, for the figures and for the checks. */
+/**
+ * Helpers with which workloads and checks call a cluster under faults. `attempt` runs an operation and classifies its
+ * outcome: `done`, `refused` (no effect), `conflict`, `unclear` (indeterminate), `late` (a wait timed out) or `failed`
+ * (an error that no fault explains). The file also has helpers for polling and for concurrent attempts.
+ */
 
 import { inspect } from 'node:util';
 import { StatusError } from '../../cluster/api/api-client.ts';
@@ -42,7 +46,9 @@ export function kindOf(error: unknown): Exclude<OutcomeKind, 'done' | 'seen'> {
   return isOutcomeUnknown(status) ? 'unclear' : 'refused';
 }
 
-/** Returns whether a fault can explain an error of an actor. Such an error has lost its class on its way. */
+/**
+ * Returns whether a fault can explain an actor's error. It compares names, because errors lose their class in transit.
+ */
 export function isCausedByFault(error: unknown): boolean {
   return faultErrors.has(causesOf(error).at(-1)?.name);
 }
@@ -93,12 +99,12 @@ export async function atOnce<T>(
   cluster: Cluster,
   count: number,
   withinMs: number,
-  run: (turn: number) => Promise<T>,
+  run: (index: number) => Promise<T>,
 ): Promise<readonly T[]> {
   const results = [] as T[];
   const endMs = cluster.nowMs() + withinMs;
-  const attempts = Array.from({ length: count }, async (_, turn) => {
-    const outcome = await attempt(() => run(turn));
+  const attempts = Array.from({ length: count }, async (_, index) => {
+    const outcome = await attempt(() => run(index));
     if (outcome.type === 'done' && cluster.nowMs() < endMs) results.push(outcome.value);
   });
   await withinTime<unknown>(cluster.inspection.clock, Promise.all(attempts), withinMs, null);
@@ -111,19 +117,19 @@ export function clockOf(cluster: Cluster): WaitClock {
 }
 
 /**
- * Looks until a result is final or the time is over, and resolves with the last result. By default, each pause is a
- * quarter of the time waited, so that a long wait is cheap.
+ * Calls `read` until its result is final or the time is over, and resolves with the last result. By default, each pause
+ * is a quarter of the time waited, so that a long wait is cheap.
  */
 export async function poll<T>(
   cluster: Cluster,
-  look: () => T | Promise<T>,
+  read: () => T | Promise<T>,
   isFinal: (result: T) => boolean,
   withinMs: number,
   pauseMs?: number,
 ): Promise<T> {
   let result: T | undefined;
   const check = async (): Promise<boolean> => {
-    result = await look();
+    result = await read();
     return isFinal(result);
   };
   await waitUntil(

@@ -1,11 +1,12 @@
-/** Moves the leadership of the store. */
+/** Transfers the Raft leadership of the store to a chosen master, for workloads and measurements that need that. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { replicaIdOf, storePath } from '../../cluster/topology/names.ts';
 import { attempt } from './attempt.ts';
 
 /**
- * Asks the leader of the store to hand over to a master. Resolves with true, and asks nothing, if that master leads.
+ * Asks the store's leader to transfer its leadership to `master`. Resolves with true, without sending a request, if
+ * that master is already the leader, and with false otherwise.
  */
 export async function handOver(cluster: Cluster, master: string): Promise<boolean> {
   const { name } = await cluster.leader();

@@ -1,10 +1,13 @@
-/** What the lab asks of additions in a test with `worker` pods. */
+/**
+ * The extension point through which the lab reaches the optional code in `src/additions`, which it must not import. It
+ * is needed only for tests with `worker` pods, which run a user's Node.js program.
+ */
 import { ExtensionPoint } from '../../base/extension-point.ts';
 import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import type { SimulatedNetwork } from '../../platform/nodejs/scopes/scope.ts';
 
 export interface LabAdditions {
-  /** Finds out what is in the way of a container before it starts. `images` is the option of the cluster. */
+  /** Predicts what would keep a container from working, before it starts. `images` is the cluster option. */
   checkContainer(
     container: CheckedContainer,
     images: Readonly<Record<string, string>>,
@@ -31,11 +34,11 @@ export interface CheckedContainer {
   readonly execs: readonly (readonly string[])[];
 }
 
-/** Each text has its remedy. */
+/** The findings about a container. Each message also says how to fix the problem. */
 export interface ContainerCheck {
-  /** With one of these, the container does not start. */
+  /** Problems that keep the container from starting. */
   readonly refusals: readonly string[];
-  /** It starts, but fails if it gets to one of these. */
+  /** Problems that make the container fail only if it reaches the code concerned. */
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
 }

@@ -1,4 +1,8 @@
-/** Recognizes the errors with which sockets, `fetch` and common clients meet a fault. */
+/**
+ * Recognizes the errors that sockets, `fetch` and common database clients throw when an injected fault hits them, so
+ * that the lab does not report them as bugs. An error is `refused` if the request certainly had no effect, and
+ * `unclear` if its outcome is indeterminate.
+ */
 
 import { causesOf } from '../user-code/user-lines.ts';
 
@@ -10,7 +14,7 @@ interface ClientError extends Partial<Error> {
 }
 
 /** Patterns for the code, name, class or message of an error. Many clients give their errors only a message. */
-const signs: readonly (readonly [NetworkOutcome, RegExp])[] = [
+const errorPatterns: readonly (readonly [NetworkOutcome, RegExp])[] = [
   // Node.js, and the HTTP clients that pass its codes on
   ['refused', /^(ECONNREFUSED|E(HOST|NET)(UNREACH|DOWN)|ENOTFOUND|EAI_AGAIN|ESERVFAIL|UND_ERR_CONNECT_TIMEOUT)$/],
   ['unclear', /^(ECONN(RESET|ABORTED)|EPIPE|ETIMED?OUT|UND_ERR_(SOCKET|(HEADERS|BODY)_TIMEOUT)|TimeoutError)$/],
@@ -47,7 +51,7 @@ export function networkOutcome(error: unknown): NetworkOutcome | undefined {
     if (name === 'AssertionError') return undefined;
     if (gatewayStatuses.has(response?.status ?? response?.statusCode)) return 'unclear';
     const texts = [code, name, type?.name, message].filter((text) => typeof text === 'string');
-    const [outcome] = signs.find(([, pattern]) => texts.some((text) => pattern.test(text))) ?? [];
+    const [outcome] = errorPatterns.find(([, pattern]) => texts.some((text) => pattern.test(text))) ?? [];
     if (outcome !== undefined) return outcome;
   }
   return undefined;
@@ -63,6 +67,6 @@ export function networkOutcomeInLog(printed: string): NetworkOutcome | undefined
   if (printed.startsWith('AssertionError')) return undefined;
   const lines = printed.split('\n').filter((line) => !/^\s+at /.test(line));
   const texts = lines.flatMap((line) => [line.slice(line.indexOf(': ') + 1).trim(), ...(line.match(/\w+/g) ?? [])]);
-  const [outcome] = signs.find(([, pattern]) => texts.some((text) => pattern.test(text))) ?? [];
+  const [outcome] = errorPatterns.find(([, pattern]) => texts.some((text) => pattern.test(text))) ?? [];
   return outcome;
 }

@@ -1,4 +1,4 @@
-/** Writes the files of failures, which can take hours to find. */
+/** Writes a failure file, and falls back to a temporary folder, because a failure can take hours to find again. */
 
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

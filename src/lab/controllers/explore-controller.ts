@@ -37,7 +37,7 @@ export async function exploreController(given: CrashOptions | CrashModuleOptions
   const { results, omitted } = await explore({
     run: runWith,
     hasFailed: ({ run }) => run.wrong !== null,
-    // A scenario that fails without faults says nothing about crashes.
+    // If the scenario fails even without faults, injecting faults would show nothing.
     singles: only === undefined && first.run.wrong === null ? crashPoints(first.requests).map((point) => [point]) : [],
     pairs: faultsPerRun === 2 ? pairs : null,
     choose: (all, done) =>

@@ -1,4 +1,7 @@
-/** Chooses the master that fails in a round, so that each role has to move about equally often. */
+/**
+ * Chooses the master that fails in a round of `measureFailover`. A role is the leadership of the store, the controllers
+ * or the scheduler, and the choice makes each role fail over about equally often.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { poll } from '../common/attempt.ts';
 import { handOver } from '../common/hand-over.ts';

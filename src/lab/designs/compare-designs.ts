@@ -1,4 +1,7 @@
-/** Compares any number of designs of a cluster under the same load and the same faults, in simulation. */
+/**
+ * Implements `compare` for designs, which are named sets of cluster options. It measures each design in simulation with
+ * several seeds, under the same load and the same faults.
+ */
 
 import { availableParallelism } from 'node:os';
 import { namedTargets } from '../../cluster/faults/core/named-targets.ts';
@@ -32,19 +35,19 @@ export async function compareDesigns(
 ): Promise<DesignReport> {
   checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
   const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
-  const plans = Object.entries(designs).map(([name, design]) => planOf(name, design, options));
-  const [first] = plans;
+  const designTasks = Object.entries(designs).map(([name, design]) => designTaskOf(name, design, options));
+  const [first] = designTasks;
   if (first === undefined)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
   const tasks = Array.from({ length: seeds }, (_, index) =>
-    plans.map((plan, position) => ({
+    designTasks.map((plan, position) => ({
       ...plan,
       seed: firstSeed + index,
       isDrawn: index === 0 && position < picturesMax,
     })),
   ).flat();
   // Functions cannot go to another thread.
-  const threads = functionIn(plans, '') === null ? availableParallelism() : 1;
+  const threads = functionIn(designTasks, '') === null ? availableParallelism() : 1;
   const pool = new WorkerPool('#workers/lab', threads);
   const recordings = new Map<string, Recording>();
   let done = 0;
@@ -62,7 +65,7 @@ export async function compareDesigns(
   const runs = await runEach(tasks, measure, { threads, isOver }).finally(() => pool.close());
   const ownFaults = Object.entries(designs).flatMap(([name, { faults }]) => planTexts(faults, name));
   return new DesignReport(Object.keys(designs), runs, {
-    setups: new Map(plans.map((plan) => [plan.design, traitsOf(plan)])),
+    setups: new Map(designTasks.map((plan) => [plan.design, traitsOf(plan)])),
     faults: [...planTexts(options.faults), ...ownFaults],
     load: loadTexts(first),
     recordings,
@@ -74,7 +77,7 @@ export function runDesign(task: DesignTask): Promise<Measurement> {
   return runWork({ ...task.cluster, simulated: { seed: task.seed } }, (cluster) => measureDesign(cluster, task));
 }
 
-function planOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
+function designTaskOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
   if ('simulated' in design)
     throw new ClusterOptionsError(
       `the design ${name} cannot have the option simulated, because all designs run with the same seeds; use seeds and firstSeed`,

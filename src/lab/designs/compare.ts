@@ -1,4 +1,7 @@
-/** `compare`: failovers of two setups, or any number of designs under one load. */
+/**
+ * The public function `compare`. It compares either the failover times of two cluster setups, or any number of designs
+ * (named sets of cluster options) under one load.
+ */
 
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
 import { checkArguments } from '../common/argument-checks.ts';

@@ -1,4 +1,7 @@
-/** The cluster of a measurement, with the places of its members. */
+/**
+ * The layout of a cluster that `compare` or `measureFailover` measures: its options, the regions of its members, and
+ * its slow or lossy links.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { masterName } from '../../cluster/topology/member-list.ts';

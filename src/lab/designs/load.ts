@@ -1,4 +1,7 @@
-/** The clients of a design. They know nothing of its faults. */
+/**
+ * Runs the client load with which `compare` measures a design (a named set of cluster options), and records the latency
+ * or failure of each operation. The clients know nothing of the injected faults.
+ */
 
 import { Random } from '../../base/random.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';

@@ -1,4 +1,7 @@
-/** Measures one design with one seed: writes under load while faults happen, messages, and how many masters can die. */
+/**
+ * One run of `compare`, which measures one design (a named set of cluster options) with one seed. It counts the
+ * messages per write, runs the load while faults happen, and finally kills masters until writes fail.
+ */
 
 import type { Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -42,7 +45,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const { design, seed, lastedMs } = task;
   const { roster, options } = cluster.inspection;
   const [first = ''] = roster.voters();
-  // The place of the leader decides how long writes take.
+  // Always start with the same leader, because its region decides how long writes take.
   if (!(await poll(cluster, () => handOver(cluster, first), Boolean, leadMs, 10 * retryMs)))
     throw new Error(`${first} did not become the leader within ${leadMs / 1_000} s`);
   // With slow links, each write would also have a share of the heartbeats.

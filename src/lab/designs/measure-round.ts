@@ -1,4 +1,7 @@
-/** Measures one failover of a running cluster: the leading master fails, and the time of each phase is taken. */
+/**
+ * One round of `measureFailover`: makes the leading master of a running cluster fail, and measures the time until each
+ * phase of the recovery, such as the election or the first successful write.
+ */
 
 import { defer, filter, firstValueFrom, map, type Observable, ReplaySubject, repeat, retry } from 'rxjs';
 import { utf8Text } from '../../base/bytes.ts';
@@ -26,7 +29,7 @@ import { createOnce } from './load.ts';
 import { sendTraffic, sendWrites } from './traffic.ts';
 
 const retryMs = 1;
-/** A write that a failed leader has taken can wait for seconds. So the next one begins this often in an election. */
+/** How many write attempts begin per election timeout, because one that the failed leader took can wait for seconds. */
 const attemptsPerElection = 10;
 /** A picture begins this long before the fault, so that it shows who led. */
 const leadInMs = 100;
@@ -52,14 +55,14 @@ export async function measureRound(
   const isOnly = (part: MasterPart): boolean => roster.withPart(part).join() === victim;
   const survivors = (part: MasterPart) => roster.withPart(part).filter((name) => name !== victim || isOnly(part));
   const isLone = neededParts(options).some(isOnly);
-  const isBereft = (view: ReplicaView): boolean =>
+  const hasLostLeader = (view: ReplicaView): boolean =>
     moved.includes('store') &&
     view.master !== victim &&
     (view.role !== 'follower' || view.leader === 0 || view.term > term);
   let noticed: number | null = null;
   const hasLeader = new ReplaySubject<void>(1);
   const watching = replicaViews$.subscribe((view) => {
-    if (isBereft(view)) noticed ??= cluster.nowMs() - faultAtMs;
+    if (hasLostLeader(view)) noticed ??= cluster.nowMs() - faultAtMs;
     if (view.role === 'leader' && view.term > term) hasLeader.next();
   });
   const over = new AbortController();

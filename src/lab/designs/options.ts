@@ -1,4 +1,4 @@
-/** The options of the measurements of failovers and of designs, and their checks. */
+/** The options of `measureFailover`, `compare` and `sweep`, and their validators. */
 import {
   anything,
   type Check,

@@ -1,4 +1,7 @@
-/** The clients during a failover: one on a node sends requests to a Service, and one writes through the API. */
+/**
+ * The clients that run during a round of `measureFailover`: one on a node sends requests to a Service, and one writes
+ * through the API.
+ */
 
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -19,12 +22,12 @@ export async function openService(cluster: Cluster): Promise<void> {
   const pod = { containers: [{ name: 'web', image: 'web', ports: [{ containerPort: 80 }] }] };
   await cluster.api.create(manifest('Deployment', { name }, { spec: replicatedSpec(name, 2, pod) }));
   await cluster.api.create(manifest('Service', { name }, { spec: serviceSpec(name) }));
-  await poll(cluster, askerIn(cluster), Boolean, Infinity, pauseMs);
+  await poll(cluster, requesterIn(cluster), Boolean, Infinity, pauseMs);
 }
 
 /** Sends requests until the signal is aborted, and resolves with their results. */
 export async function sendTraffic(cluster: Cluster, signal: AbortSignal): Promise<FailoverRound['traffic']> {
-  const ask = askerIn(cluster);
+  const ask = requesterIn(cluster);
   const traffic = { sent: 0, failed: 0, longestGapMs: 0 };
   for (let respondedMs = cluster.nowMs(); !signal.aborted; await cluster.sleep(pauseMs)) {
     traffic.sent += 1;
@@ -56,7 +59,7 @@ export async function sendWrites(
 }
 
 /** Returns a function that sends one request, and resolves with whether it was answered. */
-function askerIn(cluster: Cluster): () => Promise<boolean> {
+function requesterIn(cluster: Cluster): () => Promise<boolean> {
   const client = new ServiceClient(cluster, cluster.nodes()[0] ?? '');
   return async () => (await client.get(`default/${name}`, 80)).type === 'replied';
 }

@@ -1,6 +1,7 @@
 /**
- * The explorer of crashes, for controllers and for programs. It tries each single fault that a run without faults has
- * shown, and then pairs. A failure of a single fault ends it there, because longer schedules would fail for the same
+ * The search strategy of `exploreCrashes`, both for simulated controllers and for operator processes. It tries each
+ * single fault that a fault-free run has shown to be possible, and then pairs of faults. A schedule is the list of
+ * faults for one run. If a single fault causes a failure, no pairs are tried, because they would fail for the same
  * reason.
  */
 
@@ -9,15 +10,15 @@ import { runEach, type SearchOptions } from './search.ts';
 type Schedule<Fault> = readonly Fault[];
 
 export interface Exploration<Fault, Result> {
-  /** Resolves with null if the run says nothing. */
+  /** Runs one schedule. Resolves with null if the run has no usable result. */
   readonly run: (schedule: Schedule<Fault>) => Promise<Result | null>;
   readonly hasFailed: (result: Result) => boolean;
   /** The results of an earlier search that this one continues. */
   readonly known?: readonly Result[];
   readonly singles: readonly Schedule<Fault>[];
-  /** Returns the schedules that follow from the runs with single faults. Null if there are to be none. */
+  /** Derives the schedules with two faults from the results of the single faults. Null to try no pairs. */
   readonly pairs: ((singles: readonly Result[]) => readonly Schedule<Fault>[]) | null;
-  /** Returns the schedules that the budget allows after this number of runs, in the order of their runs. */
+  /** Selects the schedules that still fit into the budget after `done` runs, in the order in which they are run. */
   readonly choose: (all: readonly Schedule<Fault>[], done: number) => readonly Schedule<Fault>[];
   /** The number of runs at the same time. Default: 1. */
   readonly threads?: number;

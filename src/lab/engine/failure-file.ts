@@ -1,4 +1,7 @@
-/** Writes and reads the files of failed runs. */
+/**
+ * Writes and reads failure files, from which `threemaster lab replay` reproduces a failed trial (one test run, given by
+ * its seed, options and faults). This file does the I/O, and `core/failure.ts` defines the format.
+ */
 
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -35,12 +38,12 @@ export function checkSavable(file: string, given: object): void {
   throw new ClusterOptionsError(`failureFile needs options without functions, but ${path} is a function; ${remedy}`);
 }
 
-/** Returns the part of a trial that names the test which a user has given. */
+/** Converts the options that a user has passed into the fields `module` and `options` of a trial. */
 export function testOf(given: Partial<TestModule>): Pick<Trial, 'module' | 'options'> {
   return { module: given.module === undefined ? null : pathOfModule(given.module), options: plainOptions(given) };
 }
 
-/** Returns the path for a failure that the user has not named. It replaces no other file than an earlier failure. */
+/** Returns a default path for a failure file. It may overwrite an earlier failure file, but never any other file. */
 export function spareFailurePath(wanted: string): string {
   return sparePath(wanted, isFailureText);
 }
@@ -93,7 +96,7 @@ function plainOptions(given: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(given).filter(([name, value]) => !leftOut.has(name) && value !== undefined));
 }
 
-/** Returns the place of the first function, such as `options.workloads.0`, or null. */
+/** Returns the property path of the first function in a value, such as `options.workloads.0`, or null. */
 export function functionIn(value: unknown, path: string): string | null {
   if (typeof value === 'function') return path;
   if (typeof value !== 'object' || value === null) return null;

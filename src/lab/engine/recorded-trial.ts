@@ -1,4 +1,8 @@
-/** Runs a trial on any thread, and returns what it has recorded as plain data. */
+/**
+ * Runs a trial (one test run, given by its seed, options and faults) while recording its coverage or all of its
+ * messages. The result is plain data, so that a worker thread can send it back. `fuzz` records coverage, and `replay`
+ * records messages.
+ */
 
 import { Random } from '../../base/random.ts';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -37,7 +41,7 @@ export interface RecordedTrial extends TrialResult {
 
 export interface RunLog extends RunRecord {
   readonly delays: RecordedDelays;
-  /** The picture of the run, and the time at which it begins. */
+  /** The data for the run's timeline chart, and the cluster time at which it begins. */
   readonly recording: Recording;
   readonly recordedFromMs: number;
 }
@@ -49,8 +53,8 @@ export interface TrialRunner {
 }
 
 /**
- * Runs a trial again on the whole cluster if its test misses a layer. `makeTest` returns further options for each run,
- * in place of a module.
+ * Runs a trial and records it. If the trial started only part of the cluster and the test turns out to need more, it is
+ * run again on the whole cluster. `makeTest` returns further options for each run, in place of a module.
  */
 export async function recordTrial(task: TrialTask, makeTest?: TrialObserver['makeTest']): Promise<RecordedTrial> {
   const run = (trial: Trial): Promise<RecordedTrial> => {
@@ -86,7 +90,7 @@ async function runRecorded(
       if (event.type === 'actorStarted' && isSpawned(memberOf(event.path))) actors.add(event.path);
       const description = describeEvent(event);
       const sides = 'sides' in event && event.targets.some(isSpawned) ? `: ${event.sides}` : '';
-      if (description !== null) log?.tell(cluster.nowMs(), description.about, description.text + sides);
+      if (description !== null) log?.addEvent(cluster.nowMs(), description.about, description.text + sides);
     });
   };
   const result = await runTrial(trial, {
@@ -97,7 +101,7 @@ async function runRecorded(
     onCluster,
     onOperation: log === null ? undefined : (...operation) => pictures[0]?.recorder.noteOperation(...operation),
     onFaultTime: (isOpen) => coverage?.setFaultTime(isOpen, nowMs()),
-    tell: (...event) => log?.tell(...event),
+    addEvent: (...event) => log?.addEvent(...event),
   });
   const faults = clusterFaults(trial);
   const plan = faults === null ? undefined : planText(faults);
@@ -123,7 +127,10 @@ async function runRecorded(
   };
 }
 
-/** The faults of clients act before a request is a message, and after its reply was one. */
+/**
+ * Adds client calls and client faults to the log. The simulator does not see these faults as messages, because they act
+ * before a request is sent or after its reply has arrived.
+ */
 function followClients(cluster: Cluster, log: MessageLog): void {
   cluster.inspection.onClientFault(log.takeClientFault);
   cluster.inspection.onCall((to, body, client) => {

@@ -1,4 +1,7 @@
-/** Runs the reducer: tries smaller fault plans, and keeps those that still fail. */
+/**
+ * Shrinks a failed trial (one test run, given by its seed, options and faults) for `fuzz` and `shrink`. It runs the
+ * smaller fault plans that `core/reducer.ts` proposes, and keeps those that still fail in the same way.
+ */
 
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
@@ -19,7 +22,7 @@ export interface FailedTrial {
   readonly coverage?: RecordedTrial['coverage'];
 }
 
-/** Each attempt is a run. The rest of the time is better used for other failures. */
+/** The maximum number of runs for shrinking one failure. More time is better spent on finding other failures. */
 const runsMax = 80;
 /** The budget of all runs together. Messages stand for CPU time, and are the same on every machine. */
 const messagesMax = 400_000;
@@ -51,7 +54,10 @@ export async function reduce<Step extends object>(
   return smallest;
 }
 
-/** A generator cannot be copied, so this repeats the reduction with its results so far, and lets all others pass. */
+/**
+ * Predicts the next candidate plans, assuming that they all pass. A generator cannot be copied, so this starts a new
+ * reduction and feeds it the results so far.
+ */
 function* upcomingPlans<Step extends object>(
   steps: readonly Step[],
   results: readonly boolean[],
@@ -63,8 +69,11 @@ function* upcomingPlans<Step extends object>(
     if (!passing.has(JSON.stringify(next.value))) yield next.value;
 }
 
-/** A plan needs a step, a removed step may have been named by another one, and some times depend on each other. */
-export function isPlan(plan: FaultPlan): boolean {
+/**
+ * Returns whether a shrunk plan is still valid. It may have no step left, refer to a step that was removed, or have
+ * times that no longer fit together.
+ */
+export function isValidPlan(plan: FaultPlan): boolean {
   try {
     parseFaultPlan(plan);
     return true;
@@ -81,7 +90,7 @@ export interface ReducedTrial extends FailedTrial {
 
 export interface ReduceOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The option `seconds` is not the choice of the test, so it can be reduced, too. */
+  /** True if the test did not set the option `seconds` itself, so that the length of the run may be reduced too. */
   readonly mayShorten?: boolean | undefined;
   /** The number of runs at a time. The result does not depend on it. Default: 1. */
   readonly threads?: number;
@@ -99,17 +108,17 @@ export async function reduceTrial(
   let smallest = failed;
   let runs = 0;
   let messages = 0;
-  const early = new EarlyRuns(run, threads);
+  const speculative = new SpeculativeRuns(run, threads);
   const fails = async (change: Partial<Trial>, upcoming: Iterable<Trial['steps']> = []): Promise<boolean> => {
     const trial = { ...smallest.trial, ...change };
-    if (!hasPlan(trial)) return false;
-    const result = await early
+    if (!hasValidPlan(trial)) return false;
+    const result = await speculative
       .run(trial, upcoming)
       .catch((error: unknown) => (signal?.aborted ? null : Promise.reject(error)));
     if (result === null || signal?.aborted) return false;
     const { verdict, trace, coverage } = result;
     runs += 1;
-    // A run without a trace was given up after minutes.
+    // A run without a trace hash has timed out after minutes, so it uses up the whole budget.
     messages += trace === null ? messagesMax : (coverage?.messages ?? 0);
     const violation = violationsOf(verdict).find((each) => kindOfFailure(trial, each) === kind);
     if (violation !== undefined) smallest = { trial, trace, violation, coverage };
@@ -125,13 +134,15 @@ export async function reduceTrial(
   return isStopped || signal?.aborted ? { ...smallest, stoppedAfter: runs } : smallest;
 }
 
-function hasPlan(trial: Trial): boolean {
+function hasValidPlan(trial: Trial): boolean {
   const plan = clusterFaults(trial);
-  return plan === null || isPlan(plan);
+  return plan === null || isValidPlan(plan);
 }
 
-/** Begins the runs that a reduction will probably ask for next. A run counts only when it is asked for. */
-class EarlyRuns {
+/**
+ * Speculatively starts the runs that a reduction will probably request next. A run counts only once it is requested.
+ */
+class SpeculativeRuns {
   readonly #run: (trial: Trial) => Promise<RecordedTrial>;
   readonly #threads: number;
   readonly #begun = new Map<string, Promise<RecordedTrial>>();
@@ -148,7 +159,7 @@ class EarlyRuns {
     for (const steps of this.#threads > 1 ? upcoming : []) {
       if (this.#running >= this.#threads || ahead >= this.#threads) break;
       ahead += 1;
-      if (hasPlan({ ...trial, steps })) void this.#begin({ ...trial, steps });
+      if (hasValidPlan({ ...trial, steps })) void this.#begin({ ...trial, steps });
     }
     return result;
   }
@@ -159,14 +170,17 @@ class EarlyRuns {
     if (known !== undefined) return known;
     this.#running += 1;
     const result = this.#run(trial).finally(() => (this.#running -= 1));
-    // Nobody may ever ask for it.
+    // A speculative run may never be awaited, so its rejection must not be unhandled.
     result.catch(() => {});
     this.#begun.set(key, result);
     return result;
   }
 }
 
-/** Halves the length of a run again and again. A violation that came while clients worked must stay in that time. */
+/**
+ * Yields run lengths in seconds, halving each time. If the violation happened while the clients were working, the run
+ * stays long enough to include that moment.
+ */
 function* shorterLengths({ trial, violation }: FailedTrial): Generator<number> {
   const whole = Number(trial.options['seconds']);
   const failedAt = (violation.atMs ?? Infinity) / 1_000;

@@ -1,4 +1,8 @@
-/** Runs a trial on this thread, in a new cluster. Every experiment runs its trials here. */
+/**
+ * Runs one trial on the current thread: starts a new cluster, injects the trial's faults, and runs its subject. A trial
+ * is the description of one test run (seed, options and fault plan), and the subject is what it tests, such as
+ * workloads or a controller. `stress`, `fuzz`, `replay` and the other lab functions all run their clusters here.
+ */
 
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { Cluster, nodePlatform } from '../../platform/cluster/node-platform.ts';
@@ -31,7 +35,7 @@ export interface TrialObserver
   readonly inspect?: (interceptor: Inspector) => Inspector;
   /** Is called before the subject begins. */
   readonly onCluster?: (cluster: Cluster) => void;
-  readonly tell?: (atMs: number, about: string, text: string) => void;
+  readonly addEvent?: (atMs: number, about: string, text: string) => void;
 }
 
 /** Rejects with ClusterOptionsError for invalid options, and with FaultPlanError for an invalid plan. */
@@ -52,8 +56,8 @@ export async function runTrial(trial: Trial, observer: TrialObserver = {}): Prom
 }
 
 /**
- * Runs a subject that has a result of its own in place of a verdict: a program, or a measurement. Rejects like `work`,
- * and if the cluster floods itself with messages.
+ * Runs `work` on a new cluster and resolves with its result instead of a verdict, as operator tests and measurements
+ * need. Rejects if `work` rejects, or if the cluster is caught in a message loop.
  */
 export async function runWork<Result>(
   cluster: ClusterOptions,
@@ -73,16 +77,16 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     ? Cluster.start(subject.cluster)
     : Cluster.startOn(nodePlatform, { ...subject.cluster, simulated: { seed } }, { inspector }));
   const flooded = new AbortController();
-  // The stop rejects the calls that a test has left behind.
+  // Stopping the cluster rejects the calls that the test left pending, so keep catching its errors until after that.
   const release = followScopes();
   try {
     observer.onCluster?.(cluster);
     const flood = firstFlood(cluster, interceptor, seed ?? 0).finally(() => flooded.abort());
-    const tell = (about: string, text: string): void => observer.tell?.(cluster.nowMs(), about, text);
+    const addEvent = (about: string, text: string): void => observer.addEvent?.(cluster.nowMs(), about, text);
     const running = subject.run(cluster, {
       faults: clusterFaults(trial),
       signal: flooded.signal,
-      tell,
+      addEvent,
       onFaultTime: observer.onFaultTime,
       onOperation: observer.onOperation,
       moduleErrors$: observer.moduleErrors$,
@@ -95,13 +99,16 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
     const verdict = { profile: cluster.inspection.options.profile, ...used, ...result.verdict };
     return { trace: cluster.traceHash(), ...result, verdict };
   } finally {
-    // The threads of a flooded cluster are gone, so its stop would wait for ever.
+    // A flooded cluster was aborted and its threads are gone, so `stop` would wait for ever.
     if (flooded.signal.aborted) release();
     else await cluster.stop().finally(() => inNextTurn(release));
   }
 }
 
-/** Ends a cluster that floods itself with messages. Its clients would otherwise wait for hours. */
+/**
+ * Resolves with a violation and aborts the cluster as soon as it is caught in a message loop. Its clients would
+ * otherwise wait for hours.
+ */
 function firstFlood(cluster: Cluster, interceptor: MessageInterceptor, seed: number): Promise<TrialResult> {
   const { clock, options } = cluster.inspection;
   const meter = new FloodMeter(options.nodes);

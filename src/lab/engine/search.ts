@@ -1,4 +1,7 @@
-/** The loop of every experiment: takes trials from a generator, runs them, and gives it their results. */
+/**
+ * The search loop that `fuzz`, `exploreCrashes` and the other lab functions share. It takes trials (individual test
+ * runs) from a generator, runs several at a time, and passes each result back to the generator.
+ */
 
 import { performance } from '../../waiting/real-timers.ts';
 import type { TrialGenerator } from './core/generator.ts';
@@ -13,7 +16,7 @@ export interface SearchOptions<Test, Result> {
   readonly isOver?: () => boolean;
   /** Ends the search. The results of the trials that still run are left out. */
   readonly signal?: AbortSignal | undefined;
-  /** Takes each result after the generator. The next trial of this thread waits for it. */
+  /** Is called with each result after the generator has seen it. The slot stays occupied until it has finished. */
   readonly onResult?: (trial: Test, result: Result) => unknown;
 }
 

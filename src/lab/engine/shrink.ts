@@ -1,10 +1,10 @@
-/** Finds the smallest fault plan that still causes a failure. */
+/** The public function `shrink`, which reduces a user's fault plan to the smallest one that still causes a failure. */
 
 import { callback } from '../../base/argument-checks.ts';
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import { checkArguments } from '../common/argument-checks.ts';
-import { isPlan, reduce } from './reduce.ts';
+import { isValidPlan, reduce } from './reduce.ts';
 
 /**
  * Shrinks a failing fault plan. Resolves with a plan that fails, but passes if any step is removed or any of its times
@@ -22,6 +22,6 @@ export async function shrink(
   parseFaultPlan(plan);
   if (!(await fails(plan))) throw new RangeError('this plan does not fail, so there is no smaller plan that fails');
   const failsWith = (steps: FaultPlan['steps']): boolean | Promise<boolean> =>
-    isPlan({ ...plan, steps }) && fails({ ...plan, steps });
+    isValidPlan({ ...plan, steps }) && fails({ ...plan, steps });
   return { ...plan, steps: await reduce(plan.steps, failsWith) };
 }

@@ -1,4 +1,7 @@
-/** The subject of a trial is what it tests: workloads, a controller, a program, or the figures of a cluster. */
+/**
+ * The interface between `run-trial.ts` and the subject of a trial. A trial is one test run, and its subject is what the
+ * run tests: workloads, a controller, an operator process, or a measurement of the cluster.
+ */
 
 import type { Observable } from 'rxjs';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -12,7 +15,7 @@ import type { TestScope } from '../user-code/test-scope.ts';
 
 export interface TrialSubject {
   readonly cluster: ClusterOptions;
-  /** Works with a cluster that has just started, and resolves when the result is judged. */
+  /** Runs the test on a cluster that has just started, and resolves with the verdict. */
   run(cluster: Cluster, context: SubjectContext): Promise<SubjectResult>;
 }
 
@@ -23,22 +26,25 @@ export interface SubjectContext {
   readonly faults: FaultPlan | null;
   /** True if the trial also has faults of single messages. */
   readonly changesMessages?: boolean | undefined;
-  /** Lets the test of a service run without the audit of the cluster. Whoever sets this audits the run if it fails. */
+  /**
+   * Skips the audit (the checks of the cluster's own invariants) when a user's service is tested. A caller that sets
+   * this must rerun a failed trial with the audit.
+   */
   readonly trustsCluster?: boolean | undefined;
   readonly onOperation?: OperationListener | undefined;
-  /** Ends the run at once. Its result then says nothing. */
+  /** Ends the run at once. Its result is then meaningless. */
   readonly signal: AbortSignal;
-  /** Takes what happens to the subject, for the trace of the run. */
-  readonly tell: (about: string, text: string) => void;
+  /** Adds an event of the subject, such as a crash, to the trace of the run. */
+  readonly addEvent: (about: string, text: string) => void;
   /** The scope in which the test was loaded, if it was. */
   readonly scope?: TestScope | undefined;
-  /** Is notified when the time for faults begins, and when it is over. */
+  /** Is called with true when the period in which faults can be injected begins, and with false when it ends. */
   readonly onFaultTime?: ((isOpen: boolean) => void) | undefined;
 }
 
 export interface SubjectResult {
   readonly verdict: StressVerdict;
-  /** The test has used more than the store. The verdict then counts only if the trial had all layers. */
+  /** True if the test used more than the store. The verdict is then valid only if the whole cluster was started. */
   readonly needsAllLayers?: boolean;
   /** What a controller did. Absent for other subjects. */
   readonly controller?: { readonly run: CrashRun; readonly requests: RecordedRequests };

@@ -1,4 +1,7 @@
-/** Runs simulated trials on other threads, by default as many at a time as there are processors. */
+/**
+ * Runs simulated trials (individual test runs) on worker threads for `fuzz` and `score`, by default as many at a time
+ * as there are processors.
+ */
 
 import { availableParallelism } from 'node:os';
 import { FaultPlanError } from '../../cluster/faults/core/plan-error.ts';
@@ -7,14 +10,14 @@ import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { bareVerdict, unknownFinding } from '../stress/core/verdict.ts';
 import type { RecordedTrial, TrialTask } from './recorded-trial.ts';
 
-/** A run can take for ever, for example if a workload does not end. Others take a tenth of this time. */
+/** The real-time limit of a run, in case a workload never ends. Normal runs take at most a tenth of this time. */
 const runMaxMs = 120_000;
 
 export class TrialPool implements Disposable {
   readonly threads: number;
   readonly #pool: WorkerPool;
 
-  /** `signal` ends the running trials. Their results then say nothing. */
+  /** `signal` ends the running trials. Their results are then meaningless. */
   constructor(threads = availableParallelism(), signal?: AbortSignal) {
     this.threads = threads;
     this.#pool = new WorkerPool('#workers/lab', threads);

@@ -1,6 +1,7 @@
 /**
- * The connection between `replay` and a `fuzzTest` that runs its trials. The worker of Vitest connects to a port on
- * loopback, and sends a token first. Each further line is a task, or the reply to the last one.
+ * Lets `threemaster lab replay` rerun a failure of a `fuzzTest`, whose code only Vitest can load. This is the side that
+ * runs in the Vitest worker, and `vitest-runner.ts` is the other side. The worker connects to a loopback port and sends
+ * a token first. After that, each line is a trial (one test run) to execute, or the result of the last one.
  */
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';

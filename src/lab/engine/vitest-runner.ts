@@ -1,4 +1,8 @@
-/** Runs the trials of a `fuzzTest` in Vitest, because only that can load its file, with its plugins and mocks. */
+/**
+ * Lets `threemaster lab replay` rerun a failure of a `fuzzTest`. Only Vitest can load the test file with its plugins
+ * and mocks, so this starts Vitest as a child process and sends it the trials (the individual test runs) over a socket.
+ * `vitest-link.ts` is the other side.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

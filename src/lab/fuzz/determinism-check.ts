@@ -1,4 +1,7 @@
-/** Runs one trial of a search again, because no list of the values that leak into a simulation is complete. */
+/**
+ * Checks that a test is deterministic, by running one trial of a `fuzz` search again and comparing the trace hashes.
+ * This is needed because the simulation cannot intercept every source of nondeterminism in a user's code.
+ */
 
 import type { Trial } from '../engine/core/trial.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
@@ -14,9 +17,9 @@ export async function checkDeterminism(
   { trial, trace }: FinishedRun,
   run: TrialRunner['run'],
 ): Promise<readonly string[]> {
-  const again = await run({ trial, record: 'coverage' });
+  const repeated = await run({ trial, record: 'coverage' });
   // A run that has timed out has no trace to compare.
-  if (again.trace === trace || again.trace === null) return [];
+  if (repeated.trace === trace || repeated.trace === null) return [];
   const reruns = [await run({ trial, record: 'messages' }), await run({ trial, record: 'messages' })];
   return [divergenceOf(reruns).join('\n')];
 }

@@ -1,8 +1,11 @@
-/** Collects the failed runs of a search. The first of each kind is reduced, and written to a file. */
+/**
+ * Collects the failed runs of a `fuzz` search. The first failure of each kind is shrunk, rerun to get its trace, and
+ * saved as a failure file.
+ */
 
 import type { Trial } from '../engine/core/trial.ts';
 import { clusterFaults, layersOf } from '../engine/core/trial.ts';
-import { isOfAudit, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
+import { isAuditViolation, kindOfFailure, undecidedOf, violationsOf } from '../engine/core/violation.ts';
 import { spareFailurePath, writeFailure } from '../engine/failure-file.ts';
 import type { RecordedTrial, TrialRunner } from '../engine/recorded-trial.ts';
 import { type FailedTrial, type ReducedTrial, type ReduceOptions, reduceTrial } from '../engine/reduce.ts';
@@ -25,7 +28,9 @@ export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShor
 
 type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
 
-/** A single fault has at most this many steps. Of more, some often only decide the moment at which another one hits. */
+/**
+ * A single fault has at most this many steps. In a longer plan, some steps often only shift the timing of another one.
+ */
 const plainStepsMax = 2;
 
 export class Findings {
@@ -35,7 +40,9 @@ export class Findings {
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #options: FindingsOptions;
-  /** The violations that have kept many steps, by their kind. A second run replaces one if it needs fewer. */
+  /**
+   * The violations whose shrunk plan still has many steps, by kind. A second failure replaces one if it needs fewer.
+   */
   readonly #replaceable = new Map<string, { readonly found: Found; readonly steps: number; readonly save: Save }>();
   #reduced: Promise<void> = Promise.resolve();
 
@@ -117,7 +124,7 @@ export class Findings {
     save(reduced);
     const rerun = await this.#rerun(reduced);
     if (rerun === null) return;
-    const found = save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, storyOf(rerun));
+    const found = save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, traceLinesOf(rerun));
     const steps = found.placed?.steps.length ?? 0;
     if (steps > plainStepsMax && isSettled(kind, reduced, rerun)) this.#replaceable.set(kind, { found, steps, save });
   }
@@ -129,13 +136,13 @@ export class Findings {
       this.#options.onShrinking?.(shrinkingText(first.found, runs), false),
     );
     const rerun = reduced.trial.steps.length < first.steps ? await this.#rerun(reduced) : null;
-    if (rerun !== null && isSettled(kind, reduced, rerun)) first.save(rerun.failed, storyOf(rerun));
+    if (rerun !== null && isSettled(kind, reduced, rerun)) first.save(rerun.failed, traceLinesOf(rerun));
   }
 
   #reduce(failed: FailedTrial, onRun: NonNullable<ReduceOptions['onRun']>): Promise<ReducedTrial> {
     const runner = this.#runner;
     const { signal, mayShorten } = this.#options;
-    const trustsCluster = !isOfAudit(failed.violation);
+    const trustsCluster = !isAuditViolation(failed.violation);
     const run = (trial: Trial) => runner.run({ trial, record: 'coverage', trustsCluster });
     return reduceTrial(failed, run, { signal, mayShorten, threads: runner.threads, onRun });
   }
@@ -156,6 +163,6 @@ function isSettled(kind: string, { stoppedAfter }: ReducedTrial, { failed, notes
   return stoppedAfter === undefined && notes.length === 0 && kindOfFailure(failed.trial, failed.violation) === kind;
 }
 
-function storyOf({ failed, recorded, notes }: Rerun): readonly string[] {
+function traceLinesOf({ failed, recorded, notes }: Rerun): readonly string[] {
   return [...notes, ...(recorded?.log === undefined ? [] : traceOf(recorded.log, failed.violation).lines)];
 }

@@ -121,7 +121,7 @@ export async function fuzzWith(
 ): Promise<FuzzReport> {
   const { runs, runsMax = runs, failuresMax = Infinity, signal } = options;
   const { minutes = runs === undefined ? 5 : Infinity } = options;
-  const runner = tolerating(trials, signal);
+  const runner = toleratingErrors(trials, signal);
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
   const findings = new Findings(destination, runner, { ...options, mayShorten: generator.choosesLength });
@@ -188,8 +188,11 @@ function unlessAborted(signal: AbortSignal | undefined): (error: unknown) => rea
   };
 }
 
-/** A test that has worked once and then rejects, as `setup` can with another seed, has an undecided run. */
-function tolerating(runner: TrialRunner, signal: AbortSignal | undefined): TrialRunner {
+/**
+ * Wraps a runner so that an error counts as an undecided run once some run has worked. For example, `setup` can reject
+ * with only some seeds.
+ */
+function toleratingErrors(runner: TrialRunner, signal: AbortSignal | undefined): TrialRunner {
   let hasWorked = false;
   const run: TrialRunner['run'] = async (task) => {
     const outcome = await attempt(() => runner.run(task));

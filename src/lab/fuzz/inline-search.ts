@@ -1,4 +1,7 @@
-/** The search of a test whose functions are written in a test file. It runs on this thread. */
+/**
+ * The search behind `fuzzTest` of `threemaster/vitest`. It first retries the test's saved failures, and then fuzzes.
+ * The test's functions are written inline in a test file and cannot be sent to a worker, so all runs use this thread.
+ */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +21,7 @@ import { logPace } from '../reports/core/log-pace.ts';
 import { clusterNote, type FuzzProgress, progressText, timeoutNote } from './core/report.ts';
 import { coveredNote } from './core/single-fault-text.ts';
 import { fuzzWith } from './fuzz.ts';
-import { searchAgain } from './search-again.ts';
+import { searchVariations } from './search-variations.ts';
 import { generatorOf, type LabTest } from './setups.ts';
 
 export interface InlineSearch extends Pick<Trial, 'vitest'> {
@@ -32,7 +35,7 @@ export interface InlineSearch extends Pick<Trial, 'vitest'> {
   /** Where the page of a failure is written, without the extension. */
   readonly page: string;
   readonly signal: AbortSignal;
-  /** Is called with the progress of a long search, and with what one that has passed must still say. */
+  /** Is called with the progress of a long search, and with the remarks of a search that has passed. */
   readonly onNote?: (note: string) => void;
 }
 
@@ -102,10 +105,11 @@ async function runSearch({
 async function trySaved(file: string, runs: number, runner: TrialRunner, page: string): Promise<string | null> {
   const failure = await readFailure(file);
   const saved = await runner.run({ trial: failure });
-  const again = saved.verdict.outcome === 'violated' ? null : await searchAgain(failure, null, runner, { runs }, saved);
-  if (again?.failing === null) return again.undecided.length === 0 ? null : `${file}: ${again.result.text}`;
-  const trial = again?.failing ?? failure;
-  const { verdict, trace } = again?.run ?? saved;
+  const varied =
+    saved.verdict.outcome === 'violated' ? null : await searchVariations(failure, null, runner, { runs }, saved);
+  if (varied?.failing === null) return varied.undecided.length === 0 ? null : `${file}: ${varied.result.text}`;
+  const trial = varied?.failing ?? failure;
+  const { verdict, trace } = varied?.run ?? saved;
   const violation = must(violationsOf(verdict)[0], 'a run that has failed has a violation');
   const { failed, recorded, notes } = await rerunFailure({ trial, trace, violation }, runner);
   return [

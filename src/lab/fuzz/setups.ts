@@ -1,4 +1,7 @@
-/** The setups of `fuzz`, for a module or for the built-in workloads. Its options replace those of the test. */
+/**
+ * Chooses the search strategy of `fuzz` for a user's test or for the built-in workloads, and defines its setups. A
+ * setup is a cluster with a group of workloads, and its options override those of the test.
+ */
 
 import type { BugName } from '../../base/bugs.ts';
 import type { Random } from '../../base/random.ts';
@@ -137,7 +140,10 @@ export function generatorOf(test: LabTest, base: Pick<Trial, 'module' | 'options
   return new TableSearch(new WorkloadGenerator(setups, random), cheapest, random.copy().fork('aims'));
 }
 
-/** One replica is enough for the faults of clients and actors. Several are needed for elections. */
+/**
+ * Returns setups with the whole cluster, only the store, and only one replica. One replica is enough for faults of
+ * clients and actors, whereas elections need several.
+ */
 function layered(whole: Setup): readonly Setup[] {
   const isWhole = (layers: Layers): boolean =>
     !whole.parts.includes('apiserver') && (layers === 'store' || whole.masters === 1);

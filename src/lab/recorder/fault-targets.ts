@@ -1,4 +1,7 @@
-/** Follows the faults of each pod and node, whether a plan or a call has injected them. */
+/**
+ * Tracks which faults currently affect each pod and node, whether a fault plan or a method call has injected them.
+ * `RunRecorder` draws them as lanes in the timeline chart of a run.
+ */
 
 import type { ClusterEvent } from '../../cluster/events.ts';
 import { podTargetName } from '../../cluster/fabric/core/pod-reach.ts';

@@ -1,4 +1,7 @@
-/** Follows which parts of the masters are down or paused, whatever name a fault has used for them. */
+/**
+ * Tracks which parts of the masters are down or paused, whatever name a fault has used for them. `RunRecorder` shows
+ * this in the timeline chart of a run.
+ */
 import type { ClusterEvent } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import type { Outage } from '../reports/core/picture/recording.ts';

@@ -1,6 +1,7 @@
 /**
- * Records a cluster for the picture of its run. In simulation it only listens, so the run is the same as without it.
- * On real threads it asks the replicas for their roles, and knows their logs only from `noteLog`.
+ * Records the roles, faults, messages and client calls of a cluster for the timeline chart (the "picture") in the lab's
+ * reports. In simulation it only listens, so the run is the same as without it. On real threads it asks the replicas
+ * for their roles, and knows their logs only from `noteLog`.
  */
 
 import { Subscription } from 'rxjs';
@@ -145,7 +146,7 @@ export class RunRecorder {
   }
 
   #listenTo(universe: Universe, facts: FactReader): void {
-    const look = (thread: string, path: string): void => {
+    const readReplica = (thread: string, path: string): void => {
       const exposed = universe.thread(thread)?.host.cellAt(path)?.context.exposed ?? [];
       for (const [replica, type] of exposed) {
         if (type !== 'replica') continue;
@@ -154,10 +155,10 @@ export class RunRecorder {
       }
     };
     for (const { name } of universe.threads())
-      for (const master of this.#cluster.roster.members()) look(name, storePath(master));
+      for (const master of this.#cluster.roster.members()) readReplica(name, storePath(master));
     const listener = ({ thread, from, to, envelope }: SentMessage): void => {
       if (!isStore(from)) return;
-      look(thread, from);
+      readReplica(thread, from);
       const raft = raftMessageOf(envelope);
       const hasEntries = raft?.type === 'snapshot' || (raft?.type === 'append' && raft.entries.length > 0);
       if (raft !== null) this.noteMessage(from, to, hasEntries ? 1 : /vote/i.test(raft.type) ? 2 : 0);

@@ -1,4 +1,7 @@
-/** A slow API request is a series of asks, of which all but the last get an interim response. */
+/**
+ * Joins the parts of a slow API request, so that the recorder of a run shows it as one call. Such a request is a series
+ * of asks, of which all but the last get an interim response with a ticket.
+ */
 import type { CallListener } from '../../cluster/fabric/bridge.ts';
 import { collected, ticketIn } from '../../kubernetes/client/exchange.ts';
 import type { ApiResponse } from '../../kubernetes/protocol/apiserver.ts';

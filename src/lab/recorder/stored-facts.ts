@@ -1,4 +1,7 @@
-/** What the picture of a run takes from the store: who holds the elected roles, the status of workloads, and pods. */
+/**
+ * Reads from the store what the timeline chart of a run shows: which master holds each elected role, the status of
+ * workloads, and pods. `RunRecorder` watches them on real threads, and reads the replicas directly in simulation.
+ */
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { electionKeys } from '../../cluster/topology/names.ts';

@@ -1,4 +1,7 @@
-/** Repeats a test on this thread, and forks its cluster at a moment. */
+/**
+ * Implements `Run.at` of `replay`: runs a saved trial (the seed, options and faults of one run) again on this thread,
+ * and forks its cluster at a given time, so that the user can inspect that state.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ForkError } from '../../cluster/lifecycle/fork-error.ts';

@@ -1,4 +1,7 @@
-/** Saves the trace of a failed test that had a cluster of its own. */
+/**
+ * Saves the trace viewer page for a failed `clusterTest` of `threemaster/vitest`, with the events of its cluster and,
+ * in simulation, all messages.
+ */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { decodePayload } from '../../runtime/actor/payloads.ts';
@@ -34,7 +37,7 @@ export async function saveFailedTest(file: string, { name, error, cluster, timel
   const source = sourceOf({ ...error });
   const violation: RunViolation = { claim: name, text, atMs, names: namesInText(text), source };
   const { picture, entries } = timeline;
-  const recorded = await recordAgain(cluster).catch(errorText);
+  const recorded = await recordByReplay(cluster).catch(errorText);
   const record = typeof recorded === 'string' ? { messages: [], events: [] } : recorded;
   const events = [...record.events, ...timelineEvents(entries, record)].toSorted((a, b) => a.atMs - b.atMs);
   const view = runView({ ...record, events }, violation, `Failed: ${name}`);
@@ -42,8 +45,11 @@ export async function saveFailedTest(file: string, { name, error, cluster, timel
   return saveTracePage(file, () => ({ ...view, notes, recording: inClusterTime(picture.recording, picture.fromMs) }));
 }
 
-/** A fork repeats the simulation from its start, so a test that passes pays nothing for the recording. */
-async function recordAgain({ inspection }: Cluster): Promise<RunRecord> {
+/**
+ * Records the messages by forking the cluster, which repeats the simulation from its start. So a test that passes pays
+ * nothing for the recording.
+ */
+async function recordByReplay({ inspection }: Cluster): Promise<RunRecord> {
   const count = inspection.universe?.messages.last;
   if (count === undefined) throw new Error('only a cluster with the option simulated records them');
   if (count > messagesMax) throw new Error(`the run has more than ${countText(messagesMax, 'message')}`);

@@ -1,4 +1,7 @@
-/** Makes the view of a trial whose messages were recorded. */
+/**
+ * Builds the data of the trace viewer (an HTML page) from a run whose messages were recorded, including its timeline
+ * chart.
+ */
 
 import { violationsOf } from '../engine/core/violation.ts';
 import type { RunLog } from '../engine/recorded-trial.ts';

@@ -1,4 +1,8 @@
-/** Replays a failed simulated run from its file, with all messages, and runs it with changes. */
+/**
+ * The public function `replay` and its result `Run`. It reruns a failed simulated run from its failure file while
+ * recording all messages, so that the user can read the trace, fork the cluster at any moment, or rerun it with
+ * changes.
+ */
 
 import { existsSync } from 'node:fs';
 import {
@@ -26,7 +30,7 @@ import { divergenceOf } from '../engine/rerun.ts';
 import { runEach } from '../engine/search.ts';
 import { TrialPool } from '../engine/trial-pool.ts';
 import { titlePattern, VitestRunner } from '../engine/vitest-runner.ts';
-import { type ReplayOptions, type ReplaySearch, searchAgain } from '../fuzz/search-again.ts';
+import { type ReplayOptions, type ReplaySearch, searchVariations } from '../fuzz/search-variations.ts';
 import { importTest } from '../fuzz/setups.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import type { StressVerdict } from '../stress/core/verdict.ts';
@@ -36,7 +40,7 @@ import { type Comparison, comparisonOf } from './core/comparison.ts';
 import { type FoundMoment, findMoment } from './core/moment.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
 import type { RunMessage } from './core/run-message.ts';
-import { Subject } from './core/subject.ts';
+import { Topic } from './core/topic.ts';
 import { namesOf, type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
 import { recordedView } from './recorded-view.ts';
 import { tracePage } from './trace-page.ts';
@@ -83,11 +87,11 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   const divergence = second.trace === saved.trace ? [] : divergenceOf([saved, second]);
   const runOf = (ran: TrialTask, recorded: RecordedTrial, search?: ReplaySearch): Run =>
     Object.assign(new Run(pool, ran, recorded, ran === task ? failure.trace : null, search), { divergence });
-  // A run that was saved as undecided is there to be looked at.
+  // A run that was saved as undecided is returned as it is, so that the user can inspect it.
   const isUndecidedAgain = saved.verdict.outcome === 'unknown' && [failure.trace, null].includes(saved.trace);
   if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return runOf(task, saved);
   const test = failure.module === null ? null : await importTest(failure.module);
-  const { result, failing } = await searchAgain(failure, test, pool, given, saved);
+  const { result, failing } = await searchVariations(failure, test, pool, given, saved);
   if (failing === null) return runOf(task, saved, result);
   const found = { ...task, trial: failing };
   return runOf(found, await pool.run(found), result);
@@ -242,12 +246,7 @@ export class Run implements LabReport, Disposable {
       return trace === null || hasViolation(verdict, violation) ? [] : [{ changes, isOk: verdict.ok }];
     };
     const found = await runEach(tries, tryOne, { threads: this.#pool.threads });
-    return preventionOf(
-      found.flat(),
-      causes,
-      new Subject(namesOf(violation, this.#log), causes.messages),
-      tries.length,
-    );
+    return preventionOf(found.flat(), causes, new Topic(namesOf(violation, this.#log), causes.messages), tries.length);
   }
 
   /** Stops the worker threads for changed runs. They also exit on their own when idle. */

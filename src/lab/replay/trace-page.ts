@@ -1,4 +1,7 @@
-/** Makes the page of the trace viewer. */
+/**
+ * Writes the trace viewer, a self-contained HTML page with all messages of a run and excerpts of the source lines that
+ * sent them.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';

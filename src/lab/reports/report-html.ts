@@ -1,4 +1,4 @@
-/** Makes the page of a report into HTML. */
+/** Turns the content of a report (`ReportPage`) into an HTML file, for the `toHtml` methods of the lab's reports. */
 import { pageFile } from '../../platform/io/files/page-file.ts';
 import type { ReportPage } from './core/report-page.ts';
 

@@ -1,4 +1,7 @@
-/** The trials with which `score` looks for a known bug. */
+/**
+ * The workloads and fault plans with which `score` tries to expose a bug that it has planted in the cluster. Each seed
+ * gives four trials (test runs), which are the same for every bug.
+ */
 
 import { type BugName } from '../../base/bugs.ts';
 import type { FaultStep } from '../../cluster/faults/core/plan.ts';

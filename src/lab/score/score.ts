@@ -63,7 +63,7 @@ export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
   const { threads } = pool;
   const lookFor = async (bug: BugName): Promise<BugScore> => {
     const failed = await firstFailure(pool, trialsOf(bug, 1, seeds));
-    const found = { bug, seeds: failed?.trial.seed ?? seeds, seen: failed === null ? null : sightingOf(failed) };
+    const found = { bug, seeds: failed?.trial.seed ?? seeds, seen: failed === null ? null : detectionOf(failed) };
     onProgress(found);
     return found;
   };
@@ -73,7 +73,7 @@ export async function score(options: ScoreOptions = {}): Promise<ScoreReport> {
     if (failed === null) return [];
     const { isUndecided, ...saved } = failed;
     const file = writeFailure(spareFailurePath(join(options.folder ?? '', `score-${seed}.json`)), saved);
-    return [{ seen: sightingOf(failed), file, ...(isUndecided && { undecided: failed.violation.text }) }];
+    return [{ seen: detectionOf(failed), file, ...(isUndecided && { undecided: failed.violation.text }) }];
   };
   const planted = await runEach(bugs, lookFor, { threads });
   const controlSeeds = Array.from({ length: control }, (_, index) => index + 1);
@@ -87,7 +87,10 @@ function* trialsOf(bug: BugName | null, firstSeed: number, lastSeed: number): Ge
   for (let seed = firstSeed; seed <= lastSeed; seed += 1) yield* scoreTrials(bug, seed);
 }
 
-/** An undecided run is a failure only without a bug. It notices nothing, and a busy machine can be its cause. */
+/**
+ * Runs trials until one fails. An undecided run counts as a failure only without a planted bug, because it has detected
+ * nothing, and a busy machine can be its cause.
+ */
 async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<Failure | null> {
   let failed: Failure | null = null;
   await search<Trial, TrialResult>(listed(trials), (trial) => pool.run({ trial }), {
@@ -101,7 +104,7 @@ async function firstFailure(pool: TrialPool, trials: Iterable<Trial>): Promise<F
   return failed;
 }
 
-function sightingOf({ trial, violation }: FailedTrial): Sighting {
+function detectionOf({ trial, violation }: FailedTrial): Sighting {
   const [by = '', ...claim] = violation.claim.split(': ');
   return { seed: trial.seed ?? 0, by, claim: claim.join(': ') };
 }

@@ -1,4 +1,7 @@
-/** Judges the crashes of the user's actors. An actor may leave the error of a fault to its supervisor. */
+/**
+ * Decides whether the crashes of a user's actors during a stress run are violations. A crash is allowed if a fault
+ * explains its error, because an actor may leave such errors to its supervisor.
+ */
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { isBuiltIn } from '../../cluster/topology/core/built-in-paths.ts';

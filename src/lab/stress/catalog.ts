@@ -1,4 +1,7 @@
-/** The built-in workloads, and the clusters in which `score` and `fuzz` run them. */
+/**
+ * The table of the built-in workloads of `stress`, with their default numbers of clients and rates, and the clusters in
+ * which `score` and `fuzz` run them.
+ */
 
 import type { WorkloadContext } from './workload.ts';
 import { Workload } from './workload.ts';
@@ -34,7 +37,7 @@ export interface KnownWorkload {
   readonly rate: number | null;
 }
 
-/** `pace` is the load of a search, which leaves a simulated cluster time for everything else. */
+/** `pace` is the lighter load that `fuzz` and `score` use, so that a simulated cluster has time for everything else. */
 function row(Type: new (context: WorkloadContext) => Workload, clients: number, rate: number | null, pace: Pace) {
   return { make: (context: WorkloadContext) => new Type(context), clients, rate, pace };
 }

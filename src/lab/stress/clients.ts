@@ -1,6 +1,6 @@
 /**
- * The clients of a workload. Each does one operation after another until the time is over, without a pause or at a
- * given rate.
+ * The loop of one client of a workload, for `stress` and `compare`. It runs one operation after another until the time
+ * is over, without a pause or at a given rate.
  */
 
 import type { Random } from '../../base/random.ts';

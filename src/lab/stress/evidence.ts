@@ -1,4 +1,8 @@
-/** Collects the evidence about the pods and the options of a run. `core/evidence/rule.ts` has the rule. */
+/**
+ * Checks that a stress run has really tested the user's pods: each container has run, the pods are ready again, and the
+ * workloads have reached them. Without this evidence the outcome is `unknown` instead of `ok`; see
+ * `core/evidence/rule.ts`.
+ */
 
 import { Subscription } from 'rxjs';
 import { diagnosisMs, readSecretValues } from '../../cluster/api/pod-reports.ts';
@@ -23,7 +27,7 @@ import {
   unusedNames,
 } from './core/evidence/containers.ts';
 import { readinessClaim, type Unready, unreadyOwners } from './core/evidence/readiness.ts';
-import { vainRequests } from './core/evidence/replies.ts';
+import { neverSuccessfulRequests } from './core/evidence/replies.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { type Finding, findingOf, unknownFinding } from './core/verdict.ts';
 import type { TestNames } from './options.ts';
@@ -115,7 +119,7 @@ export class Evidence {
 
   #awaitPods({ withinMs, hasEnded, exempt }: PodWait): Promise<PodState> {
     const { options, clock } = this.#cluster.inspection;
-    const look = async (): Promise<PodState> => {
+    const readState = async (): Promise<PodState> => {
       const listed = await attempt(() => listManifests(this.#cluster));
       if (listed.type !== 'done') return { manifests: null, idle: [], unready: [] };
       const manifests = listed.value;
@@ -125,7 +129,7 @@ export class Evidence {
     };
     const isFinal = ({ manifests, idle, unready }: PodState): boolean =>
       idle.length > 0 ? idle.every((each) => each.isFinal) : manifests !== null && unready.length === 0;
-    return poll(this.#cluster, look, (state) => hasEnded() || isFinal(state), withinMs);
+    return poll(this.#cluster, readState, (state) => hasEnded() || isFinal(state), withinMs);
   }
 
   /** Judges the workloads together. Each of them has a finding of its own if it never succeeds. */
@@ -136,7 +140,7 @@ export class Evidence {
     return gapsOf(
       'work',
       'workloads',
-      isSilent ? [withoutTraffic] : vainRequests(tested.map(({ replies }) => replies)),
+      isSilent ? [withoutTraffic] : neverSuccessfulRequests(tested.map(({ replies }) => replies)),
     );
   }
 }

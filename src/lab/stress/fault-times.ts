@@ -1,4 +1,7 @@
-/** Notes when faults are in force, whether a plan, a function or a workload has injected them. */
+/**
+ * Records when faults are in force during a stress run, whether a plan, a function or a workload has injected them. The
+ * checks of container crashes and of recovery use these times.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events.ts';
 
@@ -29,7 +32,7 @@ export class FaultTimes {
   }
 
   isInForce(): boolean {
-    this.look();
+    this.sample();
     return this.#wasInForce;
   }
 
@@ -39,11 +42,11 @@ export class FaultTimes {
     if (event.type === 'paused' || event.type === 'slowed') this.#paused.add(event.name);
     if (event.type === 'resumed' || event.type === 'killed') this.#paused.delete(event.name);
     if (beginnings.has(event.type)) this.#wasInForce = true;
-    if (beginnings.has(event.type) || endings.has(event.type)) this.look();
+    if (beginnings.has(event.type) || endings.has(event.type)) this.sample();
   }
 
   /** Must also be called now and then, because `disturb` has no event. */
-  look(): void {
+  sample(): void {
     const { faults, roster, clock } = this.#cluster.inspection;
     // A fault of a member begins with an event, so a large cluster is not searched without one.
     const members = this.#wasInForce ? [...roster.members(), ...this.#cluster.nodes()] : [];

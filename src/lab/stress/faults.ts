@@ -1,4 +1,4 @@
-/** The faults during a stress run. */
+/** Runs the faults of a stress run, which the user gives as a fault plan or as a function. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
@@ -11,19 +11,19 @@ import type { FaultReport } from '../../cluster/faults/core/report.ts';
 export type StressFaults = FaultPlan | ((cluster: Cluster, signal: AbortSignal) => Promise<unknown>);
 
 /**
- * Starts the faults of a run, and those of `placed`. Resolves when all faults have ended, soon after the signal is
- * aborted.
+ * Starts the faults of the test's options, and the additional ones that the trial has, such as those that `fuzz` chose.
+ * Resolves when all faults have ended, soon after the signal is aborted.
  */
 export async function runFaults(
   faults: StressFaults | undefined,
-  placed: FaultPlan | null,
+  trialFaults: FaultPlan | null,
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<unknown> {
   const asked =
     typeof faults === 'function' ? faults(cluster, signal) : faults && cluster.faults.run(faults, { signal });
-  if (placed === null) return asked;
-  const [report, more] = await Promise.all([asked, cluster.faults.run(placed, { signal })]);
+  if (trialFaults === null) return asked;
+  const [report, more] = await Promise.all([asked, cluster.faults.run(trialFaults, { signal })]);
   return typeof faults === 'object' ? joined(report as FaultReport, more) : (report ?? more);
 }
 

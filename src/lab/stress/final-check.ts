@@ -1,4 +1,7 @@
-/** Repeats the user's check of the final state until it passes. */
+/**
+ * Runs the option `check` of a stress test after the faults have ended, and retries it until it passes or `settleMs` is
+ * over.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { type Attempt, attempt, poll } from '../common/attempt.ts';
@@ -18,7 +21,7 @@ export async function runCheck(
   const { clock, faults } = cluster.inspection;
   const invariant = new WorkloadInvariant('check', 'the final state is right', () => cluster.nowMs());
   const failures: Error[] = [];
-  const look = async (): Promise<Attempt<void> | null> => {
+  const checkOnce = async (): Promise<Attempt<void> | null> => {
     const checking = attempt(async () => throwIfNegative(await check(cluster)));
     const outcome = await withinTime<Attempt<void> | null>(clock, checking, maxWaitMs, null);
     if (outcome?.type === 'failed') failures.push(outcome.error);
@@ -26,7 +29,7 @@ export async function runCheck(
   };
   // The time to settle begins when the last held request has arrived, unless that is held for good.
   const heldMs = Math.min(Math.max(0, faults.heldUntilMs - cluster.nowMs()), 2 * maxWaitMs);
-  const outcome = await poll(cluster, look, (each) => each?.type === 'done' || hasEnded(), heldMs + settleMs);
+  const outcome = await poll(cluster, checkOnce, (each) => each?.type === 'done' || hasEnded(), heldMs + settleMs);
   if (outcome === null) invariant.doubt = 'the check timed out';
   else if (outcome.type !== 'done')
     invariant.note(String(outcome.error), { source: sourceOf(outcome.error), values: comparedValues(outcome.error) });

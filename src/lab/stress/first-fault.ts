@@ -1,4 +1,7 @@
-/** Finds the time from which a fault can explain the errors of the user's service. */
+/**
+ * Finds the time of the first fault in a stress run. No fault can explain an error of the user's service that came
+ * earlier.
+ */
 
 import type { ClusterEvent } from '../../cluster/events.ts';
 import type { InjectedFault } from '../../cluster/faults/core/report.ts';

@@ -1,6 +1,7 @@
 /**
- * Invariants about the objects of a workload. A feed shows each change, because a wrong state often lasts only a
- * moment.
+ * Lets a built-in stress workload check some invariants of `checks/core/history-checks.ts` on its objects. It follows
+ * every change in the store, because a wrong state often lasts only a moment. A violation that a fault might explain is
+ * judged at the end, when all faults are known.
  */
 
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';

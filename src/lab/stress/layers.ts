@@ -1,4 +1,8 @@
-/** Runs a test of the user on the store alone, and notices if it uses more of the cluster than that. */
+/**
+ * Lets `fuzz` run a user's test on fewer layers of the cluster, which is much faster: only the store, or only one store
+ * replica, without Kubernetes. It also notices if the test uses more than that, so that the run can be repeated on the
+ * whole cluster.
+ */
 
 import { noApiServer } from '../../cluster/actor-api/cluster-access.ts';
 import type { Cluster } from '../../cluster/cluster.ts';

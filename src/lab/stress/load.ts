@@ -1,4 +1,7 @@
-/** Runs the clients of the workloads: for the seconds of the test, and again if they have yet to recover. */
+/**
+ * Runs the clients of all workloads of a stress run for the configured time. Afterwards it can run the user's workloads
+ * again, to see whether they recover from the faults.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { poll } from '../common/attempt.ts';
@@ -100,7 +103,7 @@ export class Load {
     if (this.#workedMs.size < workloads.length) return null;
     const repeated = workloads.filter((each) => each instanceof Own).filter((each) => this.#isRepeated(each));
     const awaited = repeated.filter(({ progress }) => progress.hasBegun);
-    faultTimes.look();
+    faultTimes.sample();
     const healedMs = faultTimes.lastMs;
     const isOver = (): boolean =>
       hasEnded() || awaited.every(({ progress }) => progress.hasRecovered(healedMs) || progress.isIdle);

@@ -1,4 +1,7 @@
-/** Follows the rollouts and drains of a run, and says which failed operations only they can explain. */
+/**
+ * Implements the option `zeroDowntime` of `stress`. It follows the rollouts and drains (the maintenance) of a run, and
+ * reports a failed operation as a violation if no other fault can explain it.
+ */
 
 import type { ClusterEvent } from '../../cluster/events.ts';
 import { maintenanceFaults } from '../../cluster/faults/core/kinds.ts';

@@ -1,4 +1,7 @@
-/** Checks the manifests and images of a test for everything that keeps its pods from starting. */
+/**
+ * Checks the manifests and images of a stress test for everything that keeps its pods from starting, such as a missing
+ * Secret, so that the verdict can list all these obstacles at once.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';

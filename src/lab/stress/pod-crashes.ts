@@ -1,4 +1,7 @@
-/** Judges the crashes of containers with real programs. `core/crash-rule.ts` has the rule. */
+/**
+ * Collects the crashes of containers that run real programs during a stress run, waits for them to come up again, and
+ * reports those that no fault explains. `core/crash-rule.ts` decides which are explained.
+ */
 import { Subscription } from 'rxjs';
 import { diagnosisMs, logExcerpt, podName, readSecretValues } from '../../cluster/api/pod-reports.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -85,7 +88,7 @@ export class PodCrashes {
       if (seen >= 0) this.#ends.splice(seen, 1);
       const end = this.#timed(reported);
       if (end.type === 'threw' && (!isCrash(end) || this.#survivedLike(end) >= survivedMax)) return;
-      this.#faults.look();
+      this.#faults.sample();
       this.#ends.push(end);
       if (isCrash(end)) watching.add(clock.after(eventSlackMs, judge(end)));
     };
@@ -117,7 +120,7 @@ export class PodCrashes {
   /** Must be called when the clients start, and now and then while they work. */
   noteLoad(): void {
     this.#loadMs = Math.min(this.#loadMs, this.#cluster.inspection.clock.trueMs());
-    this.#faults.look();
+    this.#faults.sample();
   }
 
   /** Waits until the containers that have crashed or were killed stay up. Must be called after the last fault. */

@@ -1,4 +1,7 @@
-/** Lists and watches as clients of Kubernetes do, but sends each request to another API server. */
+/**
+ * A Kubernetes client for the built-in stress workloads. It lists and watches as usual, but sends each request to a
+ * random API server, to expose servers that disagree.
+ */
 
 import { catchError, defer, EMPTY, filter, type Observable, repeat, switchMap, take, takeWhile, tap } from 'rxjs';
 import { Random } from '../../base/random.ts';

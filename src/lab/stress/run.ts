@@ -1,4 +1,7 @@
-/** One stress run: runs clients and faults at the same time, and checks the findings when all faults have ended. */
+/**
+ * One run of `stress`. It runs the test's `setup`, then the workloads' clients and the faults at the same time. When
+ * all faults have ended, it applies the final checks and builds the verdict from their findings.
+ */
 
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -63,10 +66,10 @@ const slowestMs = 5_000;
 const teardownMs = 10_000;
 const seedMax = 2 ** 32;
 
-/** How a run on a cluster of its own differs. */
-export interface RunConduct extends Pick<SubjectContext, 'onFaultTime' | 'onOperation' | 'changesMessages'> {
-  /** Faults in addition to those of the options. */
-  readonly placed: FaultPlan | null;
+/** The settings that the lab's engine adds to a run, besides the user's options. */
+export interface RunSettings extends Pick<SubjectContext, 'onFaultTime' | 'onOperation' | 'changesMessages'> {
+  /** The faults of the trial, such as those that `fuzz` chose. They happen in addition to those of the options. */
+  readonly trialFaults: FaultPlan | null;
   /** The first violation ends the run, as `end` does. The run leaves its objects behind. */
   readonly endsEarly: boolean;
   /** Leaves out the audit of the cluster's replies and commits. The run is the same otherwise. */
@@ -76,7 +79,7 @@ export interface RunConduct extends Pick<SubjectContext, 'onFaultTime' | 'onOper
 export class StressRun {
   readonly #cluster: Cluster;
   readonly #options: StressOptions;
-  readonly #conduct: RunConduct;
+  readonly #settings: RunSettings;
   readonly #checked: readonly CheckedWorkload[];
   readonly #seed: number;
   readonly #over = new AbortController();
@@ -113,7 +116,7 @@ export class StressRun {
   constructor(
     cluster: Cluster,
     options: StressOptions & TestNames,
-    conduct: RunConduct = { placed: null, endsEarly: false },
+    conduct: RunSettings = { trialFaults: null, endsEarly: false },
   ) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
@@ -122,9 +125,9 @@ export class StressRun {
     this.#podCrashes = new PodCrashes(cluster, this.#faultTimes, options.classifyCrash);
     this.#evidence = new Evidence(cluster, options);
     this.#options = options;
-    this.#conduct = conduct;
+    this.#settings = conduct;
     this.#checked = checkOptions(options);
-    const plans = [options.faults, conduct.placed].flatMap((each) => (typeof each === 'object' && each) || []);
+    const plans = [options.faults, conduct.trialFaults].flatMap((each) => (typeof each === 'object' && each) || []);
     this.#maintenance = new MaintenanceWatch(plans);
     this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
     this.#load = new Load(cluster, options, {
@@ -166,7 +169,7 @@ export class StressRun {
       history: workloads.flatMap(({ histories }) => histories.kept),
     });
     // After a violation, the objects are kept, so that the user can inspect them.
-    const mustClear = verdict.ok && !this.#conduct.endsEarly && !this.#hasEnded;
+    const mustClear = verdict.ok && !this.#settings.endsEarly && !this.#hasEnded;
     if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
     return withSurvey(logs.length === 0 ? verdict : withAdvice(verdict, logs.join('\n')), this.#survey);
   }
@@ -175,7 +178,7 @@ export class StressRun {
   async #logsOfPods(): Promise<readonly string[]> {
     const { observer, clock, options } = this.#cluster.inspection;
     const isIdle = this.#workloads.some((each) => each instanceof Own && each.whyUntested() !== null);
-    return isIdle && !this.#hasEnded && !this.#conduct.endsEarly && !hasFakeContainers(options)
+    return isIdle && !this.#hasEnded && !this.#settings.endsEarly && !hasFakeContainers(options)
       ? diagnosePods(observer.api, clock, true)
       : [];
   }
@@ -193,7 +196,7 @@ export class StressRun {
     if (isViolation) this.#uncaught.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
     else this.#uncaught.doubt ??= `the test must handle errors that a fault can cause, such as ${error}`;
     // `setup` has no time limit, and may be waiting for the callback that has failed.
-    if (!this.#isLoadBegun || (isViolation && this.#conduct.endsEarly)) this.end();
+    if (!this.#isLoadBegun || (isViolation && this.#settings.endsEarly)) this.end();
   }
 
   /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
@@ -212,18 +215,18 @@ export class StressRun {
     for (const workload of this.#workloads) workload.gap = new LongestGap(startMs);
     this.#isLoadBegun = true;
     this.#podCrashes.noteLoad();
-    const progress = this.#tellProgress(startMs);
+    const progress = this.#reportProgress(startMs);
     this.#subscriptions.add(progress);
     this.#subscriptions.add(this.#evidence.watchTraffic());
     this.#load.start(startMs);
     const { faults } = this.#options;
-    this.#conduct.onFaultTime?.(true);
-    const failing = attempt(() => runFaults(faults, this.#conduct.placed, cluster, this.#faultsOver.signal));
+    this.#settings.onFaultTime?.(true);
+    const failing = attempt(() => runFaults(faults, this.#settings.trialFaults, cluster, this.#faultsOver.signal));
     await this.#load.untilDue();
     this.#maintenance.close();
     if (this.#hasEnded) return undefined;
     this.#over.abort();
-    this.#conduct.onFaultTime?.(false);
+    this.#settings.onFaultTime?.(false);
     this.#judgeService();
     if (this.#options.liveness === true) this.#add(...(await this.#convergence().results(true)));
     this.#faultsOver.abort();
@@ -241,7 +244,7 @@ export class StressRun {
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
     const checked = await this.#checkAndRecover();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
-    const listed = this.#conduct.changesMessages ? null : injected;
+    const listed = this.#settings.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
       workload.exemptions = exemptions;
       workload.firstFaultMs = this.#firstFault.atMs(listed);
@@ -250,7 +253,7 @@ export class StressRun {
     }
     this.#add(...checked);
     await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
-    if (faults && this.#conduct.placed === null)
+    if (faults && this.#settings.trialFaults === null)
       this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
     if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
     const own = this.#workloads.filter((each) => each instanceof Own);
@@ -260,7 +263,7 @@ export class StressRun {
       this.#add(...(await this.#evidence.findings(own, { ...wait, isFaultInForce: this.#faultTimes.isInForce() })));
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
     this.#add(...this.#crashes.findings());
-    for (const claim of this.#conduct.skipsAudit ? [] : Object.values(this.#modelClaims)) {
+    for (const claim of this.#settings.skipsAudit ? [] : Object.values(this.#modelClaims)) {
       claim.doubt = this.#model?.failure ?? null;
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
       this.#add(...claim.results());
@@ -328,13 +331,13 @@ export class StressRun {
 
   /** Takes a violation that was noticed before its claim is judged. */
   #violated(finding: Finding): void {
-    if (this.#conduct.endsEarly) this.#add(finding);
+    if (this.#settings.endsEarly) this.#add(finding);
   }
 
   #add(...findings: readonly CheckResult[]): void {
     if (this.#hasEnded) return;
     this.#findings.push(...findings);
-    if (this.#conduct.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
+    if (this.#settings.endsEarly && findings.some(({ outcome }) => outcome === 'violated')) this.end();
   }
 
   async #begin(): Promise<void> {
@@ -350,7 +353,7 @@ export class StressRun {
     this.#startRevision = await cluster.store.revision();
     const run = `stress-${this.#startRevision}`;
     const confirmsReads = options.timing.raft.settings?.readMode !== 'lease';
-    const audits = !this.#conduct.skipsAudit;
+    const audits = !this.#settings.skipsAudit;
     if (isSimulated) this.#model = new ModelCheck(universe, this.#modelClaims, { audits, confirmsReads });
     if (options.stages.manifests.length > 0) this.#model?.writers.customized.add('kubelet');
     if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
@@ -360,7 +363,7 @@ export class StressRun {
         for (const watch of [this.#firstFault, this.#maintenance, this.#faultTimes]) watch.take(event, cluster.nowMs());
       }),
     );
-    this.#subscriptions.add(this.#podCrashes.watch(() => this.#conduct.endsEarly && this.end()));
+    this.#subscriptions.add(this.#podCrashes.watch(() => this.#settings.endsEarly && this.end()));
     this.#subscriptions.add(this.#evidence.watchContainers());
     const { pods, ...survey } = await runSetup(cluster, this.#options);
     this.#survey = survey;
@@ -370,7 +373,7 @@ export class StressRun {
     }
     await this.#evidence.noteStart(pods);
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
-    const { onOperation } = this.#conduct;
+    const { onOperation } = this.#settings;
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = () => this.#hasConverged();
     const explain = (violation: string) => this.#convergence().explain(violation);
@@ -387,14 +390,14 @@ export class StressRun {
     }
   }
 
-  #tellProgress(startMs: number): Subscription {
+  #reportProgress(startMs: number): Subscription {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
       this.#podCrashes.noteLoad();
       if (this.#isOutageForced()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
       // A search only asks whether a run fails.
-      if (!this.#conduct.endsEarly) void this.#slowMasters.look().catch(() => {});
+      if (!this.#settings.endsEarly) void this.#slowMasters.sample().catch(() => {});
       unscoped(() => onProgress?.({ seconds: (this.#cluster.nowMs() - startMs) / 1_000, workloads }));
     });
   }
@@ -421,7 +424,9 @@ export class StressRun {
     return faults?.type === 'done' ? faults.value : undefined;
   }
 
-  /** A cluster that did not serve cannot show that it keeps its promises, unless the faults left it no way. */
+  /**
+   * Checks the downtime. A cluster that was mostly unavailable has proved nothing, unless the faults forced the outage.
+   */
   #judgeService(): void {
     const { outageMaxMs } = this.#options;
     const nowMs = this.#cluster.nowMs();

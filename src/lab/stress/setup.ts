@@ -1,4 +1,7 @@
-/** Runs the `setup` of a test. If it fails, its error gets the state and the logs of the pods, and their obstacles. */
+/**
+ * Runs the `setup` of a stress test. If it fails, the error is extended with the state and logs of the pods, and with
+ * whatever keeps them from starting.
+ */
 import { isUnknownKind } from '../../cluster/api/apply-manifest.ts';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
@@ -16,8 +19,8 @@ import type { StressOptions } from './options.ts';
 const dryRunMs = 10_000;
 
 /**
- * Resolves with what is in the way of the pods, and rejects with the error of `setup`. That is not under test, so its
- * simulated processes need no time to start.
+ * Resolves with the obstacles that keep pods from starting, and rejects with the error of `setup`. `setup` is not under
+ * test, so simulated processes start without delay while it runs.
  */
 export async function runSetup(cluster: Cluster, options: StressOptions): Promise<PodSurvey> {
   const { setInstantStarts } = cluster.inspection;
@@ -34,15 +37,17 @@ export async function runSetup(cluster: Cluster, options: StressOptions): Promis
   return survey;
 }
 
-/** A `setup` that has failed has not applied its later manifests, so it runs again, and nothing stops it. */
+/**
+ * A failed `setup` has not applied its later manifests, so it runs again without waits to reveal their obstacles too.
+ */
 async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOptions): Promise<readonly string[]> {
   const first = await surveyPods(cluster);
-  const goesOn = isUnknownKind(error) || (first.obstacles.length > 0 && error instanceof WaitTimeoutError);
-  if (goesOn) {
-    const again = attempt(async () => options.setup?.(withoutWaits(cluster)));
-    await withinTime<unknown>(cluster.inspection.clock, again, dryRunMs, null);
+  const runsAgain = isUnknownKind(error) || (first.obstacles.length > 0 && error instanceof WaitTimeoutError);
+  if (runsAgain) {
+    const dryRun = attempt(async () => options.setup?.(withoutWaits(cluster)));
+    await withinTime<unknown>(cluster.inspection.clock, dryRun, dryRunMs, null);
   }
-  const { obstacles, warnings } = goesOn ? await surveyPods(cluster) : first;
+  const { obstacles, warnings } = runsAgain ? await surveyPods(cluster) : first;
   return [...(obstacles.length === 0 ? [] : [obstaclesText(obstacles)]), ...warnings.map((text) => `warning: ${text}`)];
 }
 

@@ -1,4 +1,4 @@
-/** Notes the masters at which requests wait, during a stress run. */
+/** Notes the masters at which requests queue up during a stress run, so that the verdict can list them as slow. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { SlowMaster } from './core/verdict.ts';
@@ -12,7 +12,7 @@ export class SlowMasters {
   }
 
   /** Must be called about once a second. */
-  async look(): Promise<void> {
+  async sample(): Promise<void> {
     const { status } = this.#cluster.inspection;
     const slow = await status.slowMasters();
     if (slow.size === 0) return;

@@ -50,7 +50,7 @@ export async function stress(
         'failureFile cannot be used with a running cluster: pass the cluster options to stress instead',
       );
     const reported = await withReport(options, ({ onCluster, onFaultTime, onOperation }) => {
-      const run = new StressRun(given, options, { placed: null, endsEarly: false, onFaultTime, onOperation });
+      const run = new StressRun(given, options, { trialFaults: null, endsEarly: false, onFaultTime, onOperation });
       onCluster?.(given);
       return runWorkloads(given, options, run);
     });

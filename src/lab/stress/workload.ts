@@ -1,4 +1,8 @@
-/** A workload has clients that repeat an operation, and invariants about what they see and about the final state. */
+/**
+ * The base class of all stress workloads. A workload has clients that repeat an operation while faults happen, and
+ * invariants about what they see and about the final state. `run.ts` calls `begin`, then `operate` again and again, and
+ * finally `results`.
+ */
 
 import { map, Subscription } from 'rxjs';
 import { Random } from '../../base/random.ts';
@@ -131,7 +135,7 @@ export abstract class Workload {
     await this.cluster.store.transaction({ compares: [], success: [deletion], failure: [] });
   }
 
-  /** Returns a new claim of this workload. */
+  /** Returns a new invariant of this workload, which the verdict will list. */
   invariant(text: string): WorkloadInvariant {
     const { onViolation } = this.#context;
     const invariant = new WorkloadInvariant(this.name, text, () => this.cluster.nowMs(), onViolation);
@@ -142,19 +146,19 @@ export abstract class Workload {
   /** Makes an invariant about the final state, which may take some time to hold. It is undecided without a reply. */
   async eventually(claim: string, problemOf: () => Promise<string | null>, withinMs = maxWaitMs): Promise<void> {
     const invariant = this.invariant(claim);
-    const look = async (): Promise<string | null> => {
+    const readProblem = async (): Promise<string | null> => {
       const found = await this.read(problemOf);
       if (found === null) invariant.doubt = 'the cluster does not respond';
       return found?.value ?? null;
     };
-    const problem = await this.settle(look, withinMs);
+    const problem = await this.settle(readProblem, withinMs);
     const hasWaited = problem !== null && withinMs > 0 && !this.subscriptions.closed;
     const stuck = hasWaited ? await this.#context.explain(problem) : null;
     if (stuck === null) invariant.conclude(problem);
     else invariant.note(problem, { stuck });
   }
 
-  /** Waits until there is no fault, by default for up to a minute. Resolves with the last fault, or null. */
+  /** Polls until there is no problem, by default for up to a minute. Resolves with the last problem, or null. */
   settle(problemOf: () => Promise<string | null> | string | null, withinMs = maxWaitMs): Promise<string | null> {
     return poll(this.cluster, problemOf, (problem) => problem === null || this.subscriptions.closed, withinMs);
   }

@@ -1,4 +1,8 @@
-/** Workloads as the subject of a trial. */
+/**
+ * Adapts a stress test (workloads and their options) to the lab's engine. The engine runs trials, which are single test
+ * runs with a seed and faults, and calls what they test the subject. A trial may start only some layers of the cluster,
+ * such as the store without Kubernetes.
+ */
 
 import { Cluster } from '../../cluster/cluster.ts';
 import type { FaultName } from '../../cluster/faults/core/kinds.ts';
@@ -54,9 +58,9 @@ function runTest(
 ): Promise<SubjectResult> {
   // A saved failure can have faults that the test has excluded since.
   const allowed = faults && withoutFaults(faults, test.excludeFaults, cluster.nodes());
-  const placed = allowed?.steps.length ? allowed : null;
+  const trialFaults = allowed?.steps.length ? allowed : null;
   const run = new StressRun(cluster, test, {
-    placed,
+    trialFaults,
     onFaultTime,
     onOperation,
     changesMessages,

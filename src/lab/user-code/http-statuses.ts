@@ -1,4 +1,7 @@
-/** Tells each client of a test how its HTTP requests end, for `fetch`, undici, `node:http`, `node:http2` and gRPC. */
+/**
+ * Reports the status of each HTTP request to the test client that sent it, so that the lab can classify the client's
+ * operations. It observes `fetch`, undici, `node:http`, `node:http2` and gRPC without any change to the user's code.
+ */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
@@ -13,7 +16,10 @@ interface Exchange {
 /** The HTTP status for each status code of gRPC, as in google/rpc/code.proto, but FAILED_PRECONDITION is a conflict. */
 const grpcStatuses = [200, 499, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401];
 
-/** A reply arrives in the scope of its connection, which another client may have opened. */
+/**
+ * The callback of each open request. It is looked up when the request begins, because a reply arrives in the async
+ * scope of its connection, which another client may have opened.
+ */
 const open = new WeakMap<object, ((status: number | null) => void) | undefined>();
 
 function begin(request: object, method: unknown, path: unknown): void {

@@ -1,4 +1,7 @@
-/** Keeps the mistakes of a test from ending the process that has to report them. */
+/**
+ * Catches the uncaught errors of a user's test code, so that the lab can report them as failures instead of the process
+ * ending. A scope is the async context that says to which test or client the running code belongs.
+ */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
 import { containTests } from '../../platform/nodejs/scopes/uncaught.ts';

@@ -1,4 +1,7 @@
-/** Options of a test that a module exports by default, because they contain functions. */
+/**
+ * Loads a user's test from an ES module whose default export has the options. Options that contain functions cannot be
+ * sent to a worker thread or saved in a failure file, so the lab passes the module's path instead.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -1,4 +1,7 @@
-/** Finds the lines of the user at which errors are thrown and requests are made. */
+/**
+ * Finds the lines of the user's source code at which errors are thrown and requests are made, so that reports and
+ * traces can show them.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, readFileSync } from 'node:fs';
 import { userFrames } from '../../platform/system/stack-frames.ts';
@@ -8,7 +11,7 @@ import type { SourceLine } from '../stress/core/source-line.ts';
 const callSites = new AsyncLocalStorage<string | undefined>();
 let recordings = 0;
 
-/** Returns the line of the user at which an error was thrown. That of its cause comes first. */
+/** Returns the line of the user's code at which an error was thrown, preferring that of its innermost cause. */
 export function sourceOf(error: unknown): SourceLine | undefined {
   const [frame] = causesOf(error)
     .toReversed()

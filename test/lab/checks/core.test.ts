@@ -1,10 +1,10 @@
 /** The part of a cluster that must work during faults. */
 import { expect, test } from 'vitest';
-import { findCore, type Troubles } from '../../../src/lab/checks/core/core.ts';
+import { type FaultState, findCore } from '../../../src/lab/checks/core/core.ts';
 
 const masters = ['master-0', 'master-1', 'master-2'];
 
-function coreWith(stopped: readonly string[], more: Partial<Troubles> = {}): ReturnType<typeof findCore> {
+function coreWith(stopped: readonly string[], more: Partial<FaultState> = {}): ReturnType<typeof findCore> {
   return findCore({
     masters,
     voters: masters,

@@ -70,7 +70,7 @@ function objection(
   for (const each of [victim, ...others.filter(isEdit)]) commit('put', each);
   const body = { bytes: utf8(JSON.stringify({ preconditions: { uid } })) };
   const userAgent = component === 'user' ? 'kubectl/v1' : `threemaster-controllers/${component}`;
-  audit.asked({ verb: 'delete', userAgent, body, ...victim.place } as never);
+  audit.onRequest({ verb: 'delete', userAgent, body, ...victim.place } as never);
   prepare?.(audit, writers);
   commit('delete', victim);
   return result;
@@ -225,7 +225,7 @@ test('a controller may delete no kind for which it has no rule', () => {
 
 test('an object goes only when an update has removed its finalizers', () => {
   const held = made('Pod', 'web-1', {}, {}, going('example.com/keep'));
-  const prepare = (audit) => audit.asked({ verb: 'patch', userAgent: '', body: null, ...held.place });
+  const prepare = (audit) => audit.onRequest({ verb: 'patch', userAgent: '', body: null, ...held.place });
   expect(objection('user', held, [])).toContain('although it has the finalizer example.com/keep');
   expect(objection('user', held, [], { prepare })).toBeNull();
 });

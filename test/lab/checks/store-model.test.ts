@@ -80,7 +80,7 @@ test('a watch with a gap, a repetition, a wrong order, a wrong past or false pro
 
 test('a write that is applied twice, or although it was refused, is detected', () => {
   const ledger = new StoreLedger();
-  const [first, second] = [ledger.asked(write('a', 'x'), 0), ledger.asked(write('a', 'x'), 0)];
+  const [first, second] = [ledger.onRequest(write('a', 'x'), 0), ledger.onRequest(write('a', 'x'), 0)];
   expect(ledger.committed(changes[0], 0) ?? first(null)).toBeNull();
   expect(second(null)).toBe('rejects a write of a that is in the log');
   expect(ledger.committed(put(3, 'a', 'x'), 0)).toContain('twice');
@@ -89,8 +89,8 @@ test('a write that is applied twice, or although it was refused, is detected', (
 test('a lease that ends early is detected, unless a client has asked for that', () => {
   const end = (atMs: number, ...requests: readonly object[]): string | null => {
     const ledger = new StoreLedger();
-    ledger.asked({ type: 'leaseKeepAlive', id: 7 } as never, 500)({ type: 'leaseKept', ttlSeconds: 1 } as never);
-    for (const request of requests) ledger.asked(request as never, 600);
+    ledger.onRequest({ type: 'leaseKeepAlive', id: 7 } as never, 500)({ type: 'leaseKept', ttlSeconds: 1 } as never);
+    for (const request of requests) ledger.onRequest(request as never, 600);
     return ledger.committed({ ...changes[0], type: 'delete', previous: put(2, 'a', 'x', 7).keyValue }, atMs);
   };
   expect(end(1_500)).toBeNull();
@@ -134,11 +134,11 @@ test('a read is wrong if its leader has not asked a follower since, or had a suc
   const model = new RaftModel();
   const leader = { ...status, role: 'leader' } as never;
   model.sent(append(2, 1) as never, () => leader);
-  const early = model.asked();
+  const early = model.onRequest();
   expect(early(leader)).toBe('replies without confirming that it is still the leader');
   for (const message of [acknowledge(2, 1), append(3, 1, { from: 3 })]) model.sent(message as never, () => leader);
   expect(early(leader)).toBeNull();
-  expect(model.asked()(leader)).toBe('replies in term 2, although term 3 had a leader before the request');
+  expect(model.onRequest()(leader)).toBe('replies in term 2, although term 3 had a leader before the request');
 });
 
 test('a forgotten vote is detected, and a vote for a candidate that lacks committed entries', () => {
@@ -157,9 +157,9 @@ test('a forgotten vote is detected, and a vote for a candidate that lacks commit
 test('a key without a lease that vanishes is detected', () => {
   const ledger = new StoreLedger();
   const deletion = { ...changes[2], type: 'delete', previous: changes[0].keyValue } as const;
-  ledger.asked(write('a', 'x'), 0);
+  ledger.onRequest(write('a', 'x'), 0);
   expect(ledger.committed(deletion, 0)).toContain('no client requested it');
-  ledger.asked(transaction({ type: 'deleteRange', range: singleKey('a') }), 0);
+  ledger.onRequest(transaction({ type: 'deleteRange', range: singleKey('a') }), 0);
   expect(ledger.committed(deletion, 0)).toBeNull();
 });
 
@@ -182,7 +182,10 @@ test('a fast clock exempts only the leases that were renewed before it was right
   const expiry = (renewedMs: number) => {
     const ledger = new StoreLedger();
     ledger.fastClockMs = 500;
-    ledger.asked({ type: 'leaseKeepAlive', id: 7 } as never, renewedMs)({ type: 'leaseKept', ttlSeconds: 1 } as never);
+    ledger.onRequest(
+      { type: 'leaseKeepAlive', id: 7 } as never,
+      renewedMs,
+    )({ type: 'leaseKept', ttlSeconds: 1 } as never);
     return ledger.committed({ ...changes[0], type: 'delete', previous: put(2, 'a', 'x', 7).keyValue }, 1_000);
   };
   expect(expiry(400)).toEqual({ skipped: expect.stringContaining('a clock ran fast') });

@@ -11,7 +11,7 @@ import { findMoment } from '../../../src/lab/replay/core/moment.ts';
 import { changesToTry, preventionOf } from '../../../src/lab/replay/core/preventions.ts';
 import { withMasterNames } from '../../../src/lab/replay/core/replica-names.ts';
 import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
-import { Subject } from '../../../src/lab/replay/core/subject.ts';
+import { Topic } from '../../../src/lab/replay/core/topic.ts';
 import { traceOf } from '../../../src/lab/replay/core/trace.ts';
 import { findingOf } from '../../../src/lab/stress/core/verdict.ts';
 
@@ -80,7 +80,7 @@ test.for([
 
 test('lists the three likeliest preventions: passing runs, then annotated messages, then late ones', () => {
   const story = { messages, remarks: [{ about: 2, cites: [], text: 'wrong' }] };
-  const subject = new Subject(['ann'], messages);
+  const subject = new Topic(['ann'], messages);
   const found = [
     { changes: [{ lose: 6 }], isOk: false },
     { changes: [{ first: 1 }], isOk: true },

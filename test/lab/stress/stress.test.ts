@@ -12,7 +12,7 @@ import {
 import { Latencies } from '../../../src/lab/reports/core/latencies.ts';
 import { checkHoldings, type Holding } from '../../../src/lab/stress/core/holdings.ts';
 import { LongestGap } from '../../../src/lab/stress/core/longest-gap.ts';
-import { Sightings } from '../../../src/lab/stress/core/sightings.ts';
+import { SeenVersions } from '../../../src/lab/stress/core/seen-versions.ts';
 import { findingOf, unknownFinding, verdictOf } from '../../../src/lab/stress/core/verdict.ts';
 
 test('quantiles are right to 5 %, whatever the number of latencies', () => {
@@ -100,7 +100,7 @@ test.each<[string, readonly (readonly [number, boolean])[], string | null]>([
     'k: version 3 came after 4',
   ],
 ])('watchers: %s', (_case, sightings, fault) => {
-  const seen = new Sightings();
+  const seen = new SeenVersions();
   const faults = sightings.flatMap(([number, isListed]) => seen.take({ key: 'k', number, isListed }) ?? []);
   expect(faults).toEqual(fault === null ? [] : [fault]);
   expect(seen.difference(new Map([['k', 9]]))).toContain('k: the current version is 9, but');

@@ -1,4 +1,7 @@
-/** Pulls the images on which others are built. Their layers stay in the cache as they are in the registry. */
+/**
+ * Pulls the base images of a Dockerfile for `threemaster image build`. Their layers stay in the build cache exactly as
+ * they are in the registry.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';

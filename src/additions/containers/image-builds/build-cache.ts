@@ -1,10 +1,4 @@
-/**
- * Keeps the layers of builds, so that the next build repeats only what has changed.
- *
- *   FOLDER/layers/HEX    a compressed layer, by its digest
- *   FOLDER/steps/HEX     the layer of a step, by what the step depends on
- *   FOLDER/mounts/HEX    a folder of `RUN --mount=type=cache`
- */
+/** Keeps the layers of builds, so that the next build repeats only what has changed. */
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { hexOf } from '../../../node/images/digest.ts';

@@ -1,4 +1,7 @@
-/** Runs the commands of a Dockerfile in Linux containers, like those of pods. */
+/**
+ * Runs the RUN instructions of a Dockerfile for `threemaster image build`, in Linux containers like those of pods, and
+ * turns the changed files into a layer.
+ */
 import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { hostname } from 'node:os';

@@ -1,4 +1,7 @@
-/** The files of the build folder, without those that `.dockerignore` leaves out. They belong to root in the image. */
+/**
+ * Reads the build context for `threemaster image build`: the files of the build folder, without those that
+ * `.dockerignore` leaves out. They belong to root in the image.
+ */
 
 import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';

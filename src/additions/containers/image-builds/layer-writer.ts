@@ -1,4 +1,7 @@
-/** Writes layers to files, so that no layer has to fit into memory. Equal files give equal bytes. */
+/**
+ * Writes the layers of an image build as gzipped tar files, streaming so that no layer has to fit into memory. The same
+ * input files give the same bytes.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rename } from 'node:fs/promises';

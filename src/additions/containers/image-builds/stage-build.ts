@@ -1,4 +1,7 @@
-/** Carries out the steps of a stage. Each step that changes files adds a layer, or takes it from the cache. */
+/**
+ * Carries out the steps (RUN, COPY, ADD and new folders) of one stage of a Dockerfile for `threemaster image build`.
+ * Each step that changes files adds a layer, or takes it from the cache.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -87,7 +90,7 @@ async function copyStep(tools: BuildTools, step: CopyStep, layers: Layers): Prom
   const origin = from === null ? null : await tools.imageOf(from);
   const source = origin === null ? await tools.folder() : null;
   const found = source === null ? null : accepted(findSources(step, source));
-  const content = found === null ? origin?.layers.map(({ diffId }) => diffId) : await tracesOf(found);
+  const content = found === null ? origin?.layers.map(({ diffId }) => diffId) : await fingerprintsOf(found);
   // Layers of earlier versions have lost the times and the links of their files.
   return cached(tools, layers, { ...rest, content, keepsLinks: true }, async () => {
     const image = await tools.files.treeOf(layers);
@@ -172,9 +175,9 @@ async function ownerOf(owner: string, image: FileTree<NewEntry>, line: number): 
 }
 
 /** Returns what identifies files of the build folder. */
-function tracesOf(found: Found): Promise<readonly (readonly unknown[])[]> {
+function fingerprintsOf(found: Found): Promise<readonly (readonly unknown[])[]> {
   const numbers = new Map<string, number>();
-  const traces = found.map(async ({ file, inside, name }, number) => {
+  const fingerprints = found.map(async ({ file, inside, name }, number) => {
     const { type, mode, target, content, inode } = file;
     // The number of an inode differs on each machine, so the place of its first name is used.
     const first = inode === undefined ? number : (numbers.get(inode) ?? number);
@@ -183,7 +186,7 @@ function tracesOf(found: Found): Promise<readonly (readonly unknown[])[]> {
     if ('file' in content) await pipeline(createReadStream(content.file), hash);
     return [inside, name, type, mode, target, 'file' in content ? hash.digest('hex') : '', number - first];
   });
-  return Promise.all(traces);
+  return Promise.all(fingerprints);
 }
 
 function accepted<Result extends object>(result: Result | InvalidInput): Result {

@@ -1,4 +1,4 @@
-/** Copies the images of an archive to a registry. */
+/** Copies the images of an archive from `docker save` or `podman save` to a registry, for `threemaster image load`. */
 
 import type { Credential } from '../../../node/images/content.ts';
 import { registryUrl } from '../../../node/images/reference.ts';

@@ -1,4 +1,4 @@
-/** Writes an image of a registry to an archive. */
+/** Writes an image from a registry to a tar archive, for `threemaster image save`. */
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';

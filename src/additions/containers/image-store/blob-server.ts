@@ -1,4 +1,8 @@
-/** The BlobServer port, with node:http and a folder. */
+/**
+ * The I/O side of the cluster's image registry: an HTTP server, and a folder with blobs, uploads and documents. It
+ * implements the `BlobServer` port, so it only executes the commands of the registry actor, which makes all decisions,
+ * and reports events back to it.
+ */
 
 import { createHash, randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
@@ -82,14 +86,14 @@ class BlobServer {
     this.#sockets?.destroy();
   }
 
-  #tell(event: BlobServerEvent): void {
+  #emitIfOpen(event: BlobServerEvent): void {
     if (!this.#isClosed) this.#emit(event);
   }
 
   #queue(work: () => Promise<BlobServerEvent | null>, failed: (message: string) => BlobServerEvent): void {
     this.#work = this.#work.then(work).then(
-      (event) => event !== null && this.#tell(event),
-      (error: Error) => this.#tell(failed(error.message)),
+      (event) => event !== null && this.#emitIfOpen(event),
+      (error: Error) => this.#emitIfOpen(failed(error.message)),
     ) as Promise<void>;
   }
 
@@ -117,7 +121,7 @@ class BlobServer {
     await pipeline(createReadStream(file), hash);
     const isMatch = `sha256:${hash.digest('hex')}` === digest;
     const { size: sizeBytes } = await stat(file);
-    if (isMatch) await this.#settle(file, this.#path('blobs', digest.slice('sha256:'.length)));
+    if (isMatch) await this.#replaceDurably(file, this.#path('blobs', digest.slice('sha256:'.length)));
     else await rm(file, { force: true });
     return { type: 'sealed', id, isMatch, sizeBytes };
   }
@@ -125,12 +129,12 @@ class BlobServer {
   async #put(part: 'blobs' | 'documents', name: string, bytes: Uint8Array, id: number): Promise<BlobServerEvent> {
     const draft = this.#path('uploads', `draft-${randomBytes(8).toString('hex')}`);
     await writeFile(draft, bytes, { mode: 0o600 });
-    await this.#settle(draft, this.#path(part, name));
+    await this.#replaceDurably(draft, this.#path(part, name));
     return { type: 'done', id };
   }
 
   /** Replaces a file atomically. After a crash, it has either the old or the new content. */
-  async #settle(draft: string, path: string): Promise<void> {
+  async #replaceDurably(draft: string, path: string): Promise<void> {
     const file = await open(draft, 'r+');
     await file.sync().finally(() => file.close());
     await replaceFile(draft, path);
@@ -155,8 +159,8 @@ class BlobServer {
     listenAt(
       server,
       command,
-      (event) => this.#tell(event),
-      (message) => this.#tell({ type: 'listenFailed', message }),
+      (event) => this.#emitIfOpen(event),
+      (message) => this.#emitIfOpen({ type: 'listenFailed', message }),
     );
   }
 
@@ -168,10 +172,10 @@ class BlobServer {
     response.on('error', () => {});
     response.on('close', () => {
       this.#exchanges.delete(exchange);
-      this.#tell({ type: 'closed', exchange });
+      this.#emitIfOpen({ type: 'closed', exchange });
     });
     const { method = 'GET', url = '/' } = request;
-    this.#tell({ type: 'request', exchange, request: { method, target: url, headers: headersOf(request) } });
+    this.#emitIfOpen({ type: 'request', exchange, request: { method, target: url, headers: headersOf(request) } });
   }
 
   #respond({ exchange, status, headers, body }: CommandOf<'respond'>): void {
@@ -214,22 +218,22 @@ class BlobServer {
     if (request === undefined) return;
     const whole = (bytes: Uint8Array): void => {
       const digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
-      this.#tell({ type: 'body', exchange, bytes, digest });
+      this.#emitIfOpen({ type: 'body', exchange, bytes, digest });
     };
-    collectBody(request, bytesMax, whole, () => this.#tell({ type: 'tooLarge', exchange }));
+    collectBody(request, bytesMax, whole, () => this.#emitIfOpen({ type: 'tooLarge', exchange }));
   }
 
   async #appendBody({ exchange, upload, bytesMax }: CommandOf<'appendBody'>): Promise<void> {
     const request = this.#exchanges.get(exchange)?.request;
     if (request === undefined) {
-      this.#tell({ type: 'bodyFailed', exchange, message: 'the client is gone' });
+      this.#emitIfOpen({ type: 'bodyFailed', exchange, message: 'the client is gone' });
       return;
     }
     const file = this.#path('uploads', upload);
     const before = await sizeOf(file);
     // The request has been closed before its end. A new pipe would never get an event.
     if (request.destroyed && !request.readableEnded) {
-      this.#tell({ type: 'bodyFailed', exchange, message: 'the client is gone' });
+      this.#emitIfOpen({ type: 'bodyFailed', exchange, message: 'the client is gone' });
       return;
     }
     const counted = new CountedBody(bytesMax);
@@ -239,13 +243,13 @@ class BlobServer {
     request.once('close', () => request.readableEnded || counted.destroy(new Error('the client is gone')));
     try {
       await pipeline(counted, createWriteStream(file, { flags: 'a', mode: 0o600 }));
-      this.#tell({ type: 'appended', exchange, sizeBytes: before + counted.bytes });
+      this.#emitIfOpen({ type: 'appended', exchange, sizeBytes: before + counted.bytes });
     } catch (error) {
       // An incomplete piece is removed, so that the client can continue after the last complete one.
       await truncate(file, before).catch(() => {});
       request.resume();
-      if (error instanceof TooLarge) this.#tell({ type: 'tooLarge', exchange });
-      else this.#tell({ type: 'bodyFailed', exchange, message: (error as Error).message });
+      if (error instanceof TooLarge) this.#emitIfOpen({ type: 'tooLarge', exchange });
+      else this.#emitIfOpen({ type: 'bodyFailed', exchange, message: (error as Error).message });
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The hash by which layers, trees and steps of builds are found again. */
+/** The SHA-256 hash by which the image store and the build cache find layers, file trees and build steps again. */
 import { createHash } from 'node:crypto';
 
 export function hashOf(content: string | Uint8Array): string {

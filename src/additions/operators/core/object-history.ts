@@ -4,7 +4,7 @@ import { assert, must } from '../../../base/assert.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { type AnyObject, isBeingDeleted, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { OperatorRequest } from '../../../lab/controllers/core/injection-point.ts';
-import { steadyName } from '../../../lab/controllers/core/random-names.ts';
+import { stableName } from '../../../lab/controllers/core/random-names.ts';
 import { clusterValuesOf, type NamedValue } from './cluster-values.ts';
 
 /** An object at one moment. */
@@ -60,7 +60,7 @@ export function isRelevant({ resource, isWritten }: ObjectChange): boolean {
 
 /** Returns the path of an object with `*` in place of a generated suffix, as in the request that creates it. */
 export function steadyPath({ path, object: { metadata } }: ObjectState): string {
-  return path.replace(/[^/]*$/, steadyName(metadata));
+  return path.replace(/[^/]*$/, stableName(metadata));
 }
 
 export class ObjectHistory {

@@ -5,7 +5,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { addTo, groupBy } from '../../../lab/common/core/collections.ts';
-import { type NameMask, steadyName } from '../../../lab/controllers/core/random-names.ts';
+import { type NameMask, stableName } from '../../../lab/controllers/core/random-names.ts';
 import { hashLabels, writtenFields } from './cluster-values.ts';
 import { fieldsOf } from './compared-fields.ts';
 import { type Changes, isRelevant, type ObjectChange, objectsAfter } from './object-history.ts';
@@ -51,7 +51,7 @@ export class RunState {
     }
     this.#groups = groupBy(changes, ({ name, object: { metadata } }) =>
       maskName(
-        this.#masked(name.replace(`/${metadata.name}`, `/${steadyName(metadata)}`)).replaceAll('<deleted>', '*'),
+        this.#masked(name.replace(`/${metadata.name}`, `/${stableName(metadata)}`)).replaceAll('<deleted>', '*'),
       ),
     );
     const isTouched = (change: ObjectChange): boolean => change.step >= 0 && isRelevant(change);
@@ -111,7 +111,7 @@ export class RunState {
 /** Returns the uid of an object, the addresses that the cluster gave it, and the random end of its name. */
 function identitiesOf({ resource, object }: ObjectChange): readonly string[] {
   const { name = '' } = object.metadata;
-  const own = [uidOf(object), ...(steadyName(object.metadata) === name ? [] : [name.slice(-5)])];
+  const own = [uidOf(object), ...(stableName(object.metadata) === name ? [] : [name.slice(-5)])];
   if (resource !== 'pods' && resource !== 'services') return own;
   const isWritten = writtenFields(object);
   if (resource === 'pods') return isWritten('podIP') ? own : [...own, (object as Pod).status?.podIP ?? ''];

@@ -1,4 +1,7 @@
-/** Finds the objects that admission webhooks and policies can keep from converging, by refusing or changing writes. */
+/**
+ * Finds the objects that admission webhooks and policies can keep from converging, by refusing or changing writes. The
+ * convergence check skips these objects instead of blaming a controller.
+ */
 
 import { parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { isBeingDeleted, type KubeObject, nameOf } from '../../../kubernetes/api/object-meta.ts';

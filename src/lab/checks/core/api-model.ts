@@ -1,6 +1,7 @@
 /**
- * Compares the replies and watches of API servers with the committed log. A resourceVersion is a promise: the reply is
- * exactly the state at that revision, and a watch from there has all later changes.
+ * Compares the replies and watches of API servers with the committed log, the lab's record of every change that the
+ * store has committed. A resourceVersion is a guarantee: the reply is exactly the state at that revision, and a watch
+ * from there has all later changes. `ModelCheck` calls this for the messages of a simulated run.
  */
 import { utf8Text } from '../../../base/bytes.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
@@ -77,7 +78,9 @@ export class ApiModel {
     return this.#objectProblem(request, body as KubeObject, oldest);
   }
 
-  /** Returns the judge of the events of one watch. `known` is null if the watch was open before the log began. */
+  /**
+   * Returns a function that checks each event of one watch. `known` is null if the watch was open before the log began.
+   */
   watchJudge(request: ResourceRequest, known: number | null): (event: ShownEvent) => string | null {
     const log = this.#log;
     const { resourceVersion = '', sendInitialEvents, allowWatchBookmarks } = request.parameters;

@@ -1,6 +1,6 @@
 /**
- * Convergence rule: what the autoscaler must do for a Deployment or a StatefulSet whose fake pods use a constant
- * amount of CPU.
+ * A rule of the convergence check, which finds work that a component has left undone. It says what the
+ * HorizontalPodAutoscaler must do for a Deployment or a StatefulSet whose fake pods use a constant amount of CPU.
  */
 
 import { annotationsOf, isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';

@@ -1,4 +1,7 @@
-/** Takes the results of a check that follows a run. */
+/**
+ * The interface through which a check that runs alongside a test reports its results. A claim is one invariant in the
+ * verdict, such as "objects are deleted only for a reason".
+ */
 export interface Claim {
   note(violation: string): void;
   /** Counts a case to which the check was not applied. */

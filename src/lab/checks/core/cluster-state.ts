@@ -1,4 +1,7 @@
-/** The objects of a cluster at one revision, and what the rules of convergence must know about the cluster. */
+/**
+ * An indexed snapshot of all objects of a cluster at one revision, and the type of the rules that the convergence check
+ * applies to it to find work that a component has left undone.
+ */
 
 import {
   controllerOf,
@@ -125,6 +128,8 @@ export function countProblem(
   counts: Readonly<Record<string, number | undefined>>,
 ): string | null {
   const reported = (name: string): unknown => (status as Record<string, unknown> | undefined)?.[name] ?? 0;
-  const wrong = Object.entries(counts).find(([name, count]) => count !== undefined && reported(name) !== count);
-  return wrong === undefined ? null : `has ${wrong[0]} ${reported(wrong[0])} in its status instead of ${wrong[1]}`;
+  const mismatch = Object.entries(counts).find(([name, count]) => count !== undefined && reported(name) !== count);
+  return mismatch === undefined
+    ? null
+    : `has ${mismatch[0]} ${reported(mismatch[0])} in its status instead of ${mismatch[1]}`;
 }

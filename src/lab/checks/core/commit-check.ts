@@ -1,4 +1,8 @@
-/** Applies the universal checks to each committed change of an object, in all namespaces. */
+/**
+ * Checks each change of an object that the store of a simulated cluster commits, in all namespaces, against the rules
+ * that hold for every workload (`universal-checks.ts`). `ModelCheck` feeds it, and violations go to a `Claim`, which is
+ * one invariant in the verdict.
+ */
 
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
@@ -31,7 +35,7 @@ export class CommitCheck {
     this.#claim = claim;
   }
 
-  asked(request: ResourceRequest): void {
+  onRequest(request: ResourceRequest): void {
     const { verb, resource, subresource, name, namespace, userAgent } = request;
     const isOfComponents = subresource === 'status' || resource.startsWith('endpoint');
     if (isOfComponents && (verb === 'update' || verb === 'patch') && componentOf(userAgent) === null)

@@ -1,4 +1,7 @@
-/** Finds what a cluster still has to do, and tells what lasts from what passes. */
+/**
+ * The pure part of the convergence check (`../convergence-check.ts`). It applies the rules that find the work which a
+ * cluster still has to do, and tracks which of that work stays pending and which is only transient.
+ */
 
 import { generationOf, type KubeObject, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { autoscalerRule } from './autoscaler-rule.ts';

@@ -1,7 +1,10 @@
-/** Finds the part of a cluster that must work during faults: a majority of the masters, and the nodes that reach it. */
+/**
+ * Finds the core of a cluster: the part that must keep working during the current faults, which is a healthy, connected
+ * majority of the masters and the nodes that reach it. The convergence check demands progress only from the core.
+ */
 import { type FaultRule, isCut } from '../../../runtime/host/faults/link-faults.ts';
 
-export interface Troubles {
+export interface FaultState {
   readonly masters: readonly string[];
   /** The masters that certainly have a vote, and those that may have one. */
   readonly voters: readonly string[];
@@ -29,9 +32,9 @@ export interface Core {
   readonly isWhole: boolean;
 }
 
-export function findCore(troubles: Troubles): Core {
-  const { masters, voters, possibleVoters, nodes, rules, isImpaired, partsOf, isStopped } = troubles;
-  const { apiServers = masters, needed = [] } = troubles;
+export function findCore(faultState: FaultState): Core {
+  const { masters, voters, possibleVoters, nodes, rules, isImpaired, partsOf, isStopped } = faultState;
+  const { apiServers = masters, needed = [] } = faultState;
   // A link with any rule counts as cut.
   const strict = rules.map((rule) => ({ ...rule, drop: 1 }));
   const arePartsLinked = (one: string, other: string): boolean =>

@@ -1,4 +1,8 @@
-/** A controller counts the dependents in its cache, so each count in its status has been true at some time. */
+/**
+ * Checks that the replica counts in the status of a workload never exceed the number of pods that it has really had. A
+ * controller counts the dependents in its cache, so each count must have been true at some time. This is one of the
+ * checks in `universal-checks.ts`, which see every committed change.
+ */
 
 import {
   controllerOf,

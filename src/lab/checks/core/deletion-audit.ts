@@ -1,4 +1,9 @@
-/** Checks each deletion of an object: somebody has asked for this very object, and a component had a reason. */
+/**
+ * Checks each deletion that a simulated cluster commits: some client must have requested the deletion of this very
+ * object, and if that was a controller or another component, it must have had a reason from `deletion-reasons.ts`.
+ * `ModelCheck` feeds it the requests and commits, and violations go to a `Claim`, which is one invariant in the
+ * verdict.
+ */
 import { utf8Text } from '../../../base/bytes.ts';
 import { finalizersOf, isBeingDeleted, type KubeObject, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
@@ -45,7 +50,7 @@ export class DeletionAudit {
   }
 
   /** Takes a request. If it can delete, returns the function to call when it can have no further effect. */
-  asked(request: ResourceRequest): (() => void) | null {
+  onRequest(request: ResourceRequest): (() => void) | null {
     const { verb, subresource, name, namespace, userAgent, body } = request;
     const deletes = verb.startsWith('delete') || subresource === 'eviction';
     if (!deletes && verb !== 'update' && verb !== 'patch') return null;

@@ -1,4 +1,8 @@
-/** The reasons for which each component may delete an object, as the documentation of Kubernetes gives them. */
+/**
+ * The reasons for which each component may delete an object, as the documentation of Kubernetes gives them.
+ * `DeletionAudit` reports a deletion without such a reason as a bug. A rule gets the `Lifetime` of the object: all
+ * states of the cluster since its creation, on any of which a lagging cache may have acted.
+ */
 import { parseTimestamp } from '../../../base/time.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import {

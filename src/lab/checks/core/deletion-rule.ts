@@ -1,4 +1,7 @@
-/** A row in the tables of the deletion audit. A component may delete only the kinds for which it has a row. */
+/**
+ * The type of the rules with which `DeletionAudit` decides whether a component had a reason to delete an object. A
+ * component may delete only the kinds for which it has a rule.
+ */
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import type { Skipped } from './claim.ts';
 import type { Lifetime } from './lifetime.ts';
@@ -7,7 +10,7 @@ export interface DeletionRule {
   readonly component: string;
   /** `*` stands for all kinds. */
   readonly kind: string;
-  /** Completes "although". */
+  /** Why the deletion is wrong if `hasReason` fails. It follows "although" in the text of the violation. */
   readonly objection: string;
   readonly hasReason: (lifetime: Lifetime<never>) => boolean | Skipped;
 }

@@ -1,4 +1,7 @@
-/** A Service sends requests only to pods that it has selected, that have been ready, and that have had the address. */
+/**
+ * Checks that each ready endpoint of a Service is a pod that the Service has selected, that has been ready, and that
+ * has had this address. This is one of the checks in `universal-checks.ts`, which see every committed change.
+ */
 
 import {
   type KubeObject,

@@ -1,4 +1,8 @@
-/** Finds the fault that exempts an operation: a kind with that effect, on that member, overlapping the operation. */
+/**
+ * Decides whether an injected fault explains a failure, so that workloads do not report it as a bug. A fault exempts an
+ * operation if its kind has the relevant effect (such as "ends containers"), it hit a member that the operation depends
+ * on, and the two overlap in time.
+ */
 
 import { hasShortcut, type ShortcutSettings } from '../../../base/shortcuts.ts';
 import { type FaultEffect, faultEffects, nodeParts } from '../../../cluster/faults/core/effects.ts';

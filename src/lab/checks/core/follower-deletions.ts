@@ -1,4 +1,8 @@
-/** The reasons for which controllers may delete the objects that follow pods, Services and accounts. */
+/**
+ * The reasons for which controllers may delete objects that are derived from pods, Services and ServiceAccounts, such
+ * as Endpoints and token Secrets. They are part of the table in `deletion-reasons.ts`, with which the lab checks each
+ * deletion in a simulated cluster.
+ */
 import { parseTimestamp } from '../../../base/time.ts';
 import {
   annotationsOf,

@@ -1,4 +1,8 @@
-/** What must hold after each change in a history in which users only do what the built-in workloads do. */
+/**
+ * Invariants about Kubernetes' controllers, scheduler and kubelets that are checked after each change of an object.
+ * They assume that users only do what the lab's built-in workloads do, so these workloads select them by name (see
+ * `stress/history-invariants.ts`). The checks that hold for any user are in `universal-checks.ts`.
+ */
 
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
@@ -127,7 +131,7 @@ function checkRoom(): HistoryCheck {
   });
 }
 
-/** The labels, taints and cordon of the node have allowed the pod of late, or before a fault that still lasts. */
+/** Checks that the node's labels, taints and cordon allowed the pod recently, or before a fault that still lasts. */
 function checkChoices(): HistoryCheck {
   const nodes = new Map<string, Recent<Node>>();
   return ({ resource, object, previous, atMs }) => {

@@ -1,4 +1,8 @@
-/** The changes of objects in the order of the store, and what checks of single changes share. */
+/**
+ * The types and helpers for checks that look at each change of an object, in the order in which the store committed
+ * them. `History` turns changes of keys into entries with the previous state of the object and access to the other
+ * objects. `history-checks.ts` and `universal-checks.ts` have the checks.
+ */
 
 import type { FaultEffect } from '../../../cluster/faults/core/effects.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
@@ -29,7 +33,7 @@ export interface ExcusableViolation {
   readonly isThroughout?: true;
 }
 
-/** The time by which a cache can lag: until the elected time of its owner runs out. */
+/** How far a cache can lag: until the lease of the controller that owns it expires. */
 const cacheLagMs = 3_000;
 
 /** Returns whether a fault that had its effect in an interval can have caused a change at `atMs`. */

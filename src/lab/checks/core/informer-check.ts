@@ -1,6 +1,7 @@
 /**
- * Compares the caches of informers with the log while a run goes on. A cache that has missed an event is right again
- * after the object's next change, or after a relist, so the final state would not show it.
+ * Compares the caches of informers with the committed log (the lab's record of every change in the store) during a
+ * simulated run. A cache that has missed an event is right again after the object's next change, or after a relist, so
+ * the final state would not show it.
  */
 
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';

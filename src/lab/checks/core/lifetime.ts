@@ -1,6 +1,7 @@
 /**
- * What has happened around an object since its creation. The cache of a component can lag by any time, so each of these
- * states may be the one on which it acts.
+ * Gives the rules of `DeletionAudit` access to all states that a deleted object, its owners and its neighbours have had
+ * since its creation. A component's cache can lag by any time, so it may have acted on any of these states. They come
+ * from the committed log, the lab's record of every change in the store.
  */
 import {
   controllerOf,

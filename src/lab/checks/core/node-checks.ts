@@ -1,4 +1,8 @@
-/** The node controller waits for the grace period of a node, and for the toleration of a pod. */
+/**
+ * Checks that the node controller waits for the grace period of a node before it marks it as unreachable, and for the
+ * toleration of a pod before it evicts it. These are entries of `history-checks.ts`, which sees each change of an
+ * object during a stress run.
+ */
 import { type KubeObject, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../../kubernetes/kinds/condition.ts';
 import { type Node } from '../../../kubernetes/kinds/node/strategy.ts';

@@ -1,4 +1,8 @@
-/** Convergence rules for deleted objects and their dependents, and for objects that follow pods. */
+/**
+ * Rules of the convergence check for deleted objects and their dependents, and for objects that are derived from pods,
+ * such as Endpoints. Each rule gets a snapshot of the cluster and returns the work that its controller has left undone,
+ * or null.
+ */
 
 import {
   finalizersOf,

@@ -1,4 +1,8 @@
-/** Convergence rules for pods and nodes: what the scheduler, the kubelets and the node controller must do. */
+/**
+ * Rules of the convergence check for pods and nodes. Each rule gets a snapshot of the cluster and returns the work that
+ * the scheduler, a kubelet or the node controller has left undone, or null. A node is `live` if it has no fault, `dead`
+ * if no master hears from it, and `unsure` otherwise.
+ */
 import { parseTimestamp } from '../../../base/time.ts';
 import {
   annotationsOf,

@@ -1,6 +1,6 @@
 /**
- * Checks the messages between replicas against the rules of Raft (Ongaro's dissertation, figure 3.1). A broken rule
- * harms a client only after further faults, so it shows here long before.
+ * Checks the messages between the store replicas of a simulated run against the rules of Raft (Ongaro's dissertation,
+ * figure 3.1), for `ModelCheck`. A broken rule harms a client only after further faults, so it shows here long before.
  */
 
 import type { Membership, Message } from '../../../store/raft/message.ts';
@@ -8,7 +8,7 @@ import type { StoreStatus } from '../../../store/replica/store-request.ts';
 import { addTo } from '../../common/core/collections.ts';
 
 /** What is known of the leader of a term. */
-interface Reign {
+interface Leadership {
   readonly leader: number;
   /** The last index that each follower has acknowledged. */
   readonly matches: Map<number, number>;
@@ -20,7 +20,7 @@ interface Reign {
 }
 
 export class RaftModel {
-  readonly #reigns = new Map<number, Reign>();
+  readonly #leaderships = new Map<number, Leadership>();
   /** The candidate that each replica has chosen, by the replica and the term. */
   readonly #votes = new Map<string, number>();
   /** The ends of the logs in the requests for votes, by candidate and term. A restart can change them. */
@@ -36,10 +36,11 @@ export class RaftModel {
   #replies = 0;
 
   /**
-   * Takes a linearizable read or the renewal of a lease. Returns the judge of the replica that responds to it. A leader
-   * must first ask its followers (section 6.4). Otherwise it may have a successor, which only a rare partition shows.
+   * Takes a linearizable read or the renewal of a lease, and returns a function that checks the replica which responds
+   * to it. A leader must first ask its followers (section 6.4). Otherwise it may have a successor, which only a rare
+   * partition shows.
    */
-  asked(): (status: StoreStatus) => string | null {
+  onRequest(): (status: StoreStatus) => string | null {
     const newest = this.#term;
     const replies = this.#replies;
     return ({ term, role, membership }) => {
@@ -63,7 +64,7 @@ export class RaftModel {
     if (term < promised) return `supports a replica of term ${term} after one of term ${promised}`;
     this.#promised.set(from, term);
     if (message.type !== 'appendReply') return this.#vote(from, to, term) ?? this.#choiceProblem(message);
-    const matches = this.#reigns.get(term)?.matches;
+    const matches = this.#leaderships.get(term)?.matches;
     matches?.set(from, Math.max(message.index, matches.get(from) ?? 0));
     return null;
   }
@@ -74,9 +75,12 @@ export class RaftModel {
     if (term < promised) return `is back in term ${term} after a restart, but has replied in term ${promised}`;
     if ((this.#votes.get(`${id} ${term}`) ?? votedFor) !== votedFor && term === promised)
       return `has forgotten its vote of term ${term} in a restart`;
-    const reign = this.#reigns.get(promised);
+    const leadership = this.#leaderships.get(promised);
     // Only a later leader can replace entries that are not committed.
-    const held = Math.min(reign?.matches.get(id) ?? 0, this.#term === promised ? Infinity : (reign?.commit ?? 0));
+    const held = Math.min(
+      leadership?.matches.get(id) ?? 0,
+      this.#term === promised ? Infinity : (leadership?.commit ?? 0),
+    );
     return lastIndex < held ? `has ${lastIndex} entries after a restart, but has acknowledged ${held}` : null;
   }
 
@@ -96,27 +100,30 @@ export class RaftModel {
 
   #lead(message: Message & { type: 'append' | 'heartbeat' }, statusOf: () => StoreStatus): string | null {
     const { from, term } = message;
-    const known = this.#reigns.get(term);
-    const reign = known ?? { leader: from, matches: new Map(), inherited: 0, commit: 0, membership: null };
-    this.#reigns.set(term, reign);
+    const known = this.#leaderships.get(term);
+    const leadership = known ?? { leader: from, matches: new Map(), inherited: 0, commit: 0, membership: null };
+    this.#leaderships.set(term, leadership);
     this.#term = Math.max(this.#term, term);
-    if (reign.leader !== from) return `is the second leader of term ${term}`;
+    if (leadership.leader !== from) return `is the second leader of term ${term}`;
     if (known === undefined && this.#vote(from, from, term) !== null) return `leads term ${term} without its own vote`;
     if (message.type === 'heartbeat') return null;
     const older = message.entries.findLast((entry) => entry.term < term)?.index;
-    reign.inherited = Math.max(reign.inherited, older ?? (message.previousTerm < term ? message.previousIndex : 0));
-    if (message.commit <= reign.commit) return null;
-    reign.commit = message.commit;
-    return this.#commitProblem(reign, statusOf());
+    leadership.inherited = Math.max(
+      leadership.inherited,
+      older ?? (message.previousTerm < term ? message.previousIndex : 0),
+    );
+    if (message.commit <= leadership.commit) return null;
+    leadership.commit = message.commit;
+    return this.#commitProblem(leadership, statusOf());
   }
 
-  #commitProblem(reign: Reign, status: StoreStatus): string | null {
-    const { leader, matches, inherited, commit, membership: former } = reign;
+  #commitProblem(leadership: Leadership, status: StoreStatus): string | null {
+    const { leader, matches, inherited, commit, membership: former } = leadership;
     const { voters } = status.membership;
-    reign.membership = status.membership;
+    leadership.membership = status.membership;
     // It is unknown which members had to agree. At the first commit of all, acknowledgements may have been missed.
     if (this.#proven === 0) this.#proven = status.lastIndex;
-    if (JSON.stringify(former) !== JSON.stringify(reign.membership))
+    if (JSON.stringify(former) !== JSON.stringify(leadership.membership))
       this.#proven = Math.max(this.#proven, status.commit);
     if (commit <= this.#proven) return null;
     this.#proven = commit;

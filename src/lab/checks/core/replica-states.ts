@@ -1,6 +1,7 @@
 /**
- * Replicas that have applied the same entries have the same state: keys with their history, the compaction, leases,
- * sessions and members. That also holds for one replica before and after a restart or a snapshot.
+ * Checks that store replicas which have applied the same entries have the same state: keys with their history, the
+ * compaction, leases, sessions and members. That also holds for one replica before and after a restart or a snapshot.
+ * `ModelCheck` calls this during a simulated run.
  */
 import { everyKey } from '../../../store/mvcc/key-range.ts';
 import type { Keyspace } from '../../../store/mvcc/keyspace.ts';

@@ -32,9 +32,9 @@ export function checkRollouts(): HistoryCheck {
     if (resource === 'deployments' && object !== null) noteDeployment(rollouts, object as Deployment, atMs);
     const set = (object ?? previous) as ReplicaSet;
     const rollout = resource === 'replicasets' ? rollouts.get(controllerOf(set)?.uid ?? '') : undefined;
-    const wrong = rollout === undefined ? null : noteReplicaSet(rollout, set, object === null, atMs);
+    const problem = rollout === undefined ? null : noteReplicaSet(rollout, set, object === null, atMs);
     const isAdopted = previous !== null && controllerOf(previous)?.uid !== controllerOf(set)?.uid;
-    return wrong === null || isAdopted ? null : `${nameOf(set)} ${wrong}`;
+    return problem === null || isAdopted ? null : `${nameOf(set)} ${problem}`;
   };
 }
 
@@ -85,12 +85,12 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   const lefts = beliefs.map((belief) => availableOf(rollout, atMs, belief));
   const left = Math.max(...lefts);
   if (size === before || isScaling || left >= floor) return null;
-  // What was unavailable by something it could know, it may take away.
+  // The controller may remove pods that it could know to be unavailable.
   if (lefts.some((after, index) => after >= (availableBefore[index] ?? 0))) return null;
   return `shrank from ${before} to ${size}, which leaves ${left} available where the minimum is ${floor}`;
 }
 
-/** The most and the fewest available pods that were known of late: a controller may have believed either. */
+/** The most and the fewest available pods that were reported recently. A lagging cache may have shown either. */
 const beliefs = ['max', 'min'] as const;
 
 /** Available pods that the sizes leave, by one belief. */

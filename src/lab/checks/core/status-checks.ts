@@ -1,4 +1,7 @@
-/** What no component may write, however old its cache is: a state that contradicts itself, or takes back a fact. */
+/**
+ * Checks of single changes of objects, for the table in `history-checks.ts`. They find what no component may write,
+ * however old its cache is: a state that contradicts itself, or that reverts an established fact.
+ */
 import {
   annotationsOf,
   controllerOf,
@@ -36,12 +39,13 @@ export function checkPodMemory({ resource, object, previous, createdMs }: Entry)
   const { status: before = {} } = previous as Pod;
   const [container] = now.containerStatuses ?? [];
   const [former] = before.containerStatuses ?? [];
-  const goesOn = container?.state?.running && container.containerID === former?.containerID && !hasEnded(object as Pod);
+  const keepsRunning =
+    container?.state?.running && container.containerID === former?.containerID && !hasEnded(object as Pod);
   const text = firstProblem(object, {
     'has changed its startTime': before.startTime && now.startTime !== before.startTime,
     'is Pending again': before.phase === 'Running' && now.phase === 'Pending',
-    'has changed its IP address': goesOn && before.podIP && now.podIP !== before.podIP,
-    'has a container that is no longer ready': goesOn && former?.ready && !container.ready && !now.reason,
+    'has changed its IP address': keepsRunning && before.podIP && now.podIP !== before.podIP,
+    'has a container that is no longer ready': keepsRunning && former?.ready && !container.ready && !now.reason,
     'was Running, and is now rejected for insufficient resources':
       before.phase === 'Running' && now.reason?.startsWith('OutOf'),
   });

@@ -1,6 +1,7 @@
 /**
- * Compares the committed changes with what clients have asked for and were told. A write is applied at most once, and
- * not if it was refused. The store keeps the keys of a lease for as long as it has promised.
+ * Compares the changes that the store commits with what clients have requested and what replies they got, for
+ * `ModelCheck` in a simulated run. A write must be applied at most once, and not at all if it was refused. The keys of
+ * a lease must exist for as long as its last renewal guarantees.
  */
 
 import { crc32c } from '../../../base/hash.ts';
@@ -11,7 +12,7 @@ import type { Operation } from '../../../store/mvcc/transaction.ts';
 import type { StoreReply, StoreRequest } from '../../../store/replica/store-request.ts';
 import type { Skipped } from './claim.ts';
 
-/** A larger ledger begins again. */
+/** The ledger is cleared when it has more entries than this. */
 const entriesMax = 100_000;
 
 export class StoreLedger {
@@ -27,8 +28,11 @@ export class StoreLedger {
   #ranges: KeyRange[] = [];
   #hasForgotten = false;
 
-  /** Takes a request. Returns the judge of its reply, which gets null if the request has certainly not arrived. */
-  asked(request: StoreRequest, nowMs: number): (reply: StoreReply | null) => string | null {
+  /**
+   * Takes a request, and returns a function that checks its reply. That gets null if the request certainly never
+   * arrived.
+   */
+  onRequest(request: StoreRequest, nowMs: number): (reply: StoreReply | null) => string | null {
     if (this.#open.size + this.#promises.size + this.#keys.size > entriesMax) this.#forget();
     if (request.type === 'leaseRevoke') this.#revoked.add(request.id);
     const { success = [], failure = [] } = request.type === 'transaction' ? request.transaction : {};

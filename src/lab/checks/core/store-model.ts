@@ -1,4 +1,7 @@
-/** Compares the replicas of the store, their replies and their watches with the committed log. */
+/**
+ * Compares the replicas of the store, their replies and their watches with the committed log, the lab's record of every
+ * change that the store has committed. `ModelCheck` calls these functions during a simulated run.
+ */
 
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
@@ -93,7 +96,9 @@ export function compactionProblem(request: StoreRequest, reply: StoreReply, comp
   return revision < compactRevision ? null : `refuses to read revision ${revision}, which it has not compacted`;
 }
 
-/** Returns the judge of the items of one watch. `isNew`: it gets all items from the first one on. */
+/**
+ * Returns a function that checks each item of one watch. `isNew` is true if it sees all items from the first one on.
+ */
 export function storeWatchJudge(
   log: CommittedLog,
   options: WatchOptions,

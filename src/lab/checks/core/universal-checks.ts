@@ -1,6 +1,6 @@
 /**
- * What no component may write, whatever users ask for and however old its cache is. A simulation applies these checks
- * to each commit of each run, because the next write often covers a wrong state.
+ * Checks for states that no component may write, whatever users request and however old its cache is. `CommitCheck`
+ * applies them to each commit of every simulated run, because the next write often overwrites a wrong state.
  */
 
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';

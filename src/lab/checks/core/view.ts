@@ -1,4 +1,8 @@
-/** The objects that a list, a watch or an informer selects, in terms of the keys of the store. */
+/**
+ * Computes which stored objects a list, a watch or an informer must show at a revision, from its resource and
+ * selectors. The lab's checks compare real replies and caches with this view of the committed log, their record of
+ * every change in the store.
+ */
 import { binaryText, utf8, utf8Text } from '../../../base/bytes.ts';
 import type { GroupResource } from '../../../kubernetes/api/group-version.ts';
 import { readForPrograms } from '../../../kubernetes/api/json/json-for-programs.ts';
@@ -97,10 +101,10 @@ export function viewOf(log: CommittedLog, objects: StoredObjects, selection: Sel
 
 /** Compares the revisions of objects, by their keys. Returns the first difference, or null. */
 export function versionsProblem(shown: ReadonlyMap<string, number>, stored: readonly KeyValue[]): string | null {
-  const wrong = stored.find(({ key, modRevision }) => shown.get(key) !== modRevision);
-  if (wrong !== undefined) {
-    const version = shown.has(wrong.key) ? `has revision ${shown.get(wrong.key)} of` : 'lacks';
-    return `${version} ${wrong.key}, which the store has from revision ${wrong.modRevision}`;
+  const mismatch = stored.find(({ key, modRevision }) => shown.get(key) !== modRevision);
+  if (mismatch !== undefined) {
+    const version = shown.has(mismatch.key) ? `has revision ${shown.get(mismatch.key)} of` : 'lacks';
+    return `${version} ${mismatch.key}, which the store has from revision ${mismatch.modRevision}`;
   }
   if (shown.size === stored.length) return null;
   const keys = new Set(stored.map(({ key }) => key));

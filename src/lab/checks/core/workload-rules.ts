@@ -1,4 +1,8 @@
-/** Convergence rules for ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. */
+/**
+ * Rules of the convergence check for ReplicaSets, Deployments, StatefulSets, DaemonSets, Jobs and CronJobs. Each rule
+ * gets a snapshot of the cluster and returns the work that its controller has left undone, the reason why it cannot
+ * tell (`skipped`), or null.
+ */
 
 import { parseTimestamp } from '../../../base/time.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';

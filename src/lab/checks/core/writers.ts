@@ -1,4 +1,7 @@
-/** Who writes the objects of a simulated cluster. */
+/**
+ * Tracks who writes the objects of a simulated cluster, so that the checks of commits and deletions can skip what the
+ * built-in components have not written.
+ */
 
 export class Writers {
   /** Becomes true when a client goes past the API servers, and writes objects into the store. */

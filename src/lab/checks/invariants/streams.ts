@@ -1,4 +1,4 @@
-/** More streams for claims, in addition to `cluster.events$`, `leadership$` and `messages$`. */
+/** Public streams about which users can state invariants, in addition to those of `Cluster`, such as `events$`. */
 
 import { defer, map, type Observable, switchMap } from 'rxjs';
 import { text } from '../../../base/argument-checks.ts';

@@ -1,4 +1,7 @@
-/** Faults that can happen to one request or watch of a controller, and their text form. */
+/**
+ * Defines the faults that `exploreCrashes` and `fuzz` inject into a simulated controller, and enumerates the possible
+ * ones from a recorded run. A crash point is one such fault (not only a crash) at one numbered request or watch.
+ */
 import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
 
 /**
@@ -39,9 +42,11 @@ export interface RecordedRequests {
   /** The number of changes that may be missing in the reply of each request. Absent if there are none. */
   readonly behind?: readonly number[];
   readonly watches: readonly string[];
-  /** The numbers of the watches that end with their connection. Those of `api` resume by themselves. */
+  /**
+   * The numbers of the watches that end with their connection. Watches of the lab's `api` client resume by themselves.
+   */
   readonly plainWatches?: readonly number[];
-  /** The time of each request, and of each step: a write of the scenario. */
+  /** The time of each request, and of each step, which is a write that the test's scenario makes. */
   readonly times?: { readonly requests: readonly number[]; readonly steps: readonly number[] };
 }
 
@@ -103,19 +108,19 @@ export function crashPoints(recorded: RecordedRequests): readonly CrashPoint[] {
 }
 
 /**
- * Returns the faults that can follow `points`. `asked` has the requests of a run with these faults, including the
- * controller's next incarnations, and `before` those of a run without the last of them. Each combination is returned
- * once. A watch comes before a request.
+ * Returns the faults that can follow `points`. `after` has the requests of a run with these faults, including those
+ * after controller restarts, and `before` has those of a run without the last fault. Each combination is returned only
+ * once, because watch faults are always listed before request faults.
  */
 export function pointsAfter(
   points: readonly CrashPoint[],
   before: RecordedRequests,
-  asked: RecordedRequests,
+  after: RecordedRequests,
 ): readonly CrashPoint[] {
   const last = points.at(-1);
   const watch = last !== undefined && isOfWatch(last) ? last.number : before.watches.length;
   const request = points.findLast((point) => !isOfWatch(point))?.number ?? 0;
-  return crashPoints(asked).filter((point) => point.number > (isOfWatch(point) ? watch : request));
+  return crashPoints(after).filter((point) => point.number > (isOfWatch(point) ? watch : request));
 }
 
 export function isOfWatch({ type }: CrashPoint): boolean {
@@ -126,7 +131,9 @@ export function isCrash(type: string): boolean {
   return type === 'crashBefore' || type === 'crashAfter';
 }
 
-/** Returns the downtimes with which a controller misses the next steps that it would see after a usual crash. */
+/**
+ * Returns longer downtimes, with which the controller also misses scenario steps that it would see after a usual crash.
+ */
 function downtimesAt(request: number, times: RecordedRequests['times']): readonly number[] {
   const atMs = times?.requests[request] ?? 0;
   const past = (times?.steps ?? []).map((stepMs) => Math.ceil((stepMs - atMs) / usualDownMs + 0.25) * usualDownMs);

@@ -1,4 +1,7 @@
-/** The report about a controller or a program that was tested with faults, for programs and for people. */
+/**
+ * Builds the report of `exploreCrashes`, both as data and as text. It says which injected faults a simulated controller
+ * or an operator process has survived.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';
@@ -39,7 +42,7 @@ export interface CrashReport extends TextReport {
   readonly failures: readonly CrashRun[];
 }
 
-/** What is known of some faults. */
+/** The result of testing one combination of faults. */
 export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
   /** The faults as a string for `only`. Empty for a run without faults. */
   readonly faults: string;
@@ -52,7 +55,7 @@ export interface Tested extends Pick<CrashRun, 'isHit' | 'steps' | 'source'> {
 }
 
 export interface Explored<Result extends Tested> {
-  /** The first failure among them is told in full. */
+  /** The text of the report shows the first failure among them in full. */
   readonly results: readonly Result[];
   readonly omitted: number;
   /** Doubts that do not follow from the results. */
@@ -92,7 +95,7 @@ export function summaryOf<Result extends Tested>(
   const failure = first?.faults ? `${verb}: ${first.faults}` : 'fails even without faults:';
   const success = isShardEmpty ? 'No fault belongs to this shard, so none was tried.' : `The ${subject} survives.`;
   const missed = faulty.flatMap(({ isHit, faults }) => (isHit ? [] : [faults]));
-  // If only one thing was tested, somebody wants to know how it went.
+  // If only one fault was tried, show its steps even if it has passed.
   const shown = first ?? (points === 1 ? faulty[0] : undefined);
   const unknown = doubts.map((doubt) => `UNKNOWN  ${doubt}`).join('\n');
   const text = [
@@ -149,7 +152,7 @@ export function crashReport(
   return { ...summary, failures: sorted.filter(({ wrong }) => wrong !== null) };
 }
 
-/** Returns the call that repeats some faults. */
+/** Returns the source code of the call that reproduces a run with these faults. */
 export function callWith(faults: string): string {
   return `exploreCrashes({ ..., only: '${faults}' })`;
 }

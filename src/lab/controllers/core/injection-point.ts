@@ -1,6 +1,7 @@
 /**
- * Injection points: the requests of an operator, described so that they are found again in another run. Running numbers
- * would differ, because real threads and processes never send all requests in the same order.
+ * Identifies the requests of a controller or operator, so that a fault can be injected at the same request in another
+ * run. Such an injection point consists of the verb, the object and the step of the test scenario. Sequence numbers
+ * would not work, because real threads and processes never send all requests in the same order.
  */
 
 import { parseBody } from '../../../kubernetes/api/body.ts';
@@ -8,9 +9,9 @@ import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { decodeProtobuf } from '../../../kubernetes/kinds/decoding/decode-protobuf.ts';
 import { builtInSchemas } from '../../../kubernetes/kinds/decoding/schema.ts';
 import type { ResourceRequest } from '../../../kubernetes/protocol/apiserver.ts';
-import { steadyName } from './random-names.ts';
+import { stableName } from './random-names.ts';
 
-/** What an operator asks for, without a number. */
+/** A request of an operator, without the count that distinguishes equal requests. */
 export interface OperatorRequest {
   /** The last step of the scenario that was applied before. 0: none. */
   readonly step: number;
@@ -82,7 +83,7 @@ export function describeRequest(request: ResourceRequest): Omit<OperatorRequest,
 /** Returns the name of a new object, or `web-*` for a name with a random end. Empty if there is none. */
 function nameInBody(request: ResourceRequest): string {
   const { name, generateName } = sentObject(request).metadata ?? {};
-  return steadyName({ name: String(name ?? ''), generateName: String(generateName ?? '') });
+  return stableName({ name: String(name ?? ''), generateName: String(generateName ?? '') });
 }
 
 /** Returns the object or the patch in a request, unchecked. Without one, the result has no fields. */

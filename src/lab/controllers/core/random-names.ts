@@ -1,4 +1,4 @@
-/** Recognizes the random parts of names, so that an object is found again in another run. */
+/** Masks the random parts of object names, so that operator tests can recognize the same object in different runs. */
 
 import type { ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
 
@@ -8,23 +8,23 @@ export type NameMask = (name: string) => string;
 const suffixLength = 5;
 
 /** Returns `web-*` if the API server has generated the name. The pods of a StatefulSet keep theirs. */
-export function steadyName({ name = '', generateName = '' }: ObjectMeta): string {
+export function stableName({ name = '', generateName = '' }: ObjectMeta): string {
   const prefix = name.slice(0, -suffixLength);
   // The API server shortens a long prefix.
   const isGenerated = prefix === generateName.slice(0, 63 - suffixLength);
   return generateName !== '' && (name === '' || isGenerated) ? `${generateName}*` : name;
 }
 
-/** Learns from two runs which words an operator draws at random. Each name begins with its kind or its resource. */
+/** Compares the names from two runs to learn which words are random. Each name begins with its kind or resource. */
 export function learnNameMask(one: readonly string[], other: readonly string[]): NameMask {
   const inOther = new Set(other);
   const common = new Set(one.filter((name) => inOther.has(name)));
-  const singular = (names: readonly string[]) => [...new Set(names)].filter((name) => !common.has(name)).map(wordsOf);
-  const candidates = singular(other);
-  const patterns = singular(one).flatMap((words) =>
+  const unmatched = (names: readonly string[]) => [...new Set(names)].filter((name) => !common.has(name)).map(wordsOf);
+  const candidates = unmatched(other);
+  const patterns = unmatched(one).flatMap((words) =>
     candidates
-      .filter((twin) => twin.length === words.length && twin[0] === words[0])
-      .map((twin) => words.map((word, index) => (word === twin[index] ? word : '*')))
+      .filter((candidate) => candidate.length === words.length && candidate[0] === words[0])
+      .map((candidate) => words.map((word, index) => (word === candidate[index] ? word : '*')))
       .toSorted((left, right) => starsIn(left) - starsIn(right))
       .slice(0, 1),
   );

@@ -1,7 +1,10 @@
 /**
- * Runs a controller through one scenario. Records its requests, crashes it at one point, and restarts it after a crash
- * or a failure. Nothing has an effect after the end of an incarnation of the controller: requests are not answered, and
- * watches deliver nothing. Its code that still runs in this process is then as harmless as a killed process.
+ * Runs a user's controller through one test scenario in a simulated cluster, for `exploreCrashes` and `fuzz`. It
+ * records the controller's requests, injects the planned faults (`CrashPoint`), and restarts the controller after a
+ * crash or a failure.
+ *
+ * A crash is simulated by cutting the current incarnation off: its requests get no reply, and its watches deliver
+ * nothing. Its code that still runs in this process is then as harmless as a killed process.
  */
 
 import { AsyncResource } from 'node:async_hooks';
@@ -47,7 +50,7 @@ const watchLagMs = 1_000;
 
 export class ControllerRun {
   readonly steps: string[] = [];
-  readonly asked = {
+  readonly recorded = {
     requests: [] as string[],
     behind: [] as number[],
     watches: [] as string[],
@@ -59,7 +62,7 @@ export class ControllerRun {
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
   readonly #client: Cluster;
-  readonly #tell: SubjectContext['tell'];
+  readonly #addEvent: SubjectContext['addEvent'];
   readonly #scope = new AsyncResource('ControllerRun');
   /** Is closed at the end of the current incarnation. Null before the first one, and after the run. */
   #incarnation: Subscription | null = null;
@@ -71,8 +74,13 @@ export class ControllerRun {
   #lateUntilMs = Number.NEGATIVE_INFINITY;
   readonly #stopListening: () => void;
 
-  constructor(cluster: Cluster, controller: Controller, points: readonly CrashPoint[], tell: SubjectContext['tell']) {
-    this.#tell = tell;
+  constructor(
+    cluster: Cluster,
+    controller: Controller,
+    points: readonly CrashPoint[],
+    addEvent: SubjectContext['addEvent'],
+  ) {
+    this.#addEvent = addEvent;
     this.#client = cluster.inspection.openClient({ name: 'controller' }).cluster;
     this.#cluster = cluster;
     this.#controller = controller;
@@ -81,7 +89,7 @@ export class ControllerRun {
     this.#stopListening = cluster.inspection.onAsk((to, body) => {
       const isStep = describeRequestTo(to, body)?.parts[0]?.type === 'write';
       if (isStep && cluster.inspection.senderOf(body.request as object) !== 'controller')
-        this.asked.times.steps.push(cluster.nowMs());
+        this.recorded.times.steps.push(cluster.nowMs());
       return () => {};
     });
   }
@@ -96,7 +104,7 @@ export class ControllerRun {
     return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs, 0);
   }
 
-  /** The time until the controller has had a second for its work after a long downtime, or 0. */
+  /** The time that remains until the controller has run for one second after a long downtime, or 0. */
   get lateMs(): number {
     return Math.max(0, this.#lateUntilMs + usualDownMs - this.#cluster.nowMs());
   }
@@ -135,7 +143,7 @@ export class ControllerRun {
     if (this.#isDown || this.#incarnation === null) return;
     this.#failures += 1;
     this.#note(`failed: ${errorText(error)}`);
-    if (this.#failures < failuresMax) return this.#startAgain();
+    if (this.#failures < failuresMax) return this.#restart();
     this.#note(`not restarted after ${failuresMax} failures`);
     this.#incarnation.unsubscribe();
   }
@@ -147,7 +155,7 @@ export class ControllerRun {
     this.#stopListening();
   }
 
-  #startAgain(downMs = usualDownMs): void {
+  #restart(downMs = usualDownMs): void {
     if (downMs > usualDownMs) this.#lateUntilMs = this.#cluster.nowMs() + downMs;
     this.#incarnation?.unsubscribe();
     this.#isDown = true;
@@ -156,31 +164,31 @@ export class ControllerRun {
       this.#note('started again');
       this.start();
     };
-    // The next incarnation has the clock of the test, too.
+    // Restart within the test's async scope, so that the next incarnation also gets the simulated clock.
     this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
   async #reply(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
-    const number = this.asked.requests.push(request.verb);
-    this.asked.times.requests.push(this.#activeMs);
+    const number = this.recorded.requests.push(request.verb);
+    this.recorded.times.requests.push(this.#activeMs);
     const text = requestText(describeRequest(request));
     const revisions = this.#staleReads.revisionsFor(request);
-    this.asked.behind.push(revisions.length);
+    this.recorded.behind.push(revisions.length);
     const line = currentCallSite();
     const made = line === undefined ? '' : `  [${line}]`;
     this.steps.push(`${String(number).padStart(3)}  ${text}${made}`);
-    const isHere = (point: CrashPoint): boolean =>
+    const matches = (point: CrashPoint): boolean =>
       point.number === number && !isOfWatch(point) && (point.behind ?? 0) <= revisions.length;
-    const { type, behind = 0, downMs } = this.#troubleAt(`request ${number} (${text}${made})`, isHere) ?? {};
+    const { type, behind = 0, downMs } = this.#faultAt(`request ${number} (${text}${made})`, matches) ?? {};
     if (type === 'staleRead') return this.#staleReads.respond(request, must(revisions.at(-behind), 'an old revision'));
     if (type === 'conflict') return errorResponse(conflict(request, request.name));
     if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
     const response = type === 'crashBefore' ? never() : await send();
     if ((type === 'crashAfter' || type === 'lostAnswer') && 'status' in response && response.status >= 400)
       this.#note(`the cluster had rejected the request with status ${response.status}`);
-    if (type === 'crashBefore' || type === 'crashAfter') this.#startAgain(downMs);
+    if (type === 'crashBefore' || type === 'crashAfter') this.#restart(downMs);
     return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the response to this request')) : response;
   }
 
@@ -192,12 +200,12 @@ export class ControllerRun {
   ) {
     return new Observable<Item>((subscriber) => {
       if (incarnation.closed) return;
-      const number = this.asked.watches.push(resource);
+      const number = this.recorded.watches.push(resource);
       this.steps.push(`     watch ${resource}`);
-      const isHere = (point: CrashPoint): boolean =>
+      const matches = (point: CrashPoint): boolean =>
         point.number === number && (point.type === 'lateWatch' || (point.type === 'endedWatch' && isPlain));
-      if (isPlain) this.asked.plainWatches.push(number);
-      const fault = this.#troubleAt(`watch ${number} (${resource})`, isHere)?.type;
+      if (isPlain) this.recorded.plainWatches.push(number);
+      const fault = this.#faultAt(`watch ${number} (${resource})`, matches)?.type;
       const isLate = fault === 'lateWatch';
       // The end comes right after the head of the reply, so that the controller depends on its next watch.
       const served$ = fault === 'endedWatch' ? items$.pipe(take(1)) : items$;
@@ -221,8 +229,8 @@ export class ControllerRun {
     });
   }
 
-  #troubleAt(location: string, isHere: (point: CrashPoint) => boolean): CrashPoint | null {
-    const point = this.#points.find(isHere);
+  #faultAt(location: string, matches: (point: CrashPoint) => boolean): CrashPoint | null {
+    const point = this.#points.find(matches);
     if (point === undefined) return null;
     this.#hits += 1;
     const [, , reported] = crashKinds[point.type];
@@ -230,9 +238,11 @@ export class ControllerRun {
     return point;
   }
 
-  /** `context` is for traces, which do not have a line for each request. */
+  /**
+   * Adds a line to the report and to the trace. Only the trace gets `context`, because it does not list each request.
+   */
   #note(text: string, context = ''): void {
-    this.#tell(controllerPath, `${context}${text}`);
+    this.#addEvent(controllerPath, `${context}${text}`);
     this.steps.push(`     ${text}`);
   }
 }

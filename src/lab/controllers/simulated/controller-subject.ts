@@ -1,4 +1,7 @@
-/** A controller with its scenario as the subject of a trial. */
+/**
+ * Adapts a user's controller test (setup, scenario and check) to the lab's engine. The engine runs trials, which are
+ * single test runs with a seed and faults, and calls what they test the subject.
+ */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { poll } from '../../common/attempt.ts';
@@ -16,11 +19,11 @@ import { type CrashOptions, completeOptions } from '../options.ts';
 import { ControllerRun } from './controller-run.ts';
 import { whileTakingUncaught } from './uncaught.ts';
 
-type Ending = Pick<CrashRun, 'wrong' | 'source'> & { readonly isHit?: false };
+type ScenarioResult = Pick<CrashRun, 'wrong' | 'source'> & { readonly isHit?: false };
 
-/** A controller without requests for this time is done. It is longer than the delay of a late watch. */
+/** A controller counts as settled after this time without a request. It is longer than the delay of a late watch. */
 const quietMs = 2_000;
-const checkAgainMs = 1_000;
+const checkRetryMs = 1_000;
 
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
@@ -28,23 +31,23 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const points = crashGrammar.faultsOf(trial);
   const errors: unknown[] = [];
   let running: ControllerRun | undefined;
-  // A Promise that the controller has left behind can stem from the code that loads its module.
+  // An unhandled rejection counts as a failure of the controller, even if it comes from the code that loads its module.
   const onError = (error: unknown, rejected?: unknown): void =>
     rejected === undefined || running === undefined ? void errors.push(error) : running.fail(error);
-  const explore: TrialSubject['run'] = async (cluster, { faults, tell }) => {
+  const explore: TrialSubject['run'] = async (cluster, { faults, addEvent }) => {
     const over = new AbortController();
     const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
     // Its error is thrown after the run, and is not the controller's.
     failing?.catch(() => {});
-    const controller = new ControllerRun(cluster, options.controller, points, tell);
+    const controller = new ControllerRun(cluster, options.controller, points, addEvent);
     await options.setup?.(cluster);
     running = controller;
-    const play = (): Promise<Ending> => runScenario(options, cluster, controller);
-    const ending = await whileTakingUncaught((error) => controller.fail(error), play);
+    const runToEnd = (): Promise<ScenarioResult> => runScenario(options, cluster, controller);
+    const result = await whileTakingUncaught((error) => controller.fail(error), runToEnd);
     // Must come before the stop of the cluster, which the controller would notice.
     controller.end();
-    const { asked: requests, isHit, steps } = controller;
-    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, ...ending };
+    const { recorded: requests, isHit, steps } = controller;
+    const run: CrashRun = { point: points[0] ?? null, points, isHit, steps, ...result };
     const verdict = crashVerdict(run, trial.seed ?? 0, cluster.nowMs());
     over.abort();
     await failing;
@@ -59,9 +62,13 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
 }
 
 /** Runs the scenario and the check. A check that fails is repeated. */
-async function runScenario(options: CrashOptions, cluster: Cluster, controller: ControllerRun): Promise<Ending> {
+async function runScenario(
+  options: CrashOptions,
+  cluster: Cluster,
+  controller: ControllerRun,
+): Promise<ScenarioResult> {
   const { scenario, check, settleMs = 10_000 } = options;
-  const endingOf = (run: (cluster: Cluster) => unknown): Promise<Ending> =>
+  const resultOf = (run: (cluster: Cluster) => unknown): Promise<ScenarioResult> =>
     Promise.resolve(cluster)
       .then(run)
       .then(
@@ -69,18 +76,19 @@ async function runScenario(options: CrashOptions, cluster: Cluster, controller: 
         (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
       );
   controller.start();
-  const played = await endingOf(scenario);
-  // A scenario that needs the controller before its next step leaves no room for a long downtime.
-  if (played.wrong !== null && controller.lateMs > 0) return { wrong: null, isHit: false };
-  if (played.wrong !== null) return { ...played, wrong: `the scenario failed: ${played.wrong}` };
+  const afterScenario = await resultOf(scenario);
+  // If the scenario failed during a long downtime, it needs the controller between its steps, so the fault does not
+  // count.
+  if (afterScenario.wrong !== null && controller.lateMs > 0) return { wrong: null, isHit: false };
+  if (afterScenario.wrong !== null) return { ...afterScenario, wrong: `the scenario failed: ${afterScenario.wrong}` };
   const deadlineMs = cluster.nowMs() + settleMs;
-  const look = async (): Promise<Ending> => {
+  const checkWhenSettled = async (): Promise<ScenarioResult> => {
     while ((controller.quietMs < quietMs && cluster.nowMs() < deadlineMs) || controller.lateMs > 0)
       // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
       await cluster.sleep(Math.ceil(Math.max(quietMs - controller.quietMs, controller.lateMs)));
-    return endingOf(check);
+    return resultOf(check);
   };
-  return poll(cluster, look, ({ wrong }) => wrong === null, settleMs + controller.downtimeMs, checkAgainMs);
+  return poll(cluster, checkWhenSettled, ({ wrong }) => wrong === null, settleMs + controller.downtimeMs, checkRetryMs);
 }
 
 /** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */

@@ -1,4 +1,8 @@
-/** The current experiment. */
+/**
+ * Catches the unhandled rejections of a controller under test, so that the lab can treat them as a controller failure.
+ */
+
+/** The most recent call, for which the next one waits. */
 let latest: Promise<unknown> = Promise.resolve();
 
 /**

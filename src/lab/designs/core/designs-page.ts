@@ -1,4 +1,7 @@
-/** The page of a comparison of designs: the question and its reply, and then the evidence. */
+/**
+ * Builds the content of the HTML report of `compare` for designs (named sets of cluster options). It begins with the
+ * question of the experiment and its answer, followed by the figures and charts.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';

@@ -1,4 +1,7 @@
-/** Describes the conditions of an experiment, for readers who have not seen its code. */
+/**
+ * Describes the conditions of a `compare` or `measureFailover` experiment (its clusters, faults and load) in words, so
+ * that readers of the HTML report need not see its code.
+ */
 
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
@@ -31,7 +34,7 @@ export interface PlannedFault {
 /** For a report that is made from measurements alone. */
 export const unknownExperiment: Experiment = { setups: new Map(), faults: [], load: [], recordings: new Map() };
 
-/** Pages get passed around, and the values of other options can be secrets or paths. */
+/** The options whose values a report may show. Reports get shared, and other values can be secrets or paths. */
 const shownOptions: ReadonlySet<string> = new Set([
   'controlPlane',
   'loadBalancer',

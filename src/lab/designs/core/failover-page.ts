@@ -1,4 +1,8 @@
-/** The page of a failover experiment: the question and its reply, and then the evidence for each fault. */
+/**
+ * Builds the content of the HTML report of `measureFailover`. It begins with the question of the experiment and its
+ * answer, followed by the figures for each fault. A series is all rounds (single failovers) with one cluster setup and
+ * one fault.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText, profileNote, type Table, tableOf } from '../../reports/core/format.ts';
@@ -43,7 +47,7 @@ export function failoverPage(all: readonly Series[], experiment: Experiment): Re
   };
 }
 
-/** The experiment itself decides how long a lone master is away. */
+/** Leaves out the setups with a single master, unless all are, because the experiment itself decides their downtime. */
 function ranked(all: readonly Series[]): readonly Series[] {
   return all.every(({ isLone }) => isLone) ? all : all.filter(({ isLone }) => !isLone);
 }

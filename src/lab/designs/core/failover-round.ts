@@ -1,4 +1,8 @@
-/** The times of one failover. All times are milliseconds since the fault, in the time of the cluster. */
+/**
+ * The result of one round of `measureFailover`, in which the leading master fails once, and the times that are expected
+ * for it. A phase is a milestone of the recovery, such as the election. All times are milliseconds since the fault, in
+ * cluster time.
+ */
 
 import { durationText } from '../../reports/core/format.ts';
 import type { Recording } from '../../reports/core/picture/recording.ts';

@@ -1,4 +1,7 @@
-/** The figures that follow from the rounds of a failover experiment. */
+/**
+ * Aggregates the rounds (single failovers) of `measureFailover` into the rows of its report, by cluster setup, fault
+ * and phase of the recovery.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { type Distribution, distributionOf } from '../../reports/core/statistics.ts';

@@ -1,6 +1,6 @@
 /**
- * The figures of a design. Each one is the median over all seeds, with a confidence interval. Two designs whose
- * intervals overlap may be equal.
+ * Aggregates the runs of a design (a named set of cluster options) into its row in the report of `compare`. Each figure
+ * is the median over all seeds, with a confidence interval. Two designs whose intervals overlap may be equal.
  */
 
 import { medianInterval, quantile } from '../../reports/core/statistics.ts';

@@ -1,4 +1,7 @@
-/** Reduces the operations of runs to what a chart of latency over time can show. */
+/**
+ * Reduces the operations of the runs of `compare` to the data for its charts of latency over time, one for each design
+ * (a named set of cluster options).
+ */
 
 import { addTo, countUpTo, groupBy } from '../../common/core/collections.ts';
 import { durationText } from '../../reports/core/format.ts';

@@ -1,5 +1,7 @@
 /**
- * Compares setups by figures of which less is better: as a sentence that claims no more than is known, and as charts.
+ * Compares cluster setups by measures of which less is better, such as downtime, for the HTML reports of `compare` and
+ * `measureFailover`. It writes the result sentence, which names a winner only if the confidence intervals do not
+ * overlap, and builds the charts.
  */
 
 import { groupBy } from '../../common/core/collections.ts';

@@ -1,4 +1,7 @@
-/** Where the masters, nodes and clients of a measurement are, and how long messages travel between them. */
+/**
+ * Places the masters, nodes and clients of `compare` and `measureFailover` in regions, and derives the link delays from
+ * the round-trip times between the regions.
+ */
 import type { FaultRule } from '../../../runtime/host/faults/link-faults.ts';
 
 /** The name of the implicit region of a comparison without regions. It appears in JSON and CSV. */
@@ -35,11 +38,11 @@ const example = '{ eu: { us: 80, asia: 200 }, us: { asia: 150 } }';
 /** Returns the first error in the regions of a cluster, or null. */
 export function regionsProblem(regions: Regions, known: readonly string[]): string | null {
   const names = Object.keys(regions.members);
-  const placed = Object.values(regions.members).flat();
-  const stranger = placed.find((name) => !known.includes(name));
-  if (stranger !== undefined)
-    return `regions.members names ${stranger}, which is not in the cluster; the members are ${known.join(', ')}`;
-  const twice = placed.find((name, index) => placed.indexOf(name) !== index);
+  const assigned = Object.values(regions.members).flat();
+  const unknown = assigned.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    return `regions.members names ${unknown}, which is not in the cluster; the members are ${known.join(', ')}`;
+  const twice = assigned.find((name, index) => assigned.indexOf(name) !== index);
   if (twice !== undefined) return `regions.members has ${twice} in two regions`;
   const empty = regionNames(regions).find((name) => !names.includes(name));
   if (empty !== undefined)
@@ -62,8 +65,8 @@ export function placeDesign(
   const names = regionNames(regions);
   const { roundTripMs, members: given = {} } = regions;
   if (names.length === 0) return `regions.roundTripMs must name at least two regions, such as ${example}`;
-  const stranger = Object.keys(given).find((name) => !names.includes(name));
-  if (stranger !== undefined) return `regions.members names ${stranger}; regions.roundTripMs has ${names.join(', ')}`;
+  const unknown = Object.keys(given).find((name) => !names.includes(name));
+  if (unknown !== undefined) return `regions.members names ${unknown}; regions.roundTripMs has ${names.join(', ')}`;
   if (sites?.length === 0 || sites?.some((site) => !names.includes(site)))
     return `sites must be some of the regions ${names.join(', ')}, not [${sites.join(', ')}]`;
   const empty = Object.fromEntries(names.map((name) => [name, []]));
@@ -90,9 +93,9 @@ export function distribute(
 
 /** Returns the rules that delay the links between regions. */
 export function regionLinks(regions: Regions): readonly FaultRule[] {
-  const placed = Object.entries(regions.members).flatMap(([region, own]) => own.map((name) => ({ region, name })));
-  return placed.flatMap(({ region, name: from }) =>
-    placed
+  const assigned = Object.entries(regions.members).flatMap(([region, own]) => own.map((name) => ({ region, name })));
+  return assigned.flatMap(({ region, name: from }) =>
+    assigned
       .filter((other) => other.region !== region)
       .map(({ name: to }) => ({ from, to, delayMinMs: delayBetween(regions, region, to) })),
   );

@@ -1,4 +1,7 @@
-/** The measurements of one design with one seed. */
+/**
+ * The result of one run of `compare`, which measures one design (a named set of cluster options) with one seed, and the
+ * pure functions that compute parts of it.
+ */
 import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
 import type { Regions } from './regions.ts';
 

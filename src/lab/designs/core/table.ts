@@ -1,4 +1,7 @@
-/** The table of designs, for the text and the page. */
+/**
+ * Builds the table of `compare`, with a row for each design (a named set of cluster options), for both the text and the
+ * HTML report.
+ */
 import { groupBy } from '../../common/core/collections.ts';
 import { type Column, countText, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
 import { confidentSamples } from '../../reports/core/statistics.ts';

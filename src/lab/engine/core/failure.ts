@@ -1,5 +1,7 @@
 /**
- * The file of a failed trial, with everything that repeats it. Its checksum shows whether somebody has changed it.
+ * The format of a failure file, which `stress`, `fuzz` and `exploreCrashes` write and `replay` reads. It holds the
+ * failed trial (the seed, options and faults of one run), which is all that is needed to reproduce the run. A checksum
+ * shows whether the file was edited afterwards.
  */
 
 import { RunningHash } from '../../../base/hash.ts';
@@ -58,7 +60,7 @@ export function parseFailure(text: string, file: string): Failure {
   return 'steps' in failure ? failure : fromFirstFormat(failure);
 }
 
-/** Returns whether a text is that of a failure file, as it was written. */
+/** Returns whether a string is the unmodified content of a failure file. */
 export function isFailureText(text: string): boolean {
   try {
     parseFailure(text, '');

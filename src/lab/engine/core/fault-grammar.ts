@@ -1,9 +1,13 @@
-/** The texts of the faults of a controller or a program. One table of forms reads them, writes them and lists them. */
+/**
+ * Parses and prints the faults that are injected into the requests of a controller or operator under test, such as
+ * `crash after request 3`. Reports, failure files and the option `only` use these strings. One table of templates
+ * drives the parser, the printer and the list of valid forms in error messages.
+ */
 
 import { must } from '../../../base/assert.ts';
 import { type RequestFault, requestFaults, type Trial } from './trial.ts';
 
-/** A string with fields in braces, and the other fields of its faults. */
+/** A template with field names in braces, and the constant fields of every fault that is written with it. */
 export type Form = readonly [text: string, fixed: object];
 
 export interface Field {

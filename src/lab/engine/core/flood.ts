@@ -1,6 +1,7 @@
 /**
- * Notices members that send each other messages again and again. A busy cluster sends many messages, too, but it sends
- * them for the requests of its clients and for the entries of its log.
+ * Detects message loops in a simulated cluster, so that `run-trial.ts` can end such a run. A high message rate alone
+ * proves nothing, because a busy cluster also sends many messages. So each second has a budget, which grows with every
+ * client request and every committed Raft entry.
  */
 
 import type { Envelope } from '../../../runtime/host/delivery/envelope.ts';
@@ -9,9 +10,9 @@ import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import type { Message } from '../../../store/raft/message.ts';
 import type { PeerMessage } from '../../../store/replica/peer-message.ts';
 
-/** The messages of one simulated second that need no reason. An idle cluster sends some hundred. */
+/** The base budget of messages per simulated second. An idle cluster sends a few hundred. */
 const freeMessages = 20_000;
-/** The further messages that a message of the program and a committed entry can cause, with up to ten nodes. */
+/** The extra budget for each message of the test program and for each committed entry, with up to ten nodes. */
 const messagesPerRequest = 20;
 const messagesPerEntry = 100;
 const secondMs = 1_000;

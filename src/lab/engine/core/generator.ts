@@ -1,4 +1,7 @@
-/** A generator chooses the trials of a search, one after another, and learns from their results. */
+/**
+ * The interface between the search loop (`search.ts`) and a search strategy. A generator chooses the trials (the
+ * individual test runs) one after another, and may learn from their results.
+ */
 
 export interface TrialGenerator<Test, Result> {
   /** Returns null if there is no further trial, or none until a running one has ended. */

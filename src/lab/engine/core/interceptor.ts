@@ -1,4 +1,8 @@
-/** Sees each message of a simulated trial, and carries out the steps that change single messages. */
+/**
+ * Applies a trial's changes of single messages (lose, delay or deliver first) to a simulated run, and can reuse the
+ * network and scheduling delays of an earlier run. A trial is the description of one run, and an `Inspector` is the
+ * hook that the simulator calls for each message. `run-trial.ts` installs one interceptor per run.
+ */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { operation } from '../../../runtime/host/delivery/envelope.ts';

@@ -1,4 +1,8 @@
-/** Changes of single messages, with which a simulated run can be repeated. Messages are named by their numbers. */
+/**
+ * Faults that affect a single message of a simulated run, which `replay` uses to ask "what if this message had been
+ * lost or late?". The simulator numbers messages in the order in which they are sent, and a change names its message by
+ * that number.
+ */
 
 export type MessageChange =
   /** The message does not arrive. */

@@ -3,7 +3,7 @@
  * effect. Otherwise, each lost message would give all later messages new delays, and a failure could go away by chance.
  */
 
-/** The delays of each link or thread in the order of their times, by the name of a thread or the names of two. */
+/** The `[time, delay]` pairs in time order. The key is the name of a thread, or the two thread names of a link. */
 export type RecordedDelays = ReadonlyMap<string, readonly (readonly [atMs: number, delayMs: number])[]>;
 
 export class DelayPlayer {

@@ -1,4 +1,8 @@
-/** The base of inspectors that record a run. It leaves all decisions to the inspector behind it. */
+/**
+ * The base class for recorders of a simulated run, such as the message log and the coverage recorder. A recorder is an
+ * `Inspector`, the hook that the simulator calls for each message. It only observes, and delegates every decision about
+ * delivery and delays to the inspector that it wraps.
+ */
 
 import { must } from '../../../base/assert.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
@@ -15,7 +19,7 @@ export class Recorder implements Inspector {
   #next: Inspector | undefined;
   #senderOf: SenderOf | null = null;
 
-  /** Must be called before the run. */
+  /** Sets the inspector to delegate to. Must be called before the run. */
   around(next: Inspector): this {
     this.#next = next;
     return this;

@@ -1,4 +1,7 @@
-/** Shrinks a fault plan that causes a failure, by delta debugging. */
+/**
+ * Shrinks a fault plan that causes a failure, by delta debugging. The algorithm is a pure generator function that
+ * yields candidate plans, and `../reduce.ts` runs them and reports back whether each one still fails.
+ */
 import { groupBy } from '../../../base/group-by.ts';
 import { offset, timingFields } from '../../../cluster/faults/core/forms.ts';
 import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
@@ -22,11 +25,11 @@ const shortestMs = 10;
 export function* reduceSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {
   if (all.length === 0 || (yield [])) return [];
   let steps = all;
-  let former: readonly Step[];
+  let previous: readonly Step[];
   do {
-    former = steps;
+    previous = steps;
     steps = yield* withShorterSteps(yield* withFewerOccurrences(yield* withFewerSteps(steps)));
-  } while (steps !== former);
+  } while (steps !== previous);
   return steps;
 }
 
@@ -81,7 +84,10 @@ function* withShorterSteps<Step extends object>(all: readonly Step[]): Reduction
   return steps;
 }
 
-/** Bisects plans that get smaller and smaller. The first one is tried first, because mostly even that one passes. */
+/**
+ * Bisects a list of ever smaller plans, and returns the last one that fails. It starts with the first plan instead of
+ * the middle one, because usually even that one passes.
+ */
 function* lastFailing<Plan>(plans: readonly Plan[]): Generator<Plan, Plan | undefined, boolean> {
   let failing = -1;
   for (let passing = plans.length, next = 0; next > failing && next < passing; next = (failing + passing) >> 1) {
@@ -96,7 +102,10 @@ function withoutLastFaults(step: Fields): readonly Fields[] {
   return Array.from({ length: times - 1 }, (_, index) => ({ ...step, times: times - 1 - index }));
 }
 
-/** The remaining faults keep their moments. Those of `within` are random, so they have no order. */
+/**
+ * Drops the first repetitions of a step, without moving the remaining ones in time. Repetitions with `within` happen at
+ * random times, so they have no first ones to drop.
+ */
 function withoutFirstFaults(step: Fields): readonly Fields[] {
   const { times = 1, skip = 0, at = 0, every, within } = step as FaultTiming;
   const later = (count: number): FaultTiming =>
@@ -109,7 +118,7 @@ function withoutRepetition({ times, every, within, ...single }: Fields): readonl
   return times === 1 && (every ?? within) !== undefined ? [single] : [];
 }
 
-/** Halves a time again and again. It can be negative, or a range. */
+/** Returns the variants of a step in which one time field is halved repeatedly. It can be negative, or a range. */
 function halvingsOf(name: string): (step: Fields) => readonly Fields[] {
   return (step) => {
     const value = step[name] ?? 0;

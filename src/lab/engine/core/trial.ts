@@ -1,4 +1,7 @@
-/** A trial is one run of an experiment: a seed, a cluster, a subject and a fault plan. */
+/**
+ * Defines the trial, the lab's description of one test run: a seed, the cluster options, the subject (what is being
+ * tested) and a fault plan. Searches generate trials, `../run-trial.ts` runs them, and a failure file stores one.
+ */
 
 import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
@@ -14,22 +17,22 @@ export type TrialStep = FaultStep | MessageChange | RequestFault;
 
 export interface VitestTest {
   readonly file: string;
-  /** Those of its suites, and its own. */
+  /** The titles of the enclosing suites, followed by the title of the test. */
   readonly titles: readonly string[];
   /** The working directory of Vitest. */
   readonly cwd: string;
 }
 
-/** With this variable, a `fuzzTest` does not search, but runs the trials of `replay`. */
+/** If this environment variable is set, a `fuzzTest` does not search, but runs the trials that `replay` sends. */
 export const replayVariable = '__THREEMASTER_REPLAY';
 
 export interface Trial {
   /** The seed of the simulation and of the plan. Null for a cluster on real threads. */
   readonly seed: number | null;
   readonly subject: 'workloads' | 'controller' | 'program';
-  /** The file with further options, because they contain functions. Null if there is none. */
+  /** The path of the module with the options that cannot be serialized because they contain functions, or null. */
   readonly module: string | null;
-  /** The name of the test of Vitest that has these options instead of a module. */
+  /** The name of the Vitest test that defines these options inline, instead of in a module. */
   readonly inline?: string;
   /** Where that test is. Absent in files up to 0.6.0. */
   readonly vitest?: VitestTest;
@@ -42,11 +45,17 @@ export interface Trial {
   readonly steps: readonly TrialStep[];
   /** The same faults, triggered by the requests that they hit. Only the search around a saved failure uses them. */
   readonly anchored?: readonly FaultStep[];
-  /** The times that replace the message numbers of steps, because an earlier change has given messages new numbers. */
+  /**
+   * The times at which steps that name a message number begin instead, because an earlier change has renumbered the
+   * messages.
+   */
   readonly moments?: readonly (readonly [message: number, atMs: number])[];
 }
 
-/** The option `layers` of a trial: the whole cluster of its test, only the store, or only one replica of the store. */
+/**
+ * The values of a trial's option `layers`, which says how much of the cluster is started: everything, only the store,
+ * or only one store replica. Fewer layers make a run faster.
+ */
 export const layerNames = ['all', 'store', 'replica'] as const;
 export type Layers = (typeof layerNames)[number];
 
@@ -54,7 +63,7 @@ export function layersOf({ options }: Pick<Trial, 'options'>): Layers {
   return (options['layers'] as Layers | undefined) ?? 'all';
 }
 
-/** Returns the trial on the whole cluster if its run has shown that it needs one, and else the same trial. */
+/** Returns the trial with `layers: 'all'` if its run showed that it needs the whole cluster, or else unchanged. */
 export function withNeededLayers(trial: Trial, { needsAllLayers }: { readonly needsAllLayers?: boolean }): Trial {
   const isEnough = needsAllLayers !== true || layersOf(trial) === 'all';
   return isEnough ? trial : { ...trial, options: { ...trial.options, layers: 'all' } };

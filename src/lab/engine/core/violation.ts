@@ -1,4 +1,8 @@
-/** The violations in a verdict, each with its time and the names that lead to its messages. */
+/**
+ * Extracts the violations from the verdict of a run, and decides whether two runs failed in the same way. Shrinking,
+ * fuzzing and replay use this. A verdict is a list of findings, one for each checked claim (an invariant or a final
+ * check).
+ */
 
 import { auditClaims } from '../../checks/core/claim.ts';
 import { conflictLines } from '../../checks/core/linearizability/conflict.ts';
@@ -35,14 +39,17 @@ export function violationsOf({ findings }: Pick<StressVerdict, 'findings'>): rea
   return violated.flatMap(ofFinding).toSorted((left, right) => (left.atMs ?? Infinity) - (right.atMs ?? Infinity) || 0);
 }
 
-/** Returns the claims that could not be decided, except those that only say that something was not tested. */
+/**
+ * Returns the claims that could not be decided. It leaves out findings that only report something as untested, or
+ * report that the test has reached outside of the simulation.
+ */
 export function undecidedOf({ findings }: Pick<StressVerdict, 'findings'>): readonly RunViolation[] {
   return findings
     .filter((finding) => finding.outcome === 'unknown' && !isGap(finding) && !isEscape(finding))
     .flatMap(ofFinding);
 }
 
-export function isOfAudit({ claim }: RunViolation): boolean {
+export function isAuditViolation({ claim }: RunViolation): boolean {
   return Object.values(auditClaims).some((each) => claim === `cluster: ${each}`);
 }
 
@@ -69,12 +76,15 @@ export function hasViolation(verdict: Pick<StressVerdict, 'findings'>, violation
   );
 }
 
-/** Failures of one kind count as one. The claim of a controller names its faults, so the error of its check decides. */
+/**
+ * Returns a key that is equal for failures which count as the same bug. For a controller, the claim names the injected
+ * faults and so differs between runs, which is why the error of its check is used instead.
+ */
 export function kindOfFailure({ subject }: Trial, { claim, text, source }: RunViolation): string {
   return [kindOfClaim(subject === 'workloads' ? claim : text), source?.file, source?.line].join();
 }
 
-/** Returns a claim without its figures, such as `registers: # operations are linearizable`. */
+/** Returns a claim with its numbers masked, such as `registers: # operations are linearizable`. */
 function kindOfClaim(claim: string): string {
   return claim.replace(/\d+/g, '#');
 }

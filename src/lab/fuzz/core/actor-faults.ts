@@ -1,6 +1,7 @@
 /**
- * Draws the faults that test a protocol among the user's actors: rounds of the partitions that Jepsen uses, with kills,
- * an unreliable network and skewed clocks. Each run has only some of these, so that the protocol still makes progress.
+ * This file is part of `fuzz`. Draws the faults that test a protocol among the user's actors: rounds of the partitions
+ * that Jepsen uses, with kills, an unreliable network and skewed clocks. Each run has only some of these, so that the
+ * protocol still makes progress.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -13,7 +14,7 @@ import { msText } from './timeouts.ts';
 /** Actors as the targets of a fault plan, such as `actor n0`. */
 type Peers = readonly string[];
 
-/** Returns a fault for actors in a random order. The first one is its victim. */
+/** Builds one fault from a shuffled list of actors. The first actor is the victim. */
 type Shape = (peers: Peers, lasts: { readonly for: string }, random: Random) => FaultAction;
 
 /** What a protocol may take for granted, by the fault that breaks it. */
@@ -40,7 +41,7 @@ const killed: Shape = (peers, lasts, random) => ({
 });
 
 const ofOneActor = [isolated, paused, killed];
-/** The shapes of the rounds of one run. */
+/** The sets of fault shapes from which one is chosen for all rounds of a run. A round is one fault and its healing. */
 const mixes: readonly (readonly Shape[])[] = [
   [oneAgainstRest, halves],
   [oneAgainstRest, halves],
@@ -97,9 +98,10 @@ export function drawActorFaults(
 }
 
 /**
- * Returns partitions in which one actor reaches both sides, from the start, when the first roles are chosen. Only then
- * can both sides ask it for the same promise. Each actor restarts at once whenever it sends a rare kind of message,
- * which belongs to a change of roles, and often makes a promise that must outlive its sender.
+ * Returns bridge partitions, in which one actor reaches both sides. They begin at the start of the run, when the first
+ * roles are chosen, because only then can both sides ask that actor for the same promise (such as a vote). In addition,
+ * an actor is killed and restarted at once whenever it sends one rare kind of message. Such messages belong to a change
+ * of roles, and often make a promise that must survive a restart.
  */
 export function drawBridges(peers: Peers, places: readonly Place[], runMs: number, random: Random): FaultStep[] {
   const count = random.pick([2, 3, 4]);
@@ -115,7 +117,10 @@ export function drawBridges(peers: Peers, places: readonly Place[], runMs: numbe
   ];
 }
 
-/** Without a gap between two rounds, an actor that has fallen behind is needed at once for a majority. */
+/**
+ * Returns a sequence of faults that fills the run. Some rounds follow each other without a gap, so that an actor which
+ * has fallen behind is needed at once for a majority.
+ */
 export function drawRounds(peers: Peers, runMs: number, random: Random): readonly FaultStep[] {
   const shapes = peers.length > 1 ? random.pick(mixes) : ofOneActor;
   const usualMs = runMs / random.pick(roundCounts);

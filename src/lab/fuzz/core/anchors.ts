@@ -1,4 +1,7 @@
-/** Ties the faults of a failed run to the requests that they hit, because edits move times and message numbers. */
+/**
+ * Makes a saved failure survive edits of the tested code, which shift all times and message numbers. `fuzz` records
+ * which request each fault has hit (its anchor), and rewrites the fault plan so that these requests trigger the faults.
+ */
 
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultStep, FaultTiming } from '../../../cluster/faults/core/plan.ts';

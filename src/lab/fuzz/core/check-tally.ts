@@ -1,4 +1,7 @@
-/** Counts in how many runs of a search each check was applied. */
+/**
+ * Counts in how many runs of a `fuzz` search each check was actually evaluated, so that the report can name the checks
+ * that were skipped.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';

@@ -1,9 +1,10 @@
 /**
- * Generates the trials of `fuzz` for a controller. Each trial is a run that has passed, with one more fault at a later
- * request or watch. The single faults of the first seed come first. Then runs have other seeds, and up to three faults.
+ * Generates the trials (the individual test runs) of `fuzz` for a controller test. Each trial repeats a run that has
+ * passed, with one more fault at a later request or watch. The single faults of the first seed come first. Later runs
+ * have other seeds, and up to three faults.
  *
  * The type of fault that was tried least often is next. So a fault that only another one makes possible is tried early,
- * such as an old reply after a restart.
+ * such as a stale read after a restart.
  */
 
 import { must } from '../../../base/assert.ts';
@@ -18,7 +19,7 @@ import {
 import type { Trial } from '../../engine/core/trial.ts';
 import type { Feedback, FuzzGenerator } from './feedback.ts';
 
-/** A test that has not ended. */
+/** A trial that is waiting or running. */
 interface Candidate {
   readonly seed: number;
   readonly points: readonly CrashPoint[];
@@ -26,7 +27,7 @@ interface Candidate {
   readonly before: RecordedRequests;
 }
 
-const nothingAsked: RecordedRequests = { requests: [], watches: [] };
+const noRequests: RecordedRequests = { requests: [], watches: [] };
 const downtimesMs = [10, 100, 300, 3_000, 10_000];
 const faultsMax = 3;
 /** The number of faults of a run is one of these. Zero begins a new seed. */
@@ -91,7 +92,7 @@ export class ControllerGenerator implements FuzzGenerator {
   /** Returns a candidate with this number of faults, or with fewer if there is none. */
   #take(faults: number): Candidate {
     const lists = this.#waiting.slice(0, faults + 1).findLast(({ size }) => size > 0);
-    if (lists === undefined) return { seed: this.#random.integer(1, seedMax), points: [], before: nothingAsked };
+    if (lists === undefined) return { seed: this.#random.integer(1, seedMax), points: [], before: noRequests };
     const countOf = (type: string): number => this.#tried.get(type) ?? 0;
     const fewest = Math.min(...Array.from(lists.keys(), countOf));
     const [type, list] = this.#random.pick([...lists].filter(([each]) => countOf(each) === fewest));

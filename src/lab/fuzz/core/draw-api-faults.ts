@@ -1,6 +1,7 @@
 /**
- * Draws what controllers, scheduler and kubelets notice of a replicated control plane in trouble: refused writes,
- * caches that lag, and watches that must list again. One master can show them all this at a fraction of the cost.
+ * Draws random API server faults for `fuzz`: refused writes, lagging caches, and watches that must relist. They are
+ * what controllers, the scheduler and kubelets notice when a replicated control plane is in trouble, so a cluster with
+ * one master can test them at a fraction of the cost.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -27,7 +28,10 @@ function lag(atMs: number, forMs: number, random: Random): readonly FaultStep[] 
   return [{ at: `${atMs}ms`, delayWatches: servers, by: ['1ms', random.pick(['50ms', '400ms'])], for: `${forMs}ms` }];
 }
 
-/** The delayed events are lost with their API server, and the new one cannot read them from the store. */
+/**
+ * Returns faults that force a relist: the delayed events are lost when the API server is killed, and the compaction
+ * keeps the new server from reading them from the store.
+ */
 export function relist(atMs: number, forMs: number): readonly FaultStep[] {
   const gapMs = Math.round(forMs * 0.8);
   return [

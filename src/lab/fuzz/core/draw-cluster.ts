@@ -1,4 +1,7 @@
-/** Draws how the cluster of a trial differs from the usual one: its profile, its masters, and its load balancer. */
+/**
+ * Draws random cluster options for a run of `fuzz`: the timing profile, the layout of the control plane, a load
+ * balancer, and a rolling upgrade.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep } from '../../../cluster/faults/core/plan.ts';
@@ -14,7 +17,7 @@ export interface DrawnCluster {
 
 /** The chance of each difference. */
 const chance = 0.15;
-/** With the times of Kubernetes, a run would be over before its first failover. */
+/** The profile `kubernetes`, but with short timeouts. With the real ones, a run would end before its first failover. */
 const withoutShortcuts = {
   profile: 'kubernetes',
   timing: {
@@ -53,7 +56,7 @@ export function hasChosenParts(options: Parameters<typeof mastersOf>[0]): boolea
   return mastersOf(options).some(({ parts }) => parts !== undefined);
 }
 
-/** `size` holds unless a control plane is drawn. */
+/** Draws the options of a cluster. It has the given `size`, unless one of the special control planes is drawn. */
 export function drawCluster(size: DrawnCluster['options'], seconds: number, random: Random): DrawnCluster {
   const controlPlane = random.pick(controlPlanes);
   const loadBalancer = { intervalMs: random.pick([100, 500]), failures: random.integer(1, 3) };

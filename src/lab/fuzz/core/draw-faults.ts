@@ -1,6 +1,7 @@
 /**
- * Draws faults from the table of kinds. A new run has only one or two kinds, but repeats them: bugs often need the same
- * fault several times, and a mix of all kinds seldom has that (Groce and others, "Swarm Testing", 2012).
+ * Draws random fault plans for `fuzz` from the table of fault kinds (`faultKinds`). A new run has only one or two
+ * kinds, but repeats them: bugs often need the same fault several times, and a mix of all kinds seldom has that (Groce
+ * and others, "Swarm Testing", 2012).
  */
 
 import { Random } from '../../../base/random.ts';
@@ -134,8 +135,8 @@ export function drawSteps(
   if (isOfActors(first.target) && random.chance(0.5)) links.push(slowActors(seconds, random.pick([20, 100])));
   const gap = names.part.includes('controllers') && random.chance(gapChance) ? watchGap(names, seconds, random) : [];
   if (!isLong(first, random)) return [...links, ...gap, ...repeated([first, ...others], names, seconds, random)];
-  // It ends before the run does, because many bugs show when a member returns. But later work of clients can also
-  // overwrite what actors have got wrong.
+  // The long fault ends before the run does, because many bugs show when a member returns. For actors it may also come
+  // late, because later client requests can overwrite the state that they have corrupted.
   const earliest = isOfActors(first.target) ? random.pick([0.05, 0.6]) : 0.05;
   const at = `${Math.round((earliest + 0.25 * random.fraction()) * seconds * 1_000)}ms`;
   const target = drawTarget(first, names, leaderChance, random);
@@ -182,7 +183,7 @@ export function drawLasting(target: string, seconds: number, random: Random): Fa
   return { at, ...faultKinds[random.pick(kinds).fault].draw(target, '1h', random) };
 }
 
-/** Clients and nodes mostly show their bugs when the others have given up on them. */
+/** Decides whether a fault is long. Bugs of clients and nodes mostly show after the others have timed out on them. */
 function isLong({ target }: FaultChoice, random: Random): boolean {
   if (isOfActors(target)) return random.chance(0.4);
   return random.chance(target === 'client' || target === 'node' ? 0.7 : 0.2);

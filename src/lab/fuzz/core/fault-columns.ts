@@ -1,12 +1,16 @@
-/** The faults of the table: at which places each can happen, how long it can last, and what it does there. */
+/**
+ * The kinds of faults that `fuzz` tries on a user's code. The search keeps a table (`fault-table.ts`) that combines
+ * places with these kinds, which are its columns. A place is a kind of request, or a member such as a pod, actor or
+ * node. Each column says at which places it applies, how long it can last, and which fault plan steps it consists of.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultAction, FaultTiming } from '../../../cluster/faults/core/plan.ts';
 import { isFromOutside, isOfClients, isToCluster, type Place, type PlaceType } from './places.ts';
 import { msText, takeoverMs } from './timeouts.ts';
 
-/** One use of a fault. */
-interface Aim {
+/** What a column needs to build the steps of one fault. */
+interface FaultContext {
   readonly place: Place;
   /** The duration of its row. */
   readonly forMs: number;
@@ -22,27 +26,34 @@ export interface Column {
   readonly name: string;
   readonly at: readonly PlaceType[];
   readonly fits?: (place: Place) => boolean;
-  /** Besides a brief row, it has one for `each timeout` of the sender, or one beyond `all timeouts`. */
+  /**
+   * The long variants of the fault, besides the brief one: one that outlasts `each timeout` of the sender, one that
+   * outlasts `all timeouts`, or (without a brief one) those that outlast `only TTLs` of leases.
+   */
   readonly outlasts?: 'each timeout' | 'all timeouts' | 'only TTLs';
   /**
-   * It comes `once`, at a `series` of consecutive requests, or `scattered`, with time for work that the next one can
-   * lose. Default: both once and several times in a row, and its first try shares a run.
+   * How often the fault occurs in a run: `once`, at a `series` of consecutive requests, or `scattered`, with time in
+   * between for work that the next one can lose. By default it occurs both once and several times in a row, and its
+   * first attempt may share a run with other faults.
    */
   readonly pattern?: 'once' | 'series' | 'scattered';
-  /** It takes a holder away, so its first long rows outlast the TTLs, also one that is measured without a timer. */
+  /**
+   * The fault makes a lease holder unavailable, so its first long variants outlast the TTLs. That includes a TTL that
+   * the code measures by comparing clocks, without a timer.
+   */
   readonly endsLeases?: true;
   /** If it lasts long, the pods of a node are replaced. */
   readonly evicts?: true;
-  /** Its share of the random runs, and of the others while rows are equally tried. Default: 1. */
+  /** Its relative frequency in random runs, and among rows that were tried equally often. Default: 1. */
   readonly weight?: number;
-  readonly actions: (aim: Aim) => readonly Action[];
+  readonly actions: (context: FaultContext) => readonly Action[];
 }
 
 const sender = 'that member';
 /** The time in which a kill reaches a container, and for which a file operation is held until then. */
 const killMs = 10;
 const fileHoldMs = 50;
-/** The time for a request without a reply, and the most for one that waits for further requests. */
+/** The assumed handling time of a request without a reply, and the limit for one that waits for further requests. */
 const handlingMs = { unknown: 5, max: 500 };
 /** A watcher is cut off for at least this long, so that the store can elect a leader and accept further writes. */
 const unwatchedMs = 2_500;
@@ -76,22 +87,24 @@ export const duplicating: Column = {
   actions: () => [{ duplicate: 'that request' }],
 };
 
-const ofRequests: readonly Column[] = [
+const requestColumns: readonly Column[] = [
   holding,
   {
     name: 'kill the receiver',
     at: messages,
     fits: hasReceivers,
-    actions: (aim) => {
-      const kill = aim.random.chance(0.7) ? aim.place.members : [aim.random.pick(aim.place.members)];
-      return [{ laterMs: handledMs(aim), overlap: false, kill, ...restart(aim) }];
+    actions: (context) => {
+      const kill = context.random.chance(0.7) ? context.place.members : [context.random.pick(context.place.members)];
+      return [{ laterMs: handledMs(context), overlap: false, kill, ...restart(context) }];
     },
   },
   {
     name: 'kill the sender',
     at: messages,
     fits: canKillSender,
-    actions: (aim) => [{ laterMs: aim.random.pick([0, handledMs(aim)]), kill: sender, ...restart(aim) }],
+    actions: (context) => [
+      { laterMs: context.random.pick([0, handledMs(context)]), kill: sender, ...restart(context) },
+    ],
   },
   { name: 'lose the request', at: messages, actions: () => [{ drop: 'that request' }] },
   {
@@ -101,7 +114,7 @@ const ofRequests: readonly Column[] = [
     outlasts: 'each timeout',
     endsLeases: true,
     weight: 2,
-    actions: (aim) => [pauseSender(aim)],
+    actions: (context) => [pauseSender(context)],
   },
   {
     name: 'kill the receiver while the sender is paused',
@@ -110,9 +123,9 @@ const ofRequests: readonly Column[] = [
     pattern: 'series',
     weight: 2,
     // All receivers have replied by then. The rivals are paused too, so that their next requests come in any order.
-    actions: (aim) => [
-      { ...pauseSender(aim), overlap: true },
-      { laterMs: repliedMs(aim.place), overlap: false, kill: aim.place.members, ...lasting(killMs) },
+    actions: (context) => [
+      { ...pauseSender(context), overlap: true },
+      { laterMs: repliedMs(context.place), overlap: false, kill: context.place.members, ...lasting(killMs) },
     ],
   },
   {
@@ -134,13 +147,16 @@ const ofRequests: readonly Column[] = [
     fits: canKillSender,
     pattern: 'series',
     weight: 3,
-    actions: (aim) => [hold(aim.place.type === 'file' ? fileHoldMs : aim.forMs), { kill: sender, ...restart(aim) }],
+    actions: (context) => [
+      hold(context.place.type === 'file' ? fileHoldMs : context.forMs),
+      { kill: sender, ...restart(context) },
+    ],
   },
   {
     name: 'cut the power of the receiver',
     at: ['socket'],
     fits: hasNodes,
-    actions: (aim) => cutPower(aim, handledMs(aim)),
+    actions: (context) => cutPower(context, handledMs(context)),
   },
   {
     name: 'hold, and cut the power',
@@ -148,12 +164,12 @@ const ofRequests: readonly Column[] = [
     fits: hasNodes,
     pattern: 'scattered',
     weight: 2,
-    actions: (aim) => [hold(fileHoldMs), ...cutPower(aim, 0)],
+    actions: (context) => [hold(fileHoldMs), ...cutPower(context, 0)],
   },
   duplicating,
 ];
 
-const ofMembers: readonly Column[] = [
+const memberColumns: readonly Column[] = [
   {
     name: 'kill',
     at: ['pod', 'actor', 'master', 'start'],
@@ -198,7 +214,7 @@ const ofMembers: readonly Column[] = [
     outlasts: 'only TTLs',
     endsLeases: true,
     weight: 2,
-    // It gets back what it has lost, with the state of its earlier term.
+    // The holder regains the lease that it lost, while it still has the state of its earlier term.
     actions: ({ place, forMs }) => [
       { pause: place.members, ...lasting(forMs) },
       { laterMs: forMs + takeoverMs, pause: place.others, ...lasting(forMs) },
@@ -294,11 +310,11 @@ export function columnsFor(mayEvict: boolean): readonly Column[] {
   const shortened = ({ outlasts: _, actions, ...column }: Column): Column => ({
     ...column,
     pattern: 'once',
-    actions: (aim) => actions({ ...aim, forMs: Math.min(aim.forMs, unevictedMs) }),
+    actions: (context) => actions({ ...context, forMs: Math.min(context.forMs, unevictedMs) }),
   });
   return [
-    ...ofRequests,
-    ...ofMembers.map((each) => (each.evicts && !mayEvict ? shortened(each) : each)),
+    ...requestColumns,
+    ...memberColumns.map((each) => (each.evicts && !mayEvict ? shortened(each) : each)),
     ...maintenance,
   ];
 }
@@ -308,26 +324,32 @@ export function logUniform(min: number, max: number, random: Random): number {
   return min * (max / min) ** random.fraction();
 }
 
-/** A killed member is mostly back at once, so that the messages of its last incarnation are still under way. */
-function restart({ forMs, random }: Aim): { readonly for: string } {
+/**
+ * Draws the downtime after a kill. It is mostly short, so that messages of the previous incarnation are still in
+ * flight.
+ */
+function restart({ forMs, random }: FaultContext): { readonly for: string } {
   return lasting(logUniform(5, random.chance(0.75) ? 30 : forMs, random));
 }
 
-/** The first kill closes the connections. Otherwise the clients would wait for the rest of the run. */
-function cutPower(aim: Aim, laterMs: number): readonly Action[] {
+/**
+ * Kills the pods and then their nodes. The first kill closes the connections, on which the clients would otherwise wait
+ * for the rest of the run.
+ */
+function cutPower(context: FaultContext, laterMs: number): readonly Action[] {
   return [
-    { laterMs, overlap: false, kill: aim.place.members, ...restart(aim) },
-    { laterMs: laterMs + killMs, overlap: false, kill: aim.place.nodes, ...restart(aim) },
+    { laterMs, overlap: false, kill: context.place.members, ...restart(context) },
+    { laterMs: laterMs + killMs, overlap: false, kill: context.place.nodes, ...restart(context) },
   ];
 }
 
 /** After a pause, the timeout of a pod's request fires before its reply is read. So this waits for the reply. */
-function pauseSender({ place, forMs }: Aim): Action {
+function pauseSender({ place, forMs }: FaultContext): Action {
   return { laterMs: place.type === 'socket' ? repliedMs(place) : 0, overlap: false, pause: sender, ...lasting(forMs) };
 }
 
 /** Returns a time at about which the receiver has done the work, before or after its reply. */
-function handledMs({ place: { repliesMs }, random }: Aim): number {
+function handledMs({ place: { repliesMs }, random }: FaultContext): number {
   const replyMs = repliesMs.length === 0 ? handlingMs.unknown : random.pick(repliesMs);
   return Math.min(replyMs, handlingMs.max) * (0.5 + 2 * random.fraction());
 }

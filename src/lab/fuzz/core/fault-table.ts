@@ -1,4 +1,8 @@
-/** The table of a search: a row for each place, fault and duration, and how often each was tried. */
+/**
+ * The table of faults that `fuzz` works through for a user's test. Each row combines a place (a kind of request, or a
+ * member such as a pod or actor), a kind of fault (a column of `fault-columns.ts`) and a duration, and counts how often
+ * it was tried. `table-search.ts` fills it with the places that runs reveal.
+ */
 
 import { Random } from '../../../base/random.ts';
 import { type Trial, withoutFaults } from '../../engine/core/trial.ts';
@@ -16,9 +20,13 @@ export interface Row {
   readonly timeoutMs: number;
   /** Its position among the durations of this fault. */
   readonly rank: number;
-  /** The run with the fewest faults that has shown the place. If it has none, the row is a single fault. */
+  /**
+   * The run with the fewest faults in which the place was seen. If that run had no faults, the row is a "single fault".
+   */
   readonly shownBy: Trial;
-  /** How many runs were meant to have the fault, and how many had it alone. */
+  /**
+   * `tries` counts the runs that planned this fault, and `runs` those in which it happened without overlapping another.
+   */
   readonly tally: { tries: number; runs: number };
 }
 
@@ -26,7 +34,7 @@ export interface Row {
 const usualOfPodsMs = 8_000;
 /** A longer run or fault would cost more than several usual runs. */
 const lengthMaxMs = 60_000;
-/** A service can also compare clocks, and `fetch` does. The search assumes such a timeout. */
+/** The timeout that is assumed for code that compares clocks instead of setting a timer, as `fetch` does. */
 const unseenTimeoutMs = 30_000;
 const placesMax = 2_000;
 
@@ -56,16 +64,16 @@ export class FaultTable {
     return Math.ceil(Math.max(hasSockets ? usualOfPodsMs : seconds * 1_000, ofLeasesMs) / 1_000) * 1_000;
   }
 
-  /** Takes the places of a run. One with faults adds only requests and starts. */
+  /** Adds the places that a run has revealed. A run with faults adds only requests and container starts. */
   learn(trial: Trial, { places, ttlsMs, isTruncated }: SeenPlaces): void {
-    const isQuiet = trial.steps.length === 0;
-    // An election asks for longer leases once it has lost one.
-    if (isQuiet) for (const ttlMs of ttlsMs) this.#ttlsMs.add(ttlMs);
-    this.#isTruncated ||= isQuiet && isTruncated;
+    const isFaultFree = trial.steps.length === 0;
+    // TTLs count only without faults, because an election asks for longer leases once it has lost one.
+    if (isFaultFree) for (const ttlMs of ttlsMs) this.#ttlsMs.add(ttlMs);
+    this.#isTruncated ||= isFaultFree && isTruncated;
     for (const place of places) {
       const key = `${place.type} ${place.name}`;
       const faults = this.#places.get(key)?.shownBy.steps.length;
-      const mayBeNew = isQuiet || ((isRequest(place) || place.type === 'start') && this.#places.size < placesMax);
+      const mayBeNew = isFaultFree || ((isRequest(place) || place.type === 'start') && this.#places.size < placesMax);
       if (faults === undefined ? mayBeNew : trial.steps.length < faults)
         this.#places.set(key, { place, shownBy: trial });
     }
@@ -110,8 +118,8 @@ export class FaultTable {
   }
 
   /**
-   * A test that cannot lose pods gets none, unless it asks for it. No service can hide the replacement of its database,
-   * or the drain of its only node.
+   * Returns whether rollouts and drains are tried at a place. A test that excludes `deletePods` gets none, unless it
+   * sets `zeroDowntime`. No service can hide the replacement of its database, or the drain of its only node.
    */
   #allowsMaintenance({ type, isServer }: Place): boolean {
     const { excluded = [], zeroDowntime = false, nodes } = this.#setup;
@@ -119,7 +127,10 @@ export class FaultTable {
     return zeroDowntime ? !isServer : !excluded.includes('deletePods');
   }
 
-  /** Returns 0, and the timeouts in the order of their tries. A test of a chosen length has room for half of it. */
+  /**
+   * Returns the timeouts that a fault should outlast, in the order in which they are tried, with 0 for a brief fault.
+   * If the test has set its own length, they are limited to half of it.
+   */
   #timeoutsOf({ outlasts, endsLeases }: Column, place: Place, hasPods: boolean): readonly number[] {
     const { mayLastLonger } = this.#setup;
     if (outlasts === undefined) return [0];

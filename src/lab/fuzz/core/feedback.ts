@@ -1,4 +1,7 @@
-/** What the generators of `fuzz` learn from a run. */
+/**
+ * The interface of the generators that choose the trials (the individual test runs) of `fuzz`, and the feedback that
+ * they get from each finished run. A mark is a named recovery path that a cluster component reports when it takes it.
+ */
 
 import { type Mark } from '../../../base/marks.ts';
 import type { RecordedRequests } from '../../controllers/core/crash-point.ts';
@@ -41,7 +44,10 @@ export interface Feedback
 
 export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>> {
   next(): Trial;
-  /** What the trials should try, so that a report can say what they never did. */
+  /**
+   * The labels of the faults and cluster setups that the search should try, so that the report can list the untried
+   * ones.
+   */
   readonly aims: readonly string[];
   /** The clients and actors are those of the user, so each of them should get a fault. */
   readonly isOwn?: boolean;

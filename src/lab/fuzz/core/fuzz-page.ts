@@ -1,4 +1,7 @@
-/** What the page of a search shows. */
+/**
+ * Builds the content of the HTML report of `fuzz`: the result, and grids that show which fault was tried at which place
+ * (a kind of request, a pod, an actor or a node).
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';

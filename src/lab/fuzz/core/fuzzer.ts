@@ -1,4 +1,8 @@
-/** The state of `fuzz` between its runs: what they have reached and tried, and which trial comes next. */
+/**
+ * The state that `fuzz` keeps between its trials (the individual test runs). It accumulates the coverage and the faults
+ * that were tried, passes feedback to the generator that chooses the next trial, and finally lists the gaps: what the
+ * search has left untested.
+ */
 
 import type { FaultReport } from '../../../cluster/faults/core/report.ts';
 import type { RecordedRequests } from '../../controllers/core/crash-point.ts';
@@ -45,7 +49,10 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #generator: FuzzGenerator;
   readonly #tried = new Set<string>();
   readonly #checks = new CheckTally();
-  /** The gaps of the run with the fewest, and those in the work of the best run without faults. */
+  /**
+   * The findings about untested things of the run that had the fewest, and those about missing progress of the best run
+   * without faults.
+   */
   #gaps: readonly Finding[] | undefined;
   #quietGaps: readonly Finding[] | undefined;
   readonly #workloads = new Set<string>();
@@ -141,14 +148,14 @@ function fewer(known: readonly Finding[] | undefined, gaps: readonly Finding[]):
   return known === undefined || gaps.length < known.length ? gaps : known;
 }
 
-/** A fault that outlasts the load counts for the length of the load. */
+/** Returns the faults that took effect. The duration of each is limited to the length of the workload. */
 function happenedIn({ faults, seconds }: StressVerdict): readonly Happened[] {
   return ((faults as FaultReport | undefined)?.faults ?? [])
     .filter(({ prevented, missed }) => prevented === null && missed === undefined)
     .map(({ step, fromMs, untilMs }) => ({ step, fromMs, lastedMs: Math.min(seconds * 1_000, untilMs - fromMs) }));
 }
 
-/** Nobody waits for a killed process. */
+/** Returns the longest outage of a run. Kills do not count, because nobody waits for a killed process. */
 function longestFaultMs(trial: Trial, happened: readonly Happened[]): number {
   const steps = clusterFaults(trial)?.steps ?? [];
   const lasted = happened.map(({ step, lastedMs }) => {

@@ -1,4 +1,8 @@
-/** For each mark, faults that can lead a cluster there. They wait for states where the right time is unknown. */
+/**
+ * For each mark, a fault plan that is likely to make a cluster reach it. A mark is a named recovery path that a
+ * component reports when it takes it, such as `snapshotInstalled`. `steering.ts` uses these plans to direct `fuzz` to
+ * rarely reached marks. Where the right duration is unknown, a fault lasts until an event occurs.
+ */
 
 import type { Mark } from '../../../base/marks.ts';
 import type { Random } from '../../../base/random.ts';
@@ -14,13 +18,15 @@ interface PlanContext {
 
 type MarkPlan = (context: PlanContext) => readonly FaultStep[];
 
-/** The member misses all that happens until then. */
-function away(target: string, until: FaultTrigger, { at, random }: PlanContext, limit = '3s'): FaultStep {
+/** Kills, isolates or pauses a member until a trigger fires, so that it misses everything in between. */
+function outageUntil(target: string, until: FaultTrigger, { at, random }: PlanContext, limit = '3s'): FaultStep {
   const fault = random.pick([{ kill: target }, { isolate: target }, { isolate: target }, { pause: target }]);
   return { at: at(), ...fault, until, for: limit };
 }
 
-const leaderAway: MarkPlan = (context) => [{ ...away('leader', 'leaderElected', context), times: 3, every: '1s' }];
+const leaderOutage: MarkPlan = (context) => [
+  { ...outageUntil('leader', 'leaderElected', context), times: 3, every: '1s' },
+];
 
 /** The leader takes writes that it cannot commit. */
 const leaderCutOff: MarkPlan = ({ at }) => [{ at: at(), isolate: 'leader', for: '700ms', times: 2, every: '1500ms' }];
@@ -52,9 +58,9 @@ const watchesBehind: MarkPlan = ({ at, node, random }) => [
   { at: at(850), kill: 'every master/apiserver', for: '20ms' },
 ];
 
-const roleAway: MarkPlan = (context) => {
+const roleOutage: MarkPlan = (context) => {
   const part = context.random.pick(['controllers', 'controllers', 'scheduler']);
-  return [away(`${part} leader/${part}`, 'roleTaken', context)];
+  return [outageUntil(`${part} leader/${part}`, 'roleTaken', context)];
 };
 
 /** Writes wait in an API server while their sender is replaced. */
@@ -70,7 +76,7 @@ const lostReplies: MarkPlan = ({ at }) => [
 
 const refusals: MarkPlan = ({ at }) => [{ at: at(), refuseWrites: 'every master', chance: 0.4, for: '2s' }];
 
-const kubeletAway: MarkPlan = ({ at, node, random }) => [
+const kubeletOutage: MarkPlan = ({ at, node, random }) => [
   {
     at: at(),
     kill: `${random.pick([node, 'every node'])}/kubelet`,
@@ -80,16 +86,16 @@ const kubeletAway: MarkPlan = ({ at, node, random }) => [
   },
 ];
 
-function nodeAwayUntil(until: Mark): MarkPlan {
-  return (context) => [away(context.node + context.random.pick(['', '/kubelet']), until, context, '10s')];
+function nodeOutageUntil(until: Mark): MarkPlan {
+  return (context) => [outageUntil(context.node + context.random.pick(['', '/kubelet']), until, context, '10s')];
 }
 
-/** The workloads lead there. */
+/** For marks that the workloads reach without any fault. */
 const noFault: MarkPlan = () => [];
 
 export const markPlans: Readonly<Record<Mark, MarkPlan>> = {
-  voteGranted: leaderAway,
-  leaderSteppedDown: leaderAway,
+  voteGranted: leaderOutage,
+  leaderSteppedDown: leaderOutage,
   logTruncated: leaderCutOff,
   logReplayed: powerLoss,
   tornWriteCut: powerLoss,
@@ -102,8 +108,8 @@ export const markPlans: Readonly<Record<Mark, MarkPlan>> = {
   storeWatchBroken: ({ at }) => [{ at: at(), kill: 'leader/store', for: '100ms', times: 2, every: '1s' }],
   cacheRebuilt: cacheBehind,
   watchExpired: cacheBehind,
-  roleTaken: roleAway,
-  roleLost: roleAway,
+  roleTaken: roleOutage,
+  roleLost: roleOutage,
   writeFenced: lateWrites,
   informerRelisted: watchesBehind,
   deletionMissed: watchesBehind,
@@ -112,13 +118,13 @@ export const markPlans: Readonly<Record<Mark, MarkPlan>> = {
   garbageFound: noFault,
   bindingFailed: refusals,
   preemptionBegun: noFault,
-  nodeLost: nodeAwayUntil('nodeLost'),
-  allNodesLost: (context) => [away('every node', 'allNodesLost', context, '10s')],
-  nodeTainted: nodeAwayUntil('nodeTainted'),
-  podEvicted: nodeAwayUntil('podEvicted'),
+  nodeLost: nodeOutageUntil('nodeLost'),
+  allNodesLost: (context) => [outageUntil('every node', 'allNodesLost', context, '10s')],
+  nodeTainted: nodeOutageUntil('nodeTainted'),
+  podEvicted: nodeOutageUntil('podEvicted'),
   orphanAdopted: noFault,
-  containersRestored: kubeletAway,
-  straySandboxFound: kubeletAway,
+  containersRestored: kubeletOutage,
+  straySandboxFound: kubeletOutage,
   podStatusRetried: refusals,
   podStatusRepaired: ({ at, node }) => [{ at: at(), isolate: node, until: 'nodeTainted', for: '10s' }],
 };

@@ -1,6 +1,7 @@
 /**
- * Generates trials around a saved failure whose run cannot be repeated any more. They have the same kinds of faults,
- * but other seeds, moments and lengths. Faults stay with the kinds of requests that they hit, where those are known.
+ * Generates variations of a saved failure whose exact run cannot be reproduced any more, for example because the code
+ * has changed. The new trials (test runs) have the same kinds of faults, but other seeds, times and durations. If the
+ * file says which requests the faults hit, the faults stay anchored to those kinds of requests.
  */
 import type { Random } from '../../../base/random.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
@@ -22,7 +23,9 @@ export class NearbyGenerator implements FuzzGenerator {
   readonly #ofWider = new Set<Trial>();
   #begun = 0;
 
-  /** Every second trial is one of `wider`, because a change of the test can move a bug far away. */
+  /**
+   * Every second trial comes from the general generator `wider`, because a change of the test can move a bug far away.
+   */
   constructor(saved: Trial, wider: FuzzGenerator | null, random: Random) {
     this.#saved = saved;
     this.#anchored = saved.anchored ?? clusterFaults(saved)?.steps ?? [];
@@ -79,7 +82,10 @@ export class NearbyGenerator implements FuzzGenerator {
     };
   }
 
-  /** Steps that wait for the same request form a sequence, so they move together. `skips` has their new places. */
+  /**
+   * Moves a step to another occurrence of its request. Steps that wait for the same occurrence form a sequence, so they
+   * move together, and `skips` remembers where to.
+   */
   #atOtherRequest(step: FaultStep, copies: number, skips: Map<string, number>): FaultStep {
     const random = this.#random;
     const { when, skip = 0, times = 1, at } = step;

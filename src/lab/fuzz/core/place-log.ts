@@ -1,6 +1,7 @@
 /**
- * Records the places of a run: what its clients, actors and pods send, and these members themselves. The reader of each
- * protocol has named the requests. Of their bodies, only the TTLs of leases count.
+ * Records the places of a simulated run for `fuzz`. A place is where a fault can hit the user's code: a kind of request
+ * that its clients, actors or pods send, or one of these members itself. The requests arrive here already named by the
+ * protocol parsers, and only the TTLs of leases are read from their bodies.
  */
 
 import { utf8Text } from '../../../base/bytes.ts';
@@ -68,7 +69,7 @@ export class PlaceLog {
   readonly #pods = new Map<string, Pick<Place, 'nodes' | 'isServer'>>();
   /** The number of running containers of each pod. */
   readonly #running = new Map<string, number>();
-  /** The first start of each pod's containers in the time for faults. */
+  /** The first start of each pod's containers during the period in which faults can be injected. */
   readonly #startsMs = new Map<string, number>();
   readonly #watchers = new Map<string, string>();
   /** The TTLs that each member has asked for. */
@@ -240,7 +241,10 @@ export class PlaceLog {
     return null;
   }
 
-  /** A pod that has ended before the faults could begin, like that of a migration, is no place for them. */
+  /**
+   * Tracks container starts and exits. A pod that has completed before faults can begin, such as a migration, is
+   * dropped.
+   */
   #noteContainer({ from, atMs }: SentMessage, { head, payload, isServer = false }: Traffic): void {
     if (head !== 'start' && head !== 'exit') return;
     const running = (this.#running.get(from) ?? 0) + (head === 'start' ? 1 : -1);
@@ -257,7 +261,7 @@ export class PlaceLog {
     if (watchRequest.test(request)) this.#watchers.set(sender, server);
   }
 
-  /** A patch need not have the duration of its Lease, but the reply has. */
+  /** Reads the duration of a Lease from the reply, because a patch request need not contain it. */
   #awaitLease(sender: string, id: string): void {
     const other = this.#awaited.get(id);
     this.#awaited.set(id, (reply, atMs) => {

@@ -1,6 +1,13 @@
-/** The places at which a fault can hit the user's code. A run shows them, and the table has rows for each. */
+/**
+ * Defines the place: a point at which `fuzz` can hit the user's code with a fault. It is either a kind of request or a
+ * member, such as a pod, an actor or a node. `place-log.ts` discovers the places of a run, and `fault-table.ts`
+ * combines them with kinds of faults.
+ */
 
-/** A kind of request, by the way in which it travels. A `tell` can be duplicated, so one that cannot is an `ask`. */
+/**
+ * The ways in which a request can travel. `tell` means that it may be duplicated, so a tell that may not counts as
+ * `ask`.
+ */
 const requestTypes = ['ask', 'tell', 'socket', 'file'] as const;
 
 /** A `workload` is the pods of one controller. Any member can be a `watcher`, or the `holder` of a lease. */
@@ -10,7 +17,9 @@ export type PlaceType = (typeof requestTypes)[number] | MemberType;
 
 export interface Place {
   readonly type: PlaceType;
-  /** It is the same with each seed. That of a request is its trigger, such as `any pod sends POST /charges`. */
+  /**
+   * The name is the same for every seed. For a request it is a fault trigger, such as `any pod sends POST /charges`.
+   */
   readonly name: string;
   /** The member itself, or the receivers of a request. These and the other lists hold targets of fault plans. */
   readonly members: readonly string[];
@@ -24,7 +33,7 @@ export interface Place {
   /** How often the run had this request, and how long some of them have waited for their replies. */
   readonly count: number;
   readonly repliesMs: readonly number[];
-  /** When it first came up, since the faults could begin. */
+  /** When the place was first seen, counted from the moment at which faults could begin. */
   readonly atMs: number;
   /** The request changes nothing, as far as its name tells. */
   readonly isRead: boolean;

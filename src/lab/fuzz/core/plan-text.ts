@@ -1,4 +1,7 @@
-/** Describes fault plans in words. Each step begins with the name that its fault has in a plan. */
+/**
+ * Describes fault plans in words, for the reports of `fuzz` and `replay`. Each step begins with the name that its fault
+ * has in a plan.
+ */
 
 import { markNames } from '../../../base/marks.ts';
 import { sidesText } from '../../../cluster/faults/core/actions.ts';

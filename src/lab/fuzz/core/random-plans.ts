@@ -1,4 +1,8 @@
-/** The random runs of a search, which have what no row has: faults that overlap, and sequences of partitions. */
+/**
+ * Draws the fault plans for the random runs of `fuzz` on a user's test. The systematic runs try the rows of a table one
+ * by one, where a row is one kind of fault at one place (a kind of request or a member). The random runs add what no
+ * row has: overlapping faults, and sequences of partitions.
+ */
 
 import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
@@ -6,7 +10,7 @@ import { drawActorFaults, drawBridges, drawRounds } from './actor-faults.ts';
 import { duplicating } from './fault-columns.ts';
 import type { Row } from './fault-table.ts';
 import { isActor, type Place, roleOf } from './places.ts';
-import { type Plan, planTogether } from './row-plans.ts';
+import { planTogether, type RowFaultPlan } from './row-plans.ts';
 
 export interface RandomSources {
   readonly singles: readonly Row[];
@@ -18,7 +22,9 @@ export interface RandomSources {
 
 /** The chance that a combination has a fault beyond a timeout. */
 const longChance = 0.25;
-/** How many times as often as the other kinds of plans rounds of partitions come, if actors talk to each other. */
+/**
+ * The weight of plans with rounds of partitions if actors talk to each other. Other kinds of plans have the weight 1.
+ */
 const protocolWeight = 8;
 
 export function doActorsTalk(places: readonly Place[]): boolean {
@@ -26,11 +32,15 @@ export function doActorsTalk(places: readonly Place[]): boolean {
 }
 
 /** Returns the kinds of plans that fit a test, each as often as its weight. */
-export function randomPlans(sources: RandomSources): readonly (() => Plan)[] {
+export function randomPlans(sources: RandomSources): readonly (() => RowFaultPlan)[] {
   const { singles, peers, usualMs, random } = sources;
   const places = [...new Set(singles.map(({ place }) => place))];
-  const plan = (steps: Plan['steps'], rows: readonly Row[] = []): Plan => ({ steps, rows, neededMs: usualMs });
-  const rounds = (): Plan => {
+  const plan = (steps: RowFaultPlan['steps'], rows: readonly Row[] = []): RowFaultPlan => ({
+    steps,
+    rows,
+    neededMs: usualMs,
+  });
+  const rounds = (): RowFaultPlan => {
     const duplicated = random.shuffle(singles.filter(({ column }) => column === duplicating)).slice(0, 1);
     return plan(drawActorFaults(random.pick(peers), usualMs, planTogether(duplicated, usualMs, random).steps, random));
   };
@@ -51,7 +61,7 @@ export function randomPlans(sources: RandomSources): readonly (() => Plan)[] {
 }
 
 /** Combines two or three single faults, often at one place. */
-function combination({ singles, usualMs, random }: RandomSources): Plan {
+function combination({ singles, usualMs, random }: RandomSources): RowFaultPlan {
   const draw = (rows: readonly Row[]): Row => {
     const byColumn = [...groupBy(rows, ({ column }) => column)];
     return random.pick(byColumn.flatMap(([{ weight = 1 }, own]) => Array<Row>(4 * weight).fill(random.pick(own))));

@@ -1,4 +1,7 @@
-/** Situations with a name, so that a report can say which of them no run has reached. */
+/**
+ * Recognizes rare situations in the messages of a simulated run, such as a refused vote, so that the report of `fuzz`
+ * can list those that no run has reached.
+ */
 
 import { type Mark } from '../../../base/marks.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';
@@ -15,7 +18,7 @@ export const rareSituations = [
   'a stream that lost an item',
 ] as const;
 
-/** Messages show the situations above. Components report marks themselves. */
+/** The situations above are recognized from messages. A mark is a recovery path that a component reports itself. */
 export type RareSituation = (typeof rareSituations)[number] | Mark;
 
 /** Returns the situations that the user's code can notice at a place. The cluster hides the others from its clients. */

@@ -1,4 +1,4 @@
-/** The result of `fuzz`, for programs and for people. */
+/** The types of the report that `fuzz` returns, and the functions that write its text and its progress lines. */
 
 import type { FaultPlan } from '../../../cluster/faults/core/plan.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';

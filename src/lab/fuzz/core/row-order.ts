@@ -1,4 +1,7 @@
-/** The order in which a search takes the rows of its table, and which of them share a run. */
+/**
+ * Decides in which order `fuzz` tries the rows of its fault table, and which of them share a run. A row is one kind of
+ * fault (its column) with one duration at one place, which is a kind of request or a member such as a pod.
+ */
 
 import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
@@ -48,8 +51,8 @@ export function runsFor(rows: readonly Row[]): number {
 }
 
 /**
- * A place that only a fault reveals waits until each single fault was tried. A fault that has not happened, or only
- * together with another one, gets a second run before that.
+ * Returns the priority of a row, where lower comes first. A place that only a fault reveals waits until every single
+ * fault was tried. A fault that did not happen, or only together with another one, gets a second run before that.
  */
 function levelOf(row: Row): number {
   return Math.max(row.tally.runs, row.tally.tries - 1) + (isSingle(row) ? 0 : 1);

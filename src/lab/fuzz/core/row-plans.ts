@@ -1,4 +1,8 @@
-/** Turns rows of the table into the steps of a run: which requests or moments they hit, and for how long. */
+/**
+ * Turns rows of the fault table of `fuzz` into a fault plan, by choosing which requests or moments they hit and for how
+ * long. A row is one kind of fault (its column) with one duration at one place, which is a kind of request or a member
+ * such as a pod.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
@@ -8,16 +12,18 @@ import type { Happened } from './feedback.ts';
 import { isRequest } from './places.ts';
 import { takeoverMs } from './timeouts.ts';
 
-export interface Plan {
+export interface RowFaultPlan {
   readonly steps: readonly FaultStep[];
   readonly rows: readonly Row[];
-  /** Each time that the plan has the fault of a row: the indexes of its steps. */
+  /** One entry for each occurrence of a row's fault in the plan, with the indexes of its steps. */
   readonly uses?: readonly { readonly row: Row; readonly steps: readonly number[] }[];
   /** The length of a run in which each long fault ends, and its effects can show. */
   readonly neededMs: number;
 }
 
-/** Requests in a row, or one moment. `share` is the part of a usual run that comes before. */
+/**
+ * A fault at `times` consecutive requests, or at one moment. `share` is the fraction of a usual run that precedes it.
+ */
 interface Burst {
   readonly share: number;
   readonly times: number;
@@ -28,29 +34,32 @@ const aftermathMs = 2_000;
 const backoffShare = 0.3;
 /** A brief fault lasts for a share of the run. It must make a request out of date without a timeout. */
 const briefShare = { min: 0.1, max: 0.2 };
-/** The part of a run in which faults begin. A second try also has some that last until the run ends. */
+/** The fraction of a run in which faults begin. When a row is retried, some faults also last until the run ends. */
 const widths = { early: 0.35, usual: 0.7, again: 0.95 };
 const burstsMax = 6;
-/** Held requests on that many connections exhaust a pool. As many on one link would only stall their sender. */
+/**
+ * How many consecutive requests a fault hits. Holding `connections` requests exhausts a connection pool, whereas as
+ * many on one link would only stall their sender.
+ */
 const inRow = { usual: 3, connections: 6, max: 40 };
 /** The time after a start in which a fault comes: during the recovery, or when work has followed it. */
 const afterStartMs = { min: 20, max: 4_000 };
 
 /** Gives each row a part of the run of its own. */
-export function planInTurn(rows: readonly Row[], usualMs: number, random: Random): Plan {
+export function planInTurn(rows: readonly Row[], usualMs: number, random: Random): RowFaultPlan {
   const bursts = rows.map((row, slot) => burstsOf(row, slot, rows.length, random));
   return planOf(rows, bursts, usualMs, random);
 }
 
 /** Lets the faults overlap. Those at one place hit the same requests. */
-export function planTogether(rows: readonly Row[], usualMs: number, random: Random): Plan {
+export function planTogether(rows: readonly Row[], usualMs: number, random: Random): RowFaultPlan {
   const byPlace = new Map(rows.toReversed().map((row) => [row.place, burstsOf(row, 0, 1, random)]));
   const bursts = rows.map(({ place }) => byPlace.get(place) ?? []);
   return planOf(rows, bursts, usualMs, random);
 }
 
 /** Returns the rows whose steps have all happened, for long enough, while no fault of another row was in effect. */
-export function triedRows({ uses = [] }: Pick<Plan, 'uses'>, happened: readonly Happened[]): ReadonlySet<Row> {
+export function triedRows({ uses = [] }: Pick<RowFaultPlan, 'uses'>, happened: readonly Happened[]): ReadonlySet<Row> {
   const faults = uses.flatMap(({ row, steps }) =>
     happened.flatMap((fault) => (steps.includes(fault.step) ? [{ row, ...fault }] : [])),
   );
@@ -75,7 +84,8 @@ function burstsOf(row: Row, slot: number, slots: number, random: Random): readon
   const shareOf = (index: number, count: number): number =>
     (width * (slot + (index + random.fraction()) / count)) / slots;
   const once = { share: shareOf(0, 1), times: column.pattern === 'series' ? inRow.max : inRow.usual };
-  // A server closes a kept connection that seems idle, and so loses its held request. The first one has a new one.
+  // A server closes a keep-alive connection that seems idle, which loses the held request. So the very first request is
+  // held too, because it has a new connection.
   const first = { share: 0, times: 1 };
   if (timeoutMs > 0 && column === holding)
     return [first, { share: once.share + width / 2, times: place.type === 'socket' ? inRow.connections : inRow.usual }];
@@ -88,9 +98,14 @@ function burstsOf(row: Row, slot: number, slots: number, random: Random): readon
   }));
 }
 
-function planOf(rows: readonly Row[], bursts: readonly (readonly Burst[])[], usualMs: number, random: Random): Plan {
+function planOf(
+  rows: readonly Row[],
+  bursts: readonly (readonly Burst[])[],
+  usualMs: number,
+  random: Random,
+): RowFaultPlan {
   const steps: FaultStep[] = [];
-  const uses: NonNullable<Plan['uses']>[number][] = [];
+  const uses: NonNullable<RowFaultPlan['uses']>[number][] = [];
   let neededMs = usualMs;
   for (const [index, row] of rows.entries()) {
     const { place, column, timeoutMs } = row;
@@ -111,7 +126,7 @@ function planOf(rows: readonly Row[], bursts: readonly (readonly Burst[])[], usu
       uses.push({ row, steps: actions.map((_, number) => steps.length + number) });
       for (const { laterMs = 0, ...action } of actions) {
         const atMs = isRequest(place) ? laterMs : beginMs + laterMs;
-        // Times are not round, because those of requests are.
+        // The times have a fraction, because requests happen at round times.
         steps.push({ ...(isRequest(place) && trigger), ...(atMs > 0 && { at: `${atMs.toFixed(1)}ms` }), ...action });
         if (timeoutMs > 0 || place.atMs > usualMs / 2)
           neededMs = Math.max(neededMs, beginMs + laterMs + (1 + backoffShare) * waits * forMs + aftermathMs);

@@ -1,4 +1,7 @@
-/** Says in a few lines which single faults a search has tried. */
+/**
+ * Writes the lines of the `fuzz` report that say which single faults were tried and which were not. A single fault is
+ * one kind of fault with one duration at one place, which is a kind of request or a member such as a pod.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, shortened } from '../../reports/core/format.ts';

@@ -1,4 +1,7 @@
-/** What a search has covered: the single faults that its runs without faults have made possible. */
+/**
+ * The types with which `fuzz` reports its coverage of a user's test. Runs without faults reveal where a fault could
+ * hit, and each such possibility is a single fault that the search should try.
+ */
 
 /** One fault at one place, with one duration. */
 export interface SingleFault {

@@ -1,4 +1,7 @@
-/** Steers the runs of a search to the marks that they have seldom reached, and places faults at marks. */
+/**
+ * Steers the runs of `fuzz` to the marks that they have seldom reached, and injects faults at the moment of a mark. A
+ * mark is a named recovery path that a cluster component reports when it takes it, such as `snapshotInstalled`.
+ */
 
 import { type Mark, marksByComponent } from '../../../base/marks.ts';
 import type { Random } from '../../../base/random.ts';
@@ -8,7 +11,7 @@ import { markPlans } from './mark-plans.ts';
 
 /** The first fault comes within this part of a run, so that the load goes on after the recovery. */
 const earlyPart = 0.3;
-/** Such a run has a second fault, in the middle of the recovery. */
+/** The chance that a steered run gets a second fault, in the middle of the recovery. */
 const interruptionChance = 0.5;
 /** These come after the grace period of a node, for which a shorter run has no time. */
 const afterGrace: ReadonlySet<Mark> = new Set([
@@ -58,7 +61,7 @@ export class Steering {
     return steps.length === 0 || random.chance(interruptionChance) ? [...steps, this.interrupt([mark])] : steps;
   }
 
-  /** Returns a fault at the one of these marks that has had the fewest. */
+  /** Returns a fault that is triggered by whichever of these marks has been interrupted least often. */
   interrupt(marks: readonly Mark[]): FaultStep {
     const random = this.#random;
     const when = this.#takeRarest(marks, this.#interruptions);

@@ -1,6 +1,8 @@
 /**
- * The search for a test of the user. A run without faults shows the places. Each further run takes the least-tried row
- * of the table, and a fixed share of runs is random. docs/internals/search-heuristics.md has the reasons.
+ * Generates the trials (the individual test runs) of `fuzz` for a user's own test. A run without faults reveals the
+ * places: the kinds of requests and the members that a fault can hit. A table has a row for each place, fault and
+ * duration. Each further run tries the least-tried row, except for a fixed share of random runs.
+ * docs/internals/search-heuristics.md has the reasons.
  */
 
 import type { Mark } from '../../../base/marks.ts';
@@ -15,7 +17,7 @@ import { isActor } from './places.ts';
 import { doActorsTalk, randomPlans } from './random-plans.ts';
 import { noticedBy, type RareSituation } from './rare-situations.ts';
 import { RowOrder, runsFor } from './row-order.ts';
-import { type Plan, planInTurn, triedRows } from './row-plans.ts';
+import { planInTurn, type RowFaultPlan, triedRows } from './row-plans.ts';
 import type { Covered } from './single-faults.ts';
 import type { Setup } from './workload-generator.ts';
 
@@ -24,30 +26,30 @@ const randomEvery = { usual: 4, amongActors: 2 };
 /** Each duplicate of a message that gets a reply starts another exchange, so their number would grow exponentially. */
 const duplicatesMax = 8;
 /** One of this many runs has no faults, because another seed can show other places. It replaces a random run. */
-const quietEvery = 32;
+const faultFreeEvery = 32;
 const seedMax = 2 ** 31;
 
 export class TableSearch implements FuzzGenerator {
   readonly isOwn = true;
-  readonly #ofCluster: FuzzGenerator;
+  readonly #clusterGenerator: FuzzGenerator;
   readonly #setup: Setup;
   readonly #random: Random;
   readonly #table: FaultTable;
   readonly #order = new RowOrder();
   readonly #orderOfRevealed = new RowOrder();
-  /** For each running trial: the rows in its plan, or the trial as `ofCluster` has drawn it. */
-  readonly #plans = new Map<Trial, Pick<Plan, 'uses'>>();
+  /** For each running trial: the rows in its plan, or the trial as `clusterGenerator` has drawn it. */
+  readonly #plans = new Map<Trial, Pick<RowFaultPlan, 'uses'>>();
   readonly #drawn = new Map<Trial, Trial>();
   #peers: readonly (readonly string[])[] = [];
   /** The length of the longest run without faults. */
-  #quietMs = 0;
+  #faultFreeMs = 0;
   #needsAllLayers = false;
   #wasMaintenance = false;
   #runs = 0;
 
-  /** `ofCluster` draws random faults of the cluster. All other trials begin with `setup`. */
-  constructor(ofCluster: FuzzGenerator, setup: Setup, random: Random) {
-    this.#ofCluster = ofCluster;
+  /** `clusterGenerator` draws random faults of the cluster. All other trials begin with `setup`. */
+  constructor(clusterGenerator: FuzzGenerator, setup: Setup, random: Random) {
+    this.#clusterGenerator = clusterGenerator;
     this.#setup = setup;
     this.#random = random;
     this.#table = new FaultTable(setup);
@@ -58,7 +60,7 @@ export class TableSearch implements FuzzGenerator {
     const { testsCluster, excluded = [] } = this.#setup;
     const isOf = (aim: string, fault: string): boolean =>
       fault === 'powerFailure' ? aim === 'kill of a node' : aim.split(' ')[0] === fault;
-    return testsCluster ? this.#ofCluster.aims.filter((aim) => !excluded.some((fault) => isOf(aim, fault))) : [];
+    return testsCluster ? this.#clusterGenerator.aims.filter((aim) => !excluded.some((fault) => isOf(aim, fault))) : [];
   }
 
   get choosesLength(): boolean {
@@ -66,7 +68,7 @@ export class TableSearch implements FuzzGenerator {
   }
 
   get marks(): readonly Mark[] {
-    return this.#setup.hasSockets ? [] : (this.#ofCluster.marks ?? []);
+    return this.#setup.hasSockets ? [] : (this.#clusterGenerator.marks ?? []);
   }
 
   matters(situation: RareSituation): boolean {
@@ -80,16 +82,16 @@ export class TableSearch implements FuzzGenerator {
   }
 
   next(): Trial {
-    const quiet = { steps: [], rows: [], neededMs: this.#table.usualMs };
-    // The TTLs of the first run can make the usual one longer, and that has more places.
-    if (this.#quietMs < quiet.neededMs) return this.#trialOf(quiet);
+    const faultFree = { steps: [], rows: [], neededMs: this.#table.usualMs };
+    // The TTLs that the first run reveals can lengthen the usual run, and a longer run can reveal more places.
+    if (this.#faultFreeMs < faultFree.neededMs) return this.#trialOf(faultFree);
     const rows = this.#table.rows();
     // `zeroDowntime` judges only these, so they get every second run.
     const ofMaintenance = this.#setup.zeroDowntime ? rows.filter(({ column }) => maintenance.includes(column)) : [];
     this.#wasMaintenance = !this.#wasMaintenance && ofMaintenance.length > 0;
     if (this.#wasMaintenance) return this.#leastTried(ofMaintenance);
     this.#runs += 1;
-    if (this.#runs % quietEvery === 0) return this.#trialOf(quiet);
+    if (this.#runs % faultFreeEvery === 0) return this.#trialOf(faultFree);
     const isRandom = rows.length === 0 || this.#runs % this.#randomEvery() === 0;
     return isRandom ? this.#randomTrial(rows) : this.#leastTried(rows);
   }
@@ -97,15 +99,15 @@ export class TableSearch implements FuzzGenerator {
   learn(trial: Trial, feedback: Feedback): void {
     const { seen, happened = [], hasFailed, needsAllLayers = false } = feedback;
     const drawn = this.#drawn.get(trial);
-    if (drawn !== undefined) this.#ofCluster.learn(drawn, feedback);
+    if (drawn !== undefined) this.#clusterGenerator.learn(drawn, feedback);
     for (const { tally } of triedRows(this.#plans.get(trial) ?? {}, happened)) tally.runs += 1;
     for (const running of [this.#drawn, this.#plans]) running.delete(trial);
     this.#needsAllLayers ||= needsAllLayers;
-    const isQuiet = trial.steps.length === 0;
-    this.#table.timeouts.learn(feedback.timeouts, !isQuiet);
+    const isFaultFree = trial.steps.length === 0;
+    this.#table.timeouts.learn(feedback.timeouts, !isFaultFree);
     // More faults would only hide the failure.
-    if (seen === undefined || (hasFailed && !isQuiet)) return;
-    if (isQuiet) this.#quietMs = Math.max(this.#quietMs, 1_000 * Number(trial.options['seconds']));
+    if (seen === undefined || (hasFailed && !isFaultFree)) return;
+    if (isFaultFree) this.#faultFreeMs = Math.max(this.#faultFreeMs, 1_000 * Number(trial.options['seconds']));
     this.#table.learn(withNeededLayers(trial, { needsAllLayers }), seen);
     const peers = peerGroups(feedback.actors, seen.places);
     if (peers.flat().length >= this.#peers.flat().length) this.#peers = peers;
@@ -119,7 +121,10 @@ export class TableSearch implements FuzzGenerator {
     return this.#trialOf(planInTurn(order.take(rows, this.#random), this.#table.usualMs, this.#random));
   }
 
-  /** Some of these runs follow a fault that has revealed a place, because a large table would keep it waiting. */
+  /**
+   * Returns a random trial. Some of these try a place that only a fault has revealed, because in a large table it would
+   * otherwise wait for long.
+   */
   #randomTrial(rows: readonly Row[]): Trial {
     const { hasSockets, testsCluster } = this.#setup;
     const singles = rows.filter(isSingle);
@@ -134,14 +139,14 @@ export class TableSearch implements FuzzGenerator {
   }
 
   #clusterTrial(): Trial {
-    const drawn = this.#ofCluster.next();
+    const drawn = this.#clusterGenerator.next();
     const steps = this.#peers.length > 0 ? drawn.steps.map(sparingActors) : drawn.steps;
     const trial = this.#allowed({ ...drawn, steps });
     this.#drawn.set(trial, drawn);
     return trial;
   }
 
-  #trialOf({ steps, rows, uses = [], neededMs }: Plan): Trial {
+  #trialOf({ steps, rows, uses = [], neededMs }: RowFaultPlan): Trial {
     const { module, options, replicatedOptions = options, mayLastLonger, seconds: chosen } = this.#setup;
     const shown = rows.find((row) => needsItsSeed(row, steps))?.shownBy;
     const prefix = shown?.steps ?? [];
@@ -184,12 +189,15 @@ function needsItsSeed(row: Row, steps: readonly FaultStep[]): boolean {
   return namesPods || type === 'holder' || !isSingle(row) || (row.tally.tries > 1 && row.tally.runs === 0);
 }
 
-/** Actors can live on a master. Only the table duplicates their messages, because it bounds the number. */
+/**
+ * Restricts random duplication to the store's messages, because actors can live on a master too. Only the table
+ * duplicates their messages, since it limits the number of duplicates.
+ */
 function sparingActors(step: TrialStep): TrialStep {
   return 'duplicate' in step && 'chance' in step ? { ...step, to: 'every master/store' } : step;
 }
 
-/** Shortens the series of duplicates. Each step stays, because the rows of a trial are known by their places in it. */
+/** Shortens the series of duplicates. No step is removed, because the rows of a trial refer to steps by index. */
 function withFewDuplicates(steps: readonly TrialStep[]): readonly TrialStep[] {
   const isDuplicate = (step: TrialStep): step is FaultStep => 'duplicate' in step && step.duplicate === 'that request';
   const timesMax = Math.max(1, Math.floor(duplicatesMax / steps.filter(isDuplicate).length));

@@ -1,4 +1,6 @@
-/** The timeouts and TTLs of the tested code, which faults must outlast. */
+/**
+ * Collects the timeouts and lease TTLs that the tested code uses, so that `fuzz` can inject faults that outlast them.
+ */
 import { parseDurationMs } from '../../../base/duration.ts';
 import type { FaultDuration, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import type { SeenTimeouts } from '../../../runtime/host/timeout-log.ts';

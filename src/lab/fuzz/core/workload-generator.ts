@@ -1,7 +1,11 @@
 /**
- * Generates the trials of `fuzz` for workloads. Each setup gets its share of the CPU time, measured in messages, and
- * begins with short runs. Some trials are an earlier run that reached something new, with one more fault. The run is
- * the same up to the new fault, so its messages have known numbers.
+ * Generates the trials (the individual test runs) of `fuzz` for workloads, guided by coverage. A setup is a cluster
+ * with a group of workloads. Each setup gets its share of the CPU time, measured in messages, and begins with short
+ * runs.
+ *
+ * Some trials repeat an earlier run that reached new coverage, with one more fault. The run is the same up to the new
+ * fault, so its messages have known numbers. Others aim at a mark, which is a named recovery path of a cluster
+ * component.
  */
 
 import { assert, must } from '../../../base/assert.ts';
@@ -67,8 +71,8 @@ export interface Setup extends Pick<Trial, 'module' | 'options'>, Pick<TargetNam
 interface KnownRun extends Pick<Feedback, 'injectionPoints'> {
   readonly trial: Trial;
   readonly marks: readonly Mark[];
-  /** How much it has reached that no earlier run had. */
-  readonly news: number;
+  /** The number of coverage points that it reached first. */
+  readonly newPointCount: number;
   /** How often a trial was made from this run. */
   draws: number;
 }
@@ -118,7 +122,10 @@ const anyChild = 'random child';
 const lastingChance = 0.3;
 /** The chance that the faults of a trial aim at a mark, or begin at one. */
 const markChance = 0.5;
-/** Marks are in the cluster, which is not the suspect in the test of a user. They have one of this many runs. */
+/**
+ * Only one in this many runs of a user's test aims at a mark, because marks are in the cluster, which is not under
+ * test.
+ */
 const ownRunsPerMark = 12;
 
 export class WorkloadGenerator implements FuzzGenerator {
@@ -194,7 +201,7 @@ export class WorkloadGenerator implements FuzzGenerator {
     corpus.controllers = [...new Set([...corpus.controllers, ...(feedback.controllers ?? [])])];
     this.#steering.learn(marks);
     if (!hasFailed && injectionPoints.length > 0)
-      corpus.known.push({ trial, marks, injectionPoints, news: newPoints, draws: 0 });
+      corpus.known.push({ trial, marks, injectionPoints, newPointCount: newPoints, draws: 0 });
     if (corpus.known.length > knownMax) corpus.known = corpus.known.toSorted(byWorth).slice(0, knownMax / 2);
   }
 
@@ -273,7 +280,7 @@ export class WorkloadGenerator implements FuzzGenerator {
       return { ...trial, steps: [...trial.steps, this.#steering.interrupt(marks)] };
     const ofActors = later.filter(({ members }) => members.some((member) => targetType(member) === 'actor'));
     const points = ofActors.length > 0 && this.#random.chance(actorChance) ? ofActors : later;
-    // The former steps keep their places in the plan, from which their random choices follow.
+    // Append the new step, because the random choices of the earlier steps depend on their positions in the plan.
     return { ...trial, steps: [...trial.steps, this.#stepAt(points, corpus, trial)] };
   }
 
@@ -314,7 +321,7 @@ export function sizeLabels({ masters, learners = 0 }: Trial['options']): readonl
 
 /** Sorts the runs first that have reached something new, and that were repeated less often. */
 function byWorth(one: KnownRun, other: KnownRun): number {
-  const worthOf = ({ news, draws }: KnownRun): number => (news + 1) / (draws + 1) ** 2;
+  const worthOf = ({ newPointCount, draws }: KnownRun): number => (newPointCount + 1) / (draws + 1) ** 2;
   return worthOf(other) - worthOf(one);
 }
 

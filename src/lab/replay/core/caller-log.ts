@@ -1,6 +1,6 @@
 /**
- * Records the calls of the user's code as their callers see them: those that never became a message, and the failures
- * that no message carries, such as a timeout.
+ * Records the calls of the user's code as their callers see them. It supplies what `MessageLog` cannot learn from the
+ * messages of a run: calls that were never sent, and failures that no message carries, such as a timeout.
  */
 import { isWithin } from '../../../runtime/actor/address.ts';
 import type { InputBody } from '../../../runtime/actor/input.ts';

@@ -1,4 +1,7 @@
-/** Adds changes to a trial that has run. */
+/**
+ * Implements `Run.change` of `replay`: builds the trial (the seed, options and faults of a run) that repeats a recorded
+ * run with a few changes, such as a lost message.
+ */
 import { type MessageChange, messageOf } from '../../engine/core/message-change.ts';
 import { clusterFaults, type Trial, type TrialStep } from '../../engine/core/trial.ts';
 import type { RunMessage } from './run-message.ts';

@@ -1,8 +1,11 @@
-/** Compares two runs: the first message in which they differ, and what followed. */
+/**
+ * Implements `Run.compare` of `replay`: finds the first message in which two recorded runs differ, and shows what
+ * followed in each.
+ */
 
 import { aligned, rowOf, seconds } from './lines.ts';
 import { inOrder, type RunMessage, type RunRecord } from './run-message.ts';
-import { Subject } from './subject.ts';
+import { Topic } from './topic.ts';
 
 export interface Comparison {
   /** The number of the first message that differs. Null if the runs are equal. */
@@ -40,9 +43,9 @@ function isSame(one: RunMessage, other: RunMessage | undefined): boolean {
 
 function sideOf(title: string, run: ComparedRun, index: number, names: readonly string[]): readonly string[] {
   const [first, ...later] = run.messages.slice(index);
-  const subject = new Subject(names, run.messages);
-  const about = later.filter((message) => subject.concerns(message)).slice(0, followingMax);
+  const topic = new Topic(names, run.messages);
+  const about = later.filter((message) => topic.concerns(message)).slice(0, followingMax);
   const shown = first === undefined ? [] : [first, ...about];
   const events = run.events.filter(({ after }) => after >= index).slice(0, 2);
-  return [`${title}: ${run.outcome}`, ...aligned(inOrder(shown, events).map((each) => rowOf(each, subject)))];
+  return [`${title}: ${run.outcome}`, ...aligned(inOrder(shown, events).map((each) => rowOf(each, topic)))];
 }

@@ -1,4 +1,7 @@
-/** Explains why one seed has given different runs. */
+/**
+ * Writes the warning for a test that is not deterministic: the first message in which two runs with the same seed
+ * differ, and the likely cause. `fuzz` and `replay` print it.
+ */
 
 import { seconds } from './lines.ts';
 import type { RunMessage } from './run-message.ts';

@@ -1,9 +1,10 @@
 /**
- * Finds the leases of clients that have expired. The store sends no message for that, so it shows in an entry of the
- * log, in a refused renewal, or in a watch or a reply from which a key of the lease is gone.
+ * Finds the expiries of clients' leases in a recorded run, so that its trace can show them as events. The store sends
+ * no message for an expiry, so it is inferred from a Raft log entry, a refused renewal, or a watch event or reply in
+ * which a key of the lease is gone.
  */
 
-import { contestOf } from './contests.ts';
+import { lockOrElectionOf } from './lock-keys.ts';
 import { displayNameOf, isStore, isUser } from './participants.ts';
 import { covers, type Part, type RunEvent, type RunMessage } from './run-message.ts';
 
@@ -84,11 +85,11 @@ class Leases {
 
   /** The key of the last holder is gone, or else there could be no new one. */
   #won(key: string, lease: string, reply: RunMessage): void {
-    const contest = contestOf(key) ?? '';
-    const last = this.#holders.get(contest) ?? lease;
+    const lockOrElection = lockOrElectionOf(key) ?? '';
+    const last = this.#holders.get(lockOrElection) ?? lease;
     const lastKey = this.#held.get(last)?.key ?? '';
     if (last !== lease && this.#keys.get(lastKey)?.lease === last) this.#gone(lastKey, Infinity, reply);
-    this.#holders.set(contest, lease);
+    this.#holders.set(lockOrElection, lease);
     const held = this.#held.get(lease);
     if (held !== undefined) Object.assign(held, { hasWon: true, key });
   }
@@ -115,7 +116,7 @@ class Leases {
 
 function lossText(lease: string, { key, hasWon }: HeldLease): string {
   if (key === undefined) return lease;
-  const contest = contestOf(key);
-  if (contest === null) return `${lease} of ${key}`;
-  return hasWon ? `the ${contest}` : `its place in the queue for the ${contest}`;
+  const lockOrElection = lockOrElectionOf(key);
+  if (lockOrElection === null) return `${lease} of ${key}`;
+  return hasWon ? `the ${lockOrElection}` : `its place in the queue for the ${lockOrElection}`;
 }

@@ -1,4 +1,7 @@
-/** Follows by how much faults delay messages. A message also waits for earlier ones between the same two actors. */
+/**
+ * Computes how much later than usual each message arrives because of faults, for the message log of a run. A message
+ * also waits for delayed earlier ones between the same two actors.
+ */
 import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 

@@ -1,11 +1,14 @@
-/** The lines of a trace: one for each message, event and remark. */
+/**
+ * Formats the lines of a printed trace, the list of messages that led to a failure. There is one line for each message,
+ * event (such as a kill) and remark (an explanation below a message).
+ */
 
 import { durationText, secondsText } from '../../reports/core/format.ts';
 import { connectionText } from './messages/pod-messages.ts';
 import { displayNameOf } from './participants.ts';
 import type { Remark } from './remarks/remark.ts';
 import type { RunEvent, RunMessage } from './run-message.ts';
-import type { Subject } from './subject.ts';
+import type { Topic } from './topic.ts';
 
 /** The cells of a line: number, time, sender, receiver and text. */
 export type Row = readonly [string, string, string, string, string];
@@ -21,11 +24,11 @@ function typeText({ type }: RunMessage): string {
   return type.replace(/^answer\b/, 'reply');
 }
 
-/** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the subject are shown first. */
-export function messageText(message: RunMessage, subject: Pick<Subject, 'has'> | null): string {
+/** Returns what a message does, such as `put seat/91 = customer-398`. Parts about the topic are shown first. */
+export function messageText(message: RunMessage, topic: Pick<Topic, 'has'> | null): string {
   const { parts, answers, watch, repeats } = message;
   const type = typeText(message);
-  const known = parts.filter((part) => subject?.has(part));
+  const known = parts.filter((part) => topic?.has(part));
   const shown = (known.length > 0 ? known : parts).slice(0, partsShown);
   const others = parts.length - shown.length;
   const content = `${joined(shown.map(({ text }) => text))}${others > 0 ? ` (and ${others} more)` : ''}`;
@@ -73,10 +76,10 @@ function failureText({ failure }: RunMessage): string {
 }
 
 /** Returns a few words on a message, such as `client > master-0/store: put seat/91`. `others` may have its request. */
-export function briefText(message: RunMessage, subject: Subject, others: readonly RunMessage[]): string {
+export function briefText(message: RunMessage, topic: Topic, others: readonly RunMessage[]): string {
   const what = (each: RunMessage): string => {
     const { parts, watch } = each;
-    const { name = '', text = '' } = parts.find((part) => subject.has(part)) ?? parts[0] ?? {};
+    const { name = '', text = '' } = parts.find((part) => topic.has(part)) ?? parts[0] ?? {};
     return `${watch === undefined ? typeText(each) : 'watch event of'} ${name || text}`.trimEnd();
   };
   const request = others.find(({ number }) => number === message.answers);
@@ -84,12 +87,12 @@ export function briefText(message: RunMessage, subject: Subject, others: readonl
   return `${displayNameOf(message.from)} > ${displayNameOf(message.to)}: ${content}`;
 }
 
-export function rowOf(each: RunMessage | RunEvent, subject: Pick<Subject, 'has'>, suffix = ''): Row {
+export function rowOf(each: RunMessage | RunEvent, topic: Pick<Topic, 'has'>, suffix = ''): Row {
   const time = seconds(each.atMs);
   // The sides of a partition already name its targets.
   if (!('number' in each) && /^partition \w+:/.test(each.text)) return ['', time, '', '', each.text];
   if (!('number' in each)) return ['', time, each.about.split(', ').map(displayNameOf).join(', '), '', each.text];
-  const text = `${messageText(each, subject)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
+  const text = `${messageText(each, topic)}${suffix}${each.line === undefined ? '' : `  [${each.line}]`}`;
   return [
     each.isUnsent ? '-' : String(each.number),
     time,

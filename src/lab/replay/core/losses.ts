@@ -1,4 +1,4 @@
-/** Names the fault that has taken a message. */
+/** Determines which fault has caused the loss of a message, so that its line in a trace can say so. */
 import { isWithin } from '../../../runtime/actor/address.ts';
 import type { Disturbance } from '../../../runtime/host/faults/link-faults.ts';
 import { displayNameOf, isProgram, isUser } from './participants.ts';

@@ -1,6 +1,9 @@
 /**
- * Records all messages of a simulated run, each with the message that caused it. The receiver gets no number with a
- * message, because that would change the run. So the log recognizes each message when it arrives.
+ * Records all messages of a simulated run, each with a description and the message that caused it. `replay` and the
+ * traces of failures are built from this log.
+ *
+ * The simulator numbers messages when they are sent, but the receiver does not get that number, because adding it would
+ * change the run. So the log recognizes each message by its content when it arrives.
  */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
@@ -88,7 +91,7 @@ export class MessageLog extends Recorder {
   readonly #decode: DecodePayload;
   readonly #lineOf: (body: object) => string | undefined;
 
-  /** `lineOf` returns the line of the user that has sent a message. */
+  /** `lineOf` returns the line of the user's code that has sent a message. */
   constructor(decode: DecodePayload, lineOf: (body: object) => string | undefined = () => undefined) {
     super();
     this.#decode = decode;
@@ -108,7 +111,7 @@ export class MessageLog extends Recorder {
   }
 
   /** Adds an event of the cluster. */
-  tell(atMs: number, about: string, text: string): void {
+  addEvent(atMs: number, about: string, text: string): void {
     const handling = text.startsWith('failed') ? this.#handling.get(about) : undefined;
     if (text === 'killed') this.#lateness.forget(about);
     if (/^(killed$|failed:|crashed:)/.test(text)) this.#callers.callerEnded(about, atMs);

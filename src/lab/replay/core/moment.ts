@@ -1,4 +1,7 @@
-/** Moments of a run, as people name them. */
+/**
+ * Resolves the moments that users pass to `replay`, such as `3.040 s`, `message 4711` or `pod/web-1 deleted`, to a time
+ * and a message number in the recorded run.
+ */
 
 import { parseDurationMs } from '../../../base/duration.ts';
 import { hasName, lastSegment } from '../../stress/core/names.ts';
@@ -41,7 +44,7 @@ function ofMessage({ messages }: RunRecord, number: number): FoundMoment | undef
   return message && { atMs: message.atMs, number, names: message.parts.map(({ name }) => name).filter(Boolean) };
 }
 
-/** A change has happened when a store tells anybody of it. */
+/** Finds a change of a key or object. Its time is that of the first message in which a store reports it. */
 function ofChange({ messages }: RunRecord, reference: string, action: string): FoundMoment | null {
   // A whole name goes before a part of another one.
   for (const isNamed of [isReference, isPartialReference])

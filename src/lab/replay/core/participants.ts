@@ -1,7 +1,10 @@
-/** The senders and receivers of messages, and their names for people. */
+/**
+ * Classifies the senders and receivers of recorded messages by their actor paths (test code, spawned actor, store, API
+ * server), and gives them the short names that traces print.
+ */
 import type { RunMessage } from './run-message.ts';
 
-/** The actor of the program. It stands for all code of a test that is not a client with a name. */
+/** The actor through which the test program reaches the cluster. It stands for all test code except named clients. */
 export const programPath = 'main/bridge';
 /** The controller that `exploreCrashes` tests. */
 export const controllerPath = 'main/controller';

@@ -1,9 +1,12 @@
-/** Chooses the changes of single messages that may prevent a violation, and tells those that say most about it. */
+/**
+ * The pure part of `Run.preventions` of `replay`, which asks "which message, if lost or delivered at another time,
+ * would have prevented this violation?". It chooses the changes to try, and summarizes those that worked.
+ */
 import { changesText, type MessageChange, messageOf } from '../../engine/core/message-change.ts';
 import { briefText } from './lines.ts';
 import { isProgram } from './participants.ts';
 import type { Part, RunMessage } from './run-message.ts';
-import type { Subject } from './subject.ts';
+import type { Topic } from './topic.ts';
 import type { Trace } from './trace.ts';
 
 type Changes = readonly MessageChange[];
@@ -40,12 +43,7 @@ export function changesToTry(trace: Evidence): readonly Changes[] {
 }
 
 /** Sums up the changes that have prevented a violation. Those with which the whole test passes are listed first. */
-export function preventionOf(
-  found: readonly Preventing[],
-  trace: Evidence,
-  subject: Subject,
-  runs: number,
-): Prevention {
+export function preventionOf(found: readonly Preventing[], trace: Evidence, topic: Topic, runs: number): Prevention {
   if (found.length === 0)
     return { changes: [], runs, text: `No change of a single message prevents it (${runs} runs).` };
   const best = bySuspicion(trace).flatMap((message) => {
@@ -56,7 +54,7 @@ export function preventionOf(
   const shown = best.toSorted((one, other) => Number(other.isOk) - Number(one.isOk)).slice(0, shownMax);
   const lines = shown.map(({ message, changes, isOk }) => {
     const result = isOk ? 'The test passes' : 'The test fails differently';
-    return `${result} if ${changesText(changes)} (${briefText(message, subject, trace.messages)}).`;
+    return `${result} if ${changesText(changes)} (${briefText(message, topic, trace.messages)}).`;
   });
   if (found.length > shown.length)
     lines.push(`${found.length} of ${runs} tried changes prevent this violation. Some may only shift the timing.`);
@@ -84,7 +82,9 @@ function bySuspicion({ messages, remarks }: Evidence): readonly RunMessage[] {
   return messages.toReversed().toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** If it is enough to lose one message, a delay or the loss of others tells nothing new. */
+/**
+ * Leaves out redundant results: if losing one message is enough, delaying it or losing others too shows nothing new.
+ */
 function withoutMore(found: readonly Changes[]): readonly Changes[] {
   const singles = found.filter(({ length }) => length === 1).flat();
   const lost = new Set(singles.filter((change) => 'lose' in change).map(messageOf));

@@ -1,4 +1,7 @@
-/** Replaces the numbers of replicas in the errors of a store by the names of their masters. */
+/**
+ * Replaces replica ids in the error messages of the store with the names of their masters, so that traces use one name
+ * for each master.
+ */
 
 /** Fields of failed assertions that always contain a replica. */
 const replicaFields: ReadonlySet<string> = new Set(['votedFor', 'leader', 'peer', 'successor', 'member', 'replica']);

@@ -1,4 +1,7 @@
-/** The messages and events of a repeated run. */
+/**
+ * The data model of a recorded simulated run, on which `replay` and all traces work: its messages, the parts of each
+ * message (what it says about one key, object or lease), and events such as kills and elections.
+ */
 import type { Blockers, Connection, Traffic } from '../../../runtime/host/traffic.ts';
 
 const uidShown = 4;

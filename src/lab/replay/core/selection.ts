@@ -1,4 +1,9 @@
-/** Chooses the few messages of a run that explain a violation. */
+/**
+ * Chooses the few messages of a recorded run that the trace of a violation shows. It applies the rules that detect a
+ * broken guarantee of the cluster, each of which yields remarks (explanatory lines below a message), and adds other
+ * messages about the topic: the keys, objects and actors that the violation names. Failures of a user's own code are
+ * explained in `causes/` instead.
+ */
 
 import { groupBy } from '../../common/core/collections.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
@@ -7,13 +12,13 @@ import { displayNameOf, isInner, isProgram, isSpawned, isStore } from './partici
 import { earlyEnds, overdueLeases } from './remarks/leases.ts';
 import { keptObjects } from './remarks/owners.ts';
 import { raceOf } from './remarks/races.ts';
-import { type Evidence, type Remark, said, whileAsked } from './remarks/remark.ts';
+import { type Evidence, messagesDuringRequest, type Remark, sentParts } from './remarks/remark.ts';
 import { secondVotes, unconfirmedWrites } from './remarks/replicas.ts';
-import { brokenFences, circumstances, namedWrite, oldReplies, overwrites } from './remarks/requests.ts';
+import { brokenFences, circumstances, namedWrite, overwrites, staleReads } from './remarks/requests.ts';
 import { lostWithSender, stuckRemarks } from './remarks/stuck.ts';
-import { missedChanges, wrongEvents } from './remarks/watches.ts';
+import { misreportedDeletions, missedChanges } from './remarks/watches.ts';
 import type { Part, RunMessage, RunRecord } from './run-message.ts';
-import type { Subject } from './subject.ts';
+import type { Topic } from './topic.ts';
 
 export interface Selection {
   /** The messages, in order. */
@@ -41,30 +46,32 @@ export interface Ending {
 /** Requests of the main actors, requests of others, steps of the work on a request, and watches of the store. */
 type Rank = 0 | 1 | 2 | 3;
 
-/** A message of each rank is only told if the trace has fewer messages than this. More lines would hide the cause. */
+/** For each rank, a message is shown only if the trace has fewer messages than this. More would hide the cause. */
 const limitsAlone = [32, 24, 16, 0] as const;
 /** The same, in addition to the messages that remarks need. */
 const limitsWithRemarks = [6, 0, 0, 0] as const;
 const causesMax = 16;
-/** How many messages are told with the failure of an actor, and how old they can be. */
+/** How many messages are shown with the failure of an actor, and how old they can be. */
 const beforeFailureMax = 8;
 const beforeFailureMs = 200;
 
-/** The promises of a cluster. Each returns its remarks in the order of their messages, and none if it is kept. */
+/**
+ * One rule for each guarantee of the cluster. It returns its remarks in message order, and none if the guarantee held.
+ */
 export const rules: readonly ((evidence: Evidence) => readonly Remark[])[] = [
   secondVotes,
   unconfirmedWrites,
-  oldReplies,
+  staleReads,
   overwrites,
   brokenFences,
   missedChanges,
-  wrongEvents,
+  misreportedDeletions,
   earlyEnds,
   overdueLeases,
   keptObjects,
 ];
 
-/** A broken promise only counts if it is about the stuck object itself. */
+/** Selects the messages for a stuck object. A broken guarantee only counts if it is about that object itself. */
 export function selectStuck(
   { messages, events }: RunRecord,
   stuck: Stuck,
@@ -82,28 +89,28 @@ export function selectStuck(
   return { messages: chosen, remarks: [...remarks, ...lostWithSender(chosen, events)], end, leftOut: 0 };
 }
 
-/** Returns the remarks about the cluster and about a failed actor of the subject, with the messages that they need. */
-export function brokenPromises(
+/** Returns the remarks about the cluster and about a failed actor of the topic, with the messages that they need. */
+export function brokenGuarantees(
   record: RunRecord,
-  subject: Subject,
+  topic: Topic,
   end: number,
 ): Pick<Selection, 'remarks' | 'messages'> {
-  const evidence: Evidence = { ...record, matters: (part) => subject.has(part) };
-  const remarks = [...remarksOf(evidence, { number: end, revision: null }).remarks, ...failures(record, subject, end)];
-  return { remarks, messages: remarks.flatMap((remark) => neededFor(remark, record.messages, subject)) };
+  const evidence: Evidence = { ...record, matters: (part) => topic.has(part) };
+  const remarks = [...remarksOf(evidence, { number: end, revision: null }).remarks, ...failures(record, topic, end)];
+  return { remarks, messages: remarks.flatMap((remark) => neededFor(remark, record.messages, topic)) };
 }
 
-export function select(record: RunRecord, subject: Subject, ending: Ending): Selection {
+export function select(record: RunRecord, topic: Topic, ending: Ending): Selection {
   const { messages, events } = record;
-  const evidence: Evidence = { messages, events, matters: (part) => subject.isVague || subject.has(part) };
+  const evidence: Evidence = { messages, events, matters: (part) => topic.isVague || topic.has(part) };
   const { remarks: found, end } = remarksOf(evidence, ending);
-  const explained = [...found, ...failures(record, subject, end)];
-  // Clients race all the time. That is only a cause if the cluster has kept its promises.
+  const explained = [...found, ...failures(record, topic, end)];
+  // Clients race all the time, so a race is only reported as a cause if the cluster has kept its guarantees.
   const isOfCluster = explained.some(({ text }) => text !== namedWrite);
-  const remarks = isOfCluster || subject.isVague ? explained : [...explained, ...lastRace(record, subject, end)];
-  const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, subject)));
-  const about = messages.slice(0, end).filter((each) => subject.concerns(each) && isTelling(each));
-  const others = withoutDuplicates(withoutGossip(about), subject).filter((message) => !needed.has(message));
+  const remarks = isOfCluster || topic.isVague ? explained : [...explained, ...lastRace(record, topic, end)];
+  const needed = new Set(remarks.flatMap((remark) => neededFor(remark, messages, topic)));
+  const about = messages.slice(0, end).filter((each) => topic.concerns(each) && isInformative(each));
+  const others = withoutDuplicates(withoutGossip(about), topic).filter((message) => !needed.has(message));
   const outer = [...needed].filter((message) => !isInner(message));
   const actors = remarks.length === 0 ? null : new Set(outer.flatMap(({ from, to }) => [from, to]));
   const ranked = others.toReversed().toSorted((one, other) => rankOf(one, actors) - rankOf(other, actors));
@@ -115,15 +122,15 @@ export function select(record: RunRecord, subject: Subject, ending: Ending): Sel
   return { messages: chosen.length > 0 ? chosen : causesOf(messages.slice(0, end)), remarks, end, leftOut };
 }
 
-function lastRace(record: RunRecord, subject: Subject, end: number): readonly Remark[] {
+function lastRace(record: RunRecord, topic: Topic, end: number): readonly Remark[] {
   const calls = callsOf(record, end);
-  const writes = calls.all.filter((call) => call.revision > 0 && call.writes.some((part) => subject.has(part)));
+  const writes = calls.all.filter((call) => call.revision > 0 && call.writes.some((part) => topic.has(part)));
   return raceOf(writes.slice(-2).toReversed(), calls.all, calls, record.events);
 }
 
 /** Takes one remark of each rule: the nearest before a known end, or else the first. */
 function remarksOf(evidence: Evidence, { number, revision }: Ending): Pick<Selection, 'remarks' | 'end'> {
-  const write = said(evidence, 'written').findLast((each) => each.revision === revision)?.message;
+  const write = sentParts(evidence, 'written').findLast((each) => each.revision === revision)?.message;
   const end = write?.number ?? number;
   const found = rules.map((rule) =>
     end === null ? rule(evidence)[0] : rule(evidence).findLast(({ about }) => about <= end),
@@ -136,10 +143,10 @@ function remarksOf(evidence: Evidence, { number, revision }: Ending): Pick<Selec
   return { remarks, end: end ?? last };
 }
 
-/** Marks the message at which an actor of the subject failed, with the messages of this kind that it had before. */
-function failures({ messages, events }: RunRecord, subject: Subject, end: number): readonly Remark[] {
+/** Marks the message at which an actor of the topic failed, with the messages of this kind that it had before. */
+function failures({ messages, events }: RunRecord, topic: Topic, end: number): readonly Remark[] {
   const failure = events.findLast(
-    ({ about, handling = 0 }) => handling > 0 && handling <= end && subject.hasActor(about),
+    ({ about, handling = 0 }) => handling > 0 && handling <= end && topic.hasActor(about),
   );
   const last = messages[(failure?.handling ?? 0) - 1];
   if (failure === undefined || last === undefined) return [];
@@ -147,7 +154,7 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
     [other.from, other.to].includes(last.to) &&
     other.atMs >= last.atMs - beforeFailureMs &&
     other.watch === undefined &&
-    isTelling(other) &&
+    isInformative(other) &&
     isInner(other) === isInner(last);
   const alike = messages.slice(0, end).filter(isAlike);
   const cites = alike.slice(-beforeFailureMax).map(({ number }) => number);
@@ -155,11 +162,11 @@ function failures({ messages, events }: RunRecord, subject: Subject, end: number
 }
 
 /** Returns the messages of a remark, and what the sender of each reply did for it. */
-function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], subject: Subject): RunMessage[] {
+function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], topic: Topic): RunMessage[] {
   const named = [about, ...cites].flatMap((number) => messages[number - 1] ?? []);
   const steps = named.flatMap((reply) =>
-    whileAsked(messages, reply).filter(
-      (step) => step.from === reply.from && step.type === 'append' && subject.concerns(step),
+    messagesDuringRequest(messages, reply).filter(
+      (step) => step.from === reply.from && step.type === 'append' && topic.concerns(step),
     ),
   );
   // The request of an API server to its store has a request of a client as its cause.
@@ -172,7 +179,7 @@ function neededFor({ about, cites }: Remark, messages: readonly RunMessage[], su
 }
 
 /** Confirmations and notices say nothing new about a key. */
-function isTelling({ type, names, parts }: RunMessage): boolean {
+function isInformative({ type, names, parts }: RunMessage): boolean {
   return type !== 'appended' && (names.length > 0 || parts.length > 0);
 }
 
@@ -180,14 +187,14 @@ function isTelling({ type, names, parts }: RunMessage): boolean {
  * Leaves out reads whose reply comes again, as when a check waits for a change, and equal events of several watches.
  * The last one stays.
  */
-function withoutDuplicates(messages: readonly RunMessage[], subject: Subject): readonly RunMessage[] {
+function withoutDuplicates(messages: readonly RunMessage[], topic: Topic): readonly RunMessage[] {
   const later = new Set<string>();
   const repeated = new Set<number>();
   for (const { number, answers = 0, atMs, watch, to, from, type, parts } of messages.toReversed()) {
     // Checks and actors ask the same request again and again.
     const isPolled = answers > 0 && isSpawned(from) && (isSpawned(to) || displayNameOf(to) === 'client');
     if (!isPolled && !parts.some((part) => part.type === 'read' || part.type === 'event')) continue;
-    const texts = parts.filter((part) => isPolled || subject.isVague || subject.has(part)).map(({ text }) => text);
+    const texts = parts.filter((part) => isPolled || topic.isVague || topic.has(part)).map(({ text }) => text);
     if (isPolled) texts.push(from);
     const content = [to, type, watch === undefined ? '' : atMs, ...texts].join();
     if (later.has(content)) repeated.add(number).add(answers);
@@ -228,7 +235,9 @@ export function completed(some: readonly RunMessage[], all: readonly RunMessage[
   return [...new Set([...chosen, ...added])].toSorted((one, other) => one.number - other.number);
 }
 
-/** Returns the chain of the last message, for a subject without messages. Each was sent because of the one before. */
+/**
+ * Returns the causal chain of the last message, for a topic without messages. Each was sent because of the one before.
+ */
 function causesOf(messages: readonly RunMessage[]): readonly RunMessage[] {
   const chain: RunMessage[] = [];
   let message = messages.findLast(({ names }) => names.length > 0);

@@ -1,4 +1,7 @@
-/** Places the entries of a timeline between the messages of the same run. */
+/**
+ * Converts the entries of a `Timeline` (kills, partitions and other cluster events) into events between the recorded
+ * messages of the same run, for the trace of a failed Vitest test.
+ */
 
 import type { TimelineEntry } from '../../../cluster/reports/core/timeline-entry.ts';
 import { countUpTo } from '../../common/core/collections.ts';

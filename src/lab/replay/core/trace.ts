@@ -1,4 +1,8 @@
-/** Tells what happened to some keys or objects: the messages about them, and the faults and elections between. */
+/**
+ * Builds the printed trace of a recorded run for `replay` and `fuzz`: the messages that led to a violation or that
+ * concern some keys or objects, with the faults and elections between them. `selection.ts` and `causes/` choose the
+ * messages, and `lines.ts` formats them. A remark is an explanatory line below a message.
+ */
 
 import type { RunViolation } from '../../engine/core/violation.ts';
 import { shortened } from '../../reports/core/format.ts';
@@ -21,7 +25,7 @@ import {
   withUnsent,
 } from './run-message.ts';
 import { type Selection, select, selectStuck } from './selection.ts';
-import { Subject } from './subject.ts';
+import { Topic } from './topic.ts';
 
 export interface Trace extends Pick<Selection, 'messages' | 'remarks'> {
   /** The faults and elections between the messages. */
@@ -43,7 +47,7 @@ const lookBackMs = 500;
 const killReportMs = 20;
 const legend = 'Trace (message number, time, sender > receiver).';
 
-/** Events of fault plans that other events or the messages tell more clearly. */
+/** Events of fault plans that are left out, because other events or the messages show the same more clearly. */
 const repeatedEvent = /^((kill|pause|delay) (begins|ends)|stopped)$/;
 const leading = /^leads the store/;
 
@@ -59,10 +63,10 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const head = [`VIOLATED  ${claim}, ${time}: ${detail}`, ...excerptOf(violation.source), ...conflict, ...faults, key];
   const later = atMs === null ? -1 : record.messages.findIndex((message) => message.atMs >= atMs);
   if (stuck?.object !== undefined) {
-    const subject = { has: concerning(stuck, text) };
+    const topic = { has: concerning(stuck, text) };
     const messages = later === -1 ? record.messages : record.messages.slice(0, later);
-    const selection = selectStuck({ ...record, messages }, stuck, subject.has);
-    return tell(record, selection, subject, head, conclusionOf(stuck));
+    const selection = selectStuck({ ...record, messages }, stuck, topic.has);
+    return renderTrace(record, selection, topic, head, conclusionOf(stuck));
   }
   // A check can see a change long after it has happened.
   const isThrown = violation.source !== undefined && !claim.startsWith('cluster:');
@@ -72,14 +76,14 @@ export function traceOf(record: RunRecord, violation: RunViolation): Trace {
   const causes = isOfUser(violation, record)
     ? (explainService(record, violation, end) ?? explain(record, violation, end, changed))
     : null;
-  if (causes !== null) return tell(record, causes.selection, causes.subject, head, causes.foot);
-  const subject = new Subject(names, record.messages);
+  if (causes !== null) return renderTrace(record, causes.selection, causes.topic, head, causes.foot);
+  const topic = new Topic(names, record.messages);
   const [, revision] = /\brevision (\d+)/.exec(text) ?? [];
   const isOfWrite = revision !== undefined && violation.message === undefined && stuck === undefined;
-  return tell(
+  return renderTrace(
     record,
-    select(record, subject, { number, revision: isOfWrite ? Number(revision) : null }),
-    subject,
+    select(record, topic, { number, revision: isOfWrite ? Number(revision) : null }),
+    topic,
     head,
   );
 }
@@ -89,7 +93,10 @@ export function detailOf({ text, names }: RunViolation, lengthMax: number): stri
   return text.includes('{"') && names.length > 0 ? names.join(', ') : shortened(text, lengthMax);
 }
 
-/** The history that a workload of the user records has no line that could fail. */
+/**
+ * Returns whether a violation is a failure of the user's code. One that is found in the history of a user's workload
+ * has no source line, so the messages decide.
+ */
 function isOfUser({ claim, source, message, stuck }: RunViolation, { messages }: RunRecord): boolean {
   if (source !== undefined) return true;
   const isOfCluster = message !== undefined || stuck !== undefined || claim.startsWith('cluster:');
@@ -118,25 +125,25 @@ function replyToChange({ messages }: RunRecord, revision: number): number | unde
 
 /** Returns the messages about some names that led to a moment, with a line for each. */
 export function traceUntil(record: RunRecord, { number, atMs }: FoundMoment, names: readonly string[]): Trace {
-  const subject = new Subject(names, record.messages);
-  const selection = select(record, subject, { number, revision: null });
-  return tell(record, selection, subject, [`Until ${seconds(atMs)}, message ${number}:`]);
+  const topic = new Topic(names, record.messages);
+  const selection = select(record, topic, { number, revision: null });
+  return renderTrace(record, selection, topic, [`Until ${seconds(atMs)}, message ${number}:`]);
 }
 
 /** Returns all messages about a key, an object or a value up to the message `end`, with a line for each. */
 export function traceAbout(record: RunRecord, name: string, end = record.messages.length): Trace {
-  const subject = new Subject([name], record.messages);
-  const about = withUnsent(record, end).filter((message) => subject.isIn(message));
+  const topic = new Topic([name], record.messages);
+  const about = withUnsent(record, end).filter((message) => topic.isIn(message));
   const nothing = `No message is about ${name}: no key, object, value or actor has this name, or has it as a part.`;
   const head = about.length === 0 ? nothing : `${about.length} messages are about ${name}.`;
   const listed = inServiceContext(record, about) ?? { messages: about };
-  return tell(record, { ...listed, remarks: [], end, leftOut: 0 }, subject, [head]);
+  return renderTrace(record, { ...listed, remarks: [], end, leftOut: 0 }, topic, [head]);
 }
 
-function tell(
+function renderTrace(
   record: RunRecord,
   selection: Selection,
-  subject: Pick<Subject, 'has'>,
+  topic: Pick<Topic, 'has'>,
   head: readonly string[],
   foot: readonly string[] = [],
 ): Trace {
@@ -144,9 +151,9 @@ function tell(
   const note = leftOut > 0 ? [`(${leftOut} earlier messages omitted)`] : [];
   const events = eventsOf(record, selection);
   const rows = inOrder(messages, events).flatMap((each) => {
-    if (!('number' in each)) return [rowOf(withUnanswered(each, messages, record), subject)];
+    if (!('number' in each)) return [rowOf(withUnanswered(each, messages, record), topic)];
     const own = remarks.filter(({ about }) => about === each.number);
-    return [rowOf(each, subject, suffixes?.get(each.number)), ...own.map(remarkRow)];
+    return [rowOf(each, topic, suffixes?.get(each.number)), ...own.map(remarkRow)];
   });
   const lines = [...note, ...aligned(rows), ...foot];
   const unsent = messages.filter(({ isUnsent }) => isUnsent);
@@ -166,7 +173,7 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   const isIdle = (text: string): boolean =>
     /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
   // No message shows that a fault has killed or paused a pod, or by how much one has delayed the link of a client.
-  const isTold = ({ about, text }: RunEvent): boolean =>
+  const isRedundant = ({ about, text }: RunEvent): boolean =>
     repeatedEvent.test(text) &&
     !(/^(kill|pause)/.test(text) && about.split(', ').some((path) => path.startsWith('pod/'))) &&
     !(text.startsWith('delay') && about.split(', ').some(isProgram));
@@ -176,7 +183,7 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
     events.some((each) => each.atMs === atMs && each.about === about && each.text === 'drop begins');
   const past = events
     .map((each) => beforeItsExits(each, all))
-    .filter((each) => each.atMs <= untilMs && !isTold(each) && !isIdle(each.text) && !isMomentary(each))
+    .filter((each) => each.atMs <= untilMs && !isRedundant(each) && !isIdle(each.text) && !isMomentary(each))
     .sort((one, other) => one.after - other.after);
   if (hasAllFaults && past.length <= 2 * eventsMax) return past;
   const shown = past.filter(({ atMs, about, text }) => {
@@ -218,7 +225,7 @@ export function withUnanswered(
     number <= after &&
     isUser(from) &&
     (answers ?? watch) === undefined &&
-    !/^(watch$|tell |subscribe )/.test(type) &&
+    !/^(watch$|renderTrace |subscribe )/.test(type) &&
     `${to}/`.startsWith(`${about}/`) &&
     !answered.has(number);
   const open = shown.filter(isOpen).map(({ from, number }) => `; ${displayNameOf(from)} gets no reply to ${number}`);

@@ -1,4 +1,7 @@
-/** The values that keys and objects have had, as far as the replies and watches of the stores show them. */
+/**
+ * Reconstructs the values that keys and objects have had during a recorded run from the store's replies and watch
+ * events, so that the trace viewer can show an object before and after a message.
+ */
 
 import type { Body } from '../../../runtime/actor/protocol.ts';
 import { type Envelope, operation } from '../../../runtime/host/delivery/envelope.ts';

@@ -1,4 +1,4 @@
-/** Parts of the texts of several reports. */
+/** Formatting helpers for counts, durations, lists, tables and CSV, which the lab's reports share. */
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 
 /** Returns `1 run` or `1,200 runs`. */

@@ -1,4 +1,6 @@
-/** A terminal shows the progress all the time, but a log keeps each line, so it gets few. */
+/**
+ * Limits how often a long search prints its progress. A terminal can overwrite one line, but a log keeps every line.
+ */
 
 const logEverySeconds = 30;
 

@@ -1,4 +1,4 @@
-/** The rule of verdicts, for all experiments. */
+/** The rule by which every report of the lab derives its outcome from its violations and its doubts. */
 
 export type Outcome = 'ok' | 'violated' | 'unknown';
 

@@ -1,4 +1,7 @@
-/** What the page of a report shows, as plain data. src/additions/pages/browser/report draws it. */
+/**
+ * The content of an HTML report of the lab, as plain data. Each kind of report builds a `ReportPage`, and
+ * src/additions/pages/browser/report renders it in the browser.
+ */
 import type { ConflictRow } from '../../checks/core/linearizability/conflict.ts';
 import type { Table } from './format.ts';
 import type { Recording } from './picture/recording.ts';
@@ -6,7 +9,7 @@ import type { Recording } from './picture/recording.ts';
 export interface ReportPage {
   /** For an experiment, its question. */
   readonly title: string;
-  /** The reply, in one sentence. */
+  /** The answer to that question, in one sentence. */
   readonly result?: string;
   /** What the reader must know before relying on the result. */
   readonly warnings?: readonly string[];

@@ -1,4 +1,4 @@
-/** The distribution of many measurements. */
+/** Quantiles and confidence intervals for the measurements in the lab's reports. */
 
 export interface Distribution {
   readonly count: number;

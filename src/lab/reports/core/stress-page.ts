@@ -1,4 +1,7 @@
-/** What the page of a stress test shows. */
+/**
+ * Builds the content of the HTML report of `stress` from its verdict: the timeline, the operations, the faults and the
+ * result of each check.
+ */
 
 import { type Conflict, conflictRows } from '../../checks/core/linearizability/conflict.ts';
 import { groupBy } from '../../common/core/collections.ts';

@@ -1,4 +1,7 @@
-/** What the known bugs do, and where they were real. */
+/**
+ * Describes the bugs that `threemaster lab score` can plant in a cluster to test the lab's checks, each with a link to
+ * a report of such a bug in a real system.
+ */
 import type { BugName } from '../../../base/bugs.ts';
 
 export interface KnownBug {

@@ -1,4 +1,6 @@
-/** The report of `score`: which of the known bugs the checks of `stress` notice. */
+/**
+ * The report of `score`, which plants known bugs in a cluster and lists which of them the checks of `stress` detect.
+ */
 
 import { alignedColumns } from '../../../base/aligned-columns.ts';
 import type { BugName } from '../../../base/bugs.ts';

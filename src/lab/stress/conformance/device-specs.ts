@@ -1,8 +1,11 @@
-/** What dynamic resource allocation promises: which devices a claim gets, and when it gives them back. */
+/**
+ * Specs of the stress workload `conformance` for dynamic resource allocation: which devices a claim gets, and when it
+ * gives them back. Each spec is a short script that creates objects and waits for the expected states (see `spec.ts`).
+ */
 
 import { empty, only, type Pattern, present } from '../core/conformance/pattern.ts';
 import { createIdlePod, createNodes, expectBound, expectBoundAfter, on } from './idle-nodes.ts';
-import { createPod, type PodParts, ready, type Scene, type Specs, unbound } from './spec.ts';
+import { createPod, type PodParts, ready, type SpecContext, type Specs, unbound } from './spec.ts';
 
 const card = (name: string, model: string, more: object = {}) => ({
   name,
@@ -86,12 +89,17 @@ export const deviceSpecs: Specs = {
   },
 };
 
-function driverOf({ namespace }: Scene): string {
+function driverOf({ namespace }: SpecContext): string {
   return `${namespace}.example.com`;
 }
 
 /** Publishes the devices of a node, or with null those of all nodes. The class has the name of the namespace. */
-async function offer(it: Scene, node: string | null, devices: readonly object[], ofClass: object = {}): Promise<void> {
+async function offer(
+  it: SpecContext,
+  node: string | null,
+  devices: readonly object[],
+  ofClass: object = {},
+): Promise<void> {
   const name = it.id(node ?? 'all');
   const placement = node === null ? { allNodes: true } : { nodeName: name };
   const pool = { name, generation: 1, resourceSliceCount: 1 };
@@ -100,12 +108,12 @@ async function offer(it: Scene, node: string | null, devices: readonly object[],
   await it.create('DeviceClass', it.namespace, { spec: { selectors, ...ofClass } });
 }
 
-function wanted(it: Scene, model: string): object {
+function wanted(it: SpecContext, model: string): object {
   const expression = `device.attributes["${driverOf(it)}"].model == "${model}"`;
   return { deviceClassName: it.namespace, selectors: [{ cel: { expression } }] };
 }
 
-function claim(it: Scene, name: string, request: object, constraints: readonly object[] = []): Promise<void> {
+function claim(it: SpecContext, name: string, request: object, constraints: readonly object[] = []): Promise<void> {
   return it.create('ResourceClaim', name, {
     spec: { devices: { requests: [{ name: 'card', ...request }], constraints } },
   });

@@ -1,12 +1,12 @@
 /**
- * Node objects without a kubelet, which only the pods of one spec can use. So the spec knows all that the scheduler
- * takes into account.
+ * Helpers for the specs of the stress workload `conformance` that test scheduling. They create Node objects without a
+ * kubelet, which only the pods of one spec can use, so the spec controls everything that the scheduler considers.
  */
 
 import { hostname } from '../../checks/core/pod-rules.ts';
 import type { Pattern } from '../core/conformance/pattern.ts';
 import { podSpec } from '../core/manifests.ts';
-import { type PodParts, patientTolerations, type Scene, unbound } from './spec.ts';
+import { type PodParts, patientTolerations, type SpecContext, unbound } from './spec.ts';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
 
@@ -18,7 +18,7 @@ export interface IdleNode {
 }
 
 /** Resolves when the scheduler knows the nodes: it has bound a pod to the last one, and that pod is gone again. */
-export async function createNodes(it: Scene, nodes: Readonly<Record<string, IdleNode>>): Promise<void> {
+export async function createNodes(it: SpecContext, nodes: Readonly<Record<string, IdleNode>>): Promise<void> {
   const names = it.random.shuffle(Object.keys(nodes));
   for (const name of names) {
     const { labels, taints = [], allocatable: amounts, images } = nodes[name] ?? {};
@@ -34,38 +34,38 @@ export async function createNodes(it: Scene, nodes: Readonly<Record<string, Idle
   await it.delete('Pod', 'scout');
 }
 
-export function idleTolerations(it: Scene, ...others: readonly object[]): readonly object[] {
+export function idleTolerations(it: SpecContext, ...others: readonly object[]): readonly object[] {
   return [...patientTolerations, { key: it.namespace, operator: 'Exists' }, ...others];
 }
 
 /** No kubelet would confirm the end of such a pod, so it has no grace period. */
-export function idlePodSpec(it: Scene, { container, pod }: PodParts = {}): object {
+export function idlePodSpec(it: SpecContext, { container, pod }: PodParts = {}): object {
   const placement = { nodeSelector: { [it.namespace]: '' }, tolerations: idleTolerations(it) };
   return podSpec(container, { terminationGracePeriodSeconds: 0, ...placement, ...pod });
 }
 
-export function createIdlePod(it: Scene, name: string, parts: PodParts = {}): Promise<void> {
+export function createIdlePod(it: SpecContext, name: string, parts: PodParts = {}): Promise<void> {
   return it.create('Pod', name, { spec: idlePodSpec(it, parts) }, parts.metadata);
 }
 
 /** Creates a pod that needs no scheduler. */
-export function placePod(it: Scene, name: string, node: string, parts: PodParts = {}): Promise<void> {
+export function placePod(it: SpecContext, name: string, node: string, parts: PodParts = {}): Promise<void> {
   return createIdlePod(it, name, { ...parts, pod: { ...parts.pod, nodeName: it.id(node) } });
 }
 
-export function on(it: Scene, node: string): Pattern {
+export function on(it: SpecContext, node: string): Pattern {
   return { spec: { nodeName: it.id(node) } };
 }
 
 /** Creates a pod, and waits until it is bound to this node. */
-export async function expectBound(it: Scene, name: string, node: string, parts: PodParts = {}): Promise<void> {
+export async function expectBound(it: SpecContext, name: string, node: string, parts: PodParts = {}): Promise<void> {
   await createIdlePod(it, name, parts);
   await it.expect('Pod', name, on(it, node));
 }
 
 /** Creates a pod that must wait until `unblock` has made room for it on this node. */
 export async function expectBoundAfter(
-  it: Scene,
+  it: SpecContext,
   name: string,
   node: string,
   parts: PodParts,

@@ -1,9 +1,13 @@
-/** What a kubelet promises about containers, as the pages "Pod Lifecycle" and "Node-pressure Eviction" have it. */
+/**
+ * Specs of the stress workload `conformance` for the kubelet, after the Kubernetes pages "Pod Lifecycle" and
+ * "Node-pressure Eviction". Each spec is a short script that creates objects and waits for the expected states (see
+ * `spec.ts`).
+ */
 
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { condition, type Pattern, positive, present } from '../core/conformance/pattern.ts';
 import { shareOf } from '../core/manifests.ts';
-import { createPod, type PodParts, phase, ready, requests, type Scene, type Specs } from './spec.ts';
+import { createPod, type PodParts, phase, ready, requests, type SpecContext, type Specs } from './spec.ts';
 
 const fails = { exec: { command: ['false'] } };
 const once = { restartPolicy: 'Never' };
@@ -244,23 +248,23 @@ function ended(exitCode: number, reason: string): Pattern {
   return { status: { phase: 'Failed', containerStatuses: [{ state: { terminated: { exitCode, reason } } }] } };
 }
 
-async function run(it: Scene, parts: PodParts, pattern: Pattern): Promise<void> {
+async function run(it: SpecContext, parts: PodParts, pattern: Pattern): Promise<void> {
   await createPod(it, 'pod', parts);
   await it.expect('Pod', 'pod', pattern);
 }
 
-async function remove(it: Scene, name: string): Promise<void> {
+async function remove(it: SpecContext, name: string): Promise<void> {
   await it.delete('Pod', name);
   await it.expect('Pod', name);
 }
 
-function resize(it: Scene, amounts: object): Promise<void> {
+function resize(it: SpecContext, amounts: object): Promise<void> {
   const containers = [{ name: 'main', resources: { requests: amounts } }];
   return it.patch('Pod', 'pod', { spec: { containers } }, 'resize');
 }
 
 /** Returns the spare node, and a share of its CPUs or of its memory. */
-async function spareShare(it: Scene, share: number, resource: 'cpu' | 'memory' = 'cpu') {
+async function spareShare(it: SpecContext, share: number, resource: 'cpu' | 'memory' = 'cpu') {
   const name = it.spareNode();
   const [node] = await it.expect<Node>('Node', name, { status: { allocatable: present } });
   return [name, shareOf(node, resource, share) as Readonly<Record<string, string>>] as const;

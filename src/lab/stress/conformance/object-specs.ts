@@ -1,4 +1,7 @@
-/** What the controllers promise about owners, namespaces, accounts, roles and nodes. */
+/**
+ * Specs of the stress workload `conformance` for owners, namespaces, accounts, roles and nodes. Each spec is a short
+ * script that creates objects and waits for the expected states (see `spec.ts`).
+ */
 
 import { condition, empty, only } from '../core/conformance/pattern.ts';
 import { createNodes } from './idle-nodes.ts';

@@ -1,4 +1,7 @@
-/** What the scheduler promises about the choice of a node, and about pods that wait. */
+/**
+ * Specs of the stress workload `conformance` for the scheduler: which node it chooses, and when waiting pods are bound.
+ * Each spec is a short script that creates objects and waits for the expected states (see `spec.ts`).
+ */
 
 import { hostname } from '../../checks/core/pod-rules.ts';
 import { condition } from '../core/conformance/pattern.ts';
@@ -12,7 +15,7 @@ import {
   placePod,
   zoneLabel,
 } from './idle-nodes.ts';
-import { deleted, type PodParts, requests, type Scene, type Specs, unbound } from './spec.ts';
+import { deleted, type PodParts, requests, type SpecContext, type Specs, unbound } from './spec.ts';
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
@@ -154,7 +157,7 @@ export const schedulerSpecs: Specs = {
 };
 
 /** Creates a PriorityClass, and returns the field of a pod for it. */
-async function priority(it: Scene, value: number, fields: object = {}): Promise<object> {
+async function priority(it: SpecContext, value: number, fields: object = {}): Promise<object> {
   const priorityClassName = it.id(`${value}`);
   await it.create('PriorityClass', priorityClassName, { value, ...fields });
   return { priorityClassName };

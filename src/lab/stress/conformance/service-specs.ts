@@ -1,9 +1,12 @@
-/** What the API server and the controllers promise about the addresses, ports and endpoints of Services. */
+/**
+ * Specs of the stress workload `conformance` for the addresses, ports and endpoints of Services. Each spec is a short
+ * script that creates objects and waits for the expected states (see `spec.ts`).
+ */
 
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { empty, only, type Pattern, positive } from '../core/conformance/pattern.ts';
 import { serviceSpec } from '../core/manifests.ts';
-import { createPod, type Scene, type Specs } from './spec.ts';
+import { createPod, type SpecContext, type Specs } from './spec.ts';
 
 const balanced = { status: { loadBalancer: { ingress: only({ ip: /\d/ }) } } };
 
@@ -74,6 +77,6 @@ export const serviceSpecs: Specs = {
   },
 };
 
-function expectSlice(it: Scene, pattern: Pattern): Promise<unknown> {
+function expectSlice(it: SpecContext, pattern: Pattern): Promise<unknown> {
   return it.expect('EndpointSlice', 'web-', pattern);
 }

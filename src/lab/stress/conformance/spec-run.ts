@@ -1,4 +1,8 @@
-/** One run of a spec of the workload `conformance`: sends its requests, and waits for what it expects. */
+/**
+ * Runs one spec of the stress workload `conformance`. A spec is a short script that tests one guarantee of a Kubernetes
+ * component. This class is the `it` that the script gets: it sends the requests with retries, and waits for the
+ * expected states.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import { StatusError } from '../../../cluster/api/api-client.ts';
@@ -9,7 +13,7 @@ import { Expectations } from '../core/conformance/expectations.ts';
 import type { Pattern } from '../core/conformance/pattern.ts';
 import { type Kind, manifest } from '../core/manifests.ts';
 import type { Workload } from '../workload.ts';
-import type { Scene } from './spec.ts';
+import type { SpecContext } from './spec.ts';
 
 /** What the runs of a workload share. */
 export interface SpecSurroundings {
@@ -27,8 +31,8 @@ class Abandoned extends Error {}
 
 const eventWaitMs = 10_000;
 
-export class SpecRun implements Scene {
-  readonly promise: string;
+export class SpecRun implements SpecContext {
+  readonly guarantee: string;
   readonly namespace: string;
   readonly random: Random;
   readonly expectations: Expectations;
@@ -43,18 +47,18 @@ export class SpecRun implements Scene {
   steps = 0;
   /** The nodes with a kubelet that its pods use. */
   readonly usedNodes = new Set<string>();
-  readonly #around: SpecSurroundings;
+  readonly #surroundings: SpecSurroundings;
   /** The objects without a namespace that it has created. */
   readonly #created = new Set<string>();
   #refusal: string | null = null;
 
-  constructor(promise: string, random: Random, around: SpecSurroundings) {
-    this.promise = promise;
-    this.namespace = around.workload.nextName();
+  constructor(guarantee: string, random: Random, surroundings: SpecSurroundings) {
+    this.guarantee = guarantee;
+    this.namespace = surroundings.workload.nextName();
     this.random = random;
-    this.fromMs = around.workload.cluster.nowMs();
-    this.expectations = new Expectations(around.objects);
-    this.#around = around;
+    this.fromMs = surroundings.workload.cluster.nowMs();
+    this.expectations = new Expectations(surroundings.objects);
+    this.#surroundings = surroundings;
   }
 
   /** What has gone wrong, or what the spec still waits for. */
@@ -65,7 +69,7 @@ export class SpecRun implements Scene {
   }
 
   /** Resolves when the spec has ended. Rejects only for a mistake in it. */
-  async play(spec: (it: Scene) => Promise<unknown>): Promise<void> {
+  async play(spec: (it: SpecContext) => Promise<unknown>): Promise<void> {
     try {
       await this.create('Namespace', this.namespace);
       await this.expect('ServiceAccount', 'default', {});
@@ -87,19 +91,19 @@ export class SpecRun implements Scene {
 
   /** Deletes its namespace, and its objects without one. */
   async clear(): Promise<void> {
-    for (const reference of this.#created) await this.#around.workload.remove(reference);
+    for (const reference of this.#created) await this.#surroundings.workload.remove(reference);
   }
 
   node(): string {
-    return this.#use(this.#around.nodes[0] ?? null);
+    return this.#use(this.#surroundings.nodes[0] ?? null);
   }
 
   nodes(): readonly string[] {
-    return this.#around.nodes.slice(0, 2).map((node) => this.#use(node));
+    return this.#surroundings.nodes.slice(0, 2).map((node) => this.#use(node));
   }
 
   spareNode(): string {
-    return this.#use(this.#around.takeSpareNode());
+    return this.#use(this.#surroundings.takeSpareNode());
   }
 
   usesTime(): void {
@@ -141,7 +145,7 @@ export class SpecRun implements Scene {
   }
 
   async expect<T = KubeObject>(kind: Kind, name: string, ...patterns: readonly Pattern[]): Promise<readonly T[]> {
-    if (!(await this.#around.workload.catchUp())) throw new Abandoned('the store did not respond');
+    if (!(await this.#surroundings.workload.catchUp())) throw new Abandoned('the store did not respond');
     const expectation = this.expectations.expect({ kind, name }, patterns);
     await this.#until(() => expectation.met !== null);
     return expectation.met as readonly T[];
@@ -152,7 +156,7 @@ export class SpecRun implements Scene {
       const events = await attempt(() => this.#api.list<{ readonly reason?: string }>('events', this.#scope));
       return events.type === 'done' && events.value.some((event) => event.reason === reason);
     };
-    if (!(await poll(this.#around.workload.cluster, isSeen, Boolean, eventWaitMs)))
+    if (!(await poll(this.#surroundings.workload.cluster, isSeen, Boolean, eventWaitMs)))
       throw new Abandoned(`no Event with the reason ${reason} came`);
     this.steps += 1;
   }
@@ -162,7 +166,7 @@ export class SpecRun implements Scene {
   }
 
   get #api(): Workload['cluster']['api'] {
-    return this.#around.workload.cluster.api;
+    return this.#surroundings.workload.cluster.api;
   }
 
   get #scope(): { readonly namespace: string } {
@@ -170,11 +174,11 @@ export class SpecRun implements Scene {
   }
 
   get #isOver(): boolean {
-    return this.#around.workload.subscriptions.closed;
+    return this.#surroundings.workload.subscriptions.closed;
   }
 
   #decide(): void {
-    this.untilMs = Math.min(this.untilMs, this.#around.workload.cluster.nowMs());
+    this.untilMs = Math.min(this.untilMs, this.#surroundings.workload.cluster.nowMs());
   }
 
   #use(node: string | null): string {
@@ -190,7 +194,7 @@ export class SpecRun implements Scene {
     isFinal = ({ type }: Attempt<unknown>): boolean => type === 'done',
   ): Promise<void> {
     await this.#until(async () => {
-      const outcome = await this.#around.workload.measure(request);
+      const outcome = await this.#surroundings.workload.measure(request);
       if (outcome.type === 'unclear') throw new Abandoned('a request of the spec had an indeterminate outcome');
       if (outcome.type !== 'done') this.#refusal = `${problem}: ${outcome.error.message}`;
       return isFinal(outcome);
@@ -199,7 +203,7 @@ export class SpecRun implements Scene {
   }
 
   async #until(isDone: () => boolean | Promise<boolean>): Promise<void> {
-    const { cluster } = this.#around.workload;
+    const { cluster } = this.#surroundings.workload;
     if (!(await poll(cluster, isDone, (done) => done || this.#isOver, Infinity)))
       throw new Abandoned('the run has ended');
     this.steps += 1;

@@ -1,4 +1,7 @@
-/** A spec is a short script, as in the conformance tests of Kubernetes. It checks one promise of a component. */
+/**
+ * The interface and helpers for writing the specs of the stress workload `conformance`. A spec is a short script, as in
+ * the conformance tests of Kubernetes, that checks one guarantee of a component.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import type { KubeObject, ObjectMeta } from '../../../kubernetes/api/object-meta.ts';
@@ -6,14 +9,14 @@ import { hostname } from '../../checks/core/pod-rules.ts';
 import { condition, type Pattern } from '../core/conformance/pattern.ts';
 import { type Kind, podSpec } from '../core/manifests.ts';
 
-/** The keys are the promises. */
-export type Specs = Readonly<Record<string, (it: Scene) => Promise<unknown>>>;
+/** The specs, by the guarantee that each one checks. */
+export type Specs = Readonly<Record<string, (it: SpecContext) => Promise<unknown>>>;
 
 /**
  * What a spec can do, in a namespace of its own. Requests are retried until they succeed. In `expect` and `forbid`, a
  * name that ends with `-` stands for all objects whose names begin with it.
  */
-export interface Scene {
+export interface SpecContext {
   readonly namespace: string;
   readonly random: Random;
   /** Returns a node with a kubelet. Other specs use it, too. */
@@ -72,13 +75,13 @@ export function template(node: string, { container, pod, behaviour = {}, metadat
   };
 }
 
-export function createPod(it: Scene, name: string, parts: PodParts = {}, node = it.node()): Promise<void> {
+export function createPod(it: SpecContext, name: string, parts: PodParts = {}, node = it.node()): Promise<void> {
   const { metadata, spec } = template(node, parts);
   return it.create('Pod', name, { spec }, metadata);
 }
 
 /** Returns the fields of a Deployment or a set. */
-export function replicated(it: Scene, fields: object, parts: PodParts = {}): object {
+export function replicated(it: SpecContext, fields: object, parts: PodParts = {}): object {
   return { spec: { selector: { matchLabels: { app: 'web' } }, template: template(it.node(), parts), ...fields } };
 }
 

@@ -1,4 +1,7 @@
-/** All specs of the workload `conformance`. */
+/**
+ * All specs of the stress workload `conformance`: short scripts that each check one guarantee of a Kubernetes
+ * component.
+ */
 
 import { deviceSpecs } from './device-specs.ts';
 import { kubeletSpecs } from './kubelet-specs.ts';

@@ -1,11 +1,14 @@
-/** What the controllers and the scheduler promise about claims and volumes. */
+/**
+ * Specs of the stress workload `conformance` for persistent volumes and their claims. Each spec is a short script that
+ * creates objects and waits for the expected states (see `spec.ts`).
+ */
 
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import { hostname } from '../../checks/core/pod-rules.ts';
 import type { Pattern } from '../core/conformance/pattern.ts';
 import { createNodes, expectBound, expectBoundAfter, zoneLabel } from './idle-nodes.ts';
-import { createPod, deleted, type PodParts, phase, ready, type Scene, type Specs } from './spec.ts';
+import { createPod, deleted, type PodParts, phase, ready, type SpecContext, type Specs } from './spec.ts';
 
 const accessModes = ['ReadWriteOnce'];
 
@@ -96,22 +99,22 @@ export const storageSpecs: Specs = {
 };
 
 /** The class has the name of the namespace. */
-function volumeFields(it: Scene, name: string, storage: string, more: object = {}): object {
+function volumeFields(it: SpecContext, name: string, storage: string, more: object = {}): object {
   const hostPath = { path: `/${it.id(name)}` };
   return { spec: { storageClassName: it.namespace, capacity: { storage }, accessModes, hostPath, ...more } };
 }
 
-async function volume(it: Scene, name: string, storage: string, more: object = {}): Promise<void> {
+async function volume(it: SpecContext, name: string, storage: string, more: object = {}): Promise<void> {
   await it.create('PersistentVolume', it.id(name), volumeFields(it, name, storage, more));
   await it.expect('PersistentVolume', it.id(name), phase('Available'));
 }
 
-function claim(it: Scene, name: string, storage: string, more: object = {}): Promise<void> {
+function claim(it: SpecContext, name: string, storage: string, more: object = {}): Promise<void> {
   const spec = { storageClassName: it.namespace, accessModes, resources: { requests: { storage } }, ...more };
   return it.create('PersistentVolumeClaim', name, { spec });
 }
 
-function pinned(it: Scene, node: string): object {
+function pinned(it: SpecContext, node: string): object {
   const nodeSelectorTerms = [{ matchExpressions: [{ key: hostname, operator: 'In', values: [it.id(node)] }] }];
   return { nodeAffinity: { required: { nodeSelectorTerms } } };
 }
@@ -123,6 +126,6 @@ function mounts(claimName: string): PodParts {
   };
 }
 
-function boundTo(it: Scene, name: string, status: object = {}): Pattern {
+function boundTo(it: SpecContext, name: string, status: object = {}): Pattern {
   return { spec: { volumeName: it.id(name) }, status: { phase: 'Bound', ...status } };
 }

@@ -1,4 +1,8 @@
-/** What the controllers of workloads promise: their revisions, their policies, and each field of their status. */
+/**
+ * Specs of the stress workload `conformance` for Deployments, StatefulSets, Jobs and the other workload controllers:
+ * their revisions, their policies, and each field of their status. Each spec is a short script that creates objects and
+ * waits for the expected states (see `spec.ts`).
+ */
 
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { hostname } from '../../checks/core/pod-rules.ts';
@@ -12,7 +16,7 @@ import {
   ready,
   replicated,
   requests,
-  type Scene,
+  type SpecContext,
   type Specs,
   template,
 } from './spec.ts';
@@ -215,7 +219,7 @@ export const workloadSpecs: Specs = {
 };
 
 /** Gives a set pods that never get ready. One of them is started, and the controller then looks at the set again. */
-async function expectStuckUpdate(it: Scene, kind: Kind, count: number, keptCount: number): Promise<void> {
+async function expectStuckUpdate(it: SpecContext, kind: Kind, count: number, keptCount: number): Promise<void> {
   const working = (length: number): readonly Pattern[] => Array.from({ length }, () => ready);
   const broken = { spec: { containers: [{ readinessProbe: present }] }, ...phase('Running') };
   await it.expect(kind, 'web', { status: { [kind === 'DaemonSet' ? 'numberAvailable' : 'availableReplicas']: count } });
@@ -226,12 +230,12 @@ async function expectStuckUpdate(it: Scene, kind: Kind, count: number, keptCount
   await it.expect(kind, 'web', { status: { observedGeneration: 3 } });
 }
 
-function job(it: Scene, fields: object, parts: PodParts, name = 'job'): Promise<void> {
+function job(it: SpecContext, fields: object, parts: PodParts, name = 'job'): Promise<void> {
   const pods = template(it.node(), { ...parts, pod: { restartPolicy: 'Never' } });
   return it.create('Job', name, { spec: { ...fields, template: pods } });
 }
 
-function autoscale(it: Scene, fields: object): Promise<void> {
+function autoscale(it: SpecContext, fields: object): Promise<void> {
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
   return it.create('HorizontalPodAutoscaler', 'web', { spec: { scaleTargetRef, maxReplicas: 2, ...fields } });
 }

@@ -1,4 +1,7 @@
-/** Draws the objects of the workload `apps`. Many fields get boundary values: none, one, or all. */
+/**
+ * Draws the random Deployments, StatefulSets, DaemonSets and Jobs of the stress workload `apps`, and changes to them.
+ * Many fields get boundary values: none, one, or all.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';

@@ -1,6 +1,7 @@
 /**
- * Decides which crashes of containers have an explanation: a fault, the start of the test, or another container. No
- * fault explains an uncaught exception.
+ * Decides which container crashes during a stress run have an explanation, and so are not violations: a fault, servers
+ * that were still starting, or the end of another container. No fault explains an uncaught exception.
+ * `../pod-crashes.ts` collects the crashes.
  */
 import type { ContainerEnd } from '../../../kubernetes/protocol/container-end.ts';
 
@@ -10,7 +11,7 @@ export interface TimedEnd extends ContainerEnd {
   readonly error: string;
   /** What the error says about a connection, if anything. */
   readonly network: 'refused' | 'unclear' | undefined;
-  /** What the test says about it. */
+  /** The result of the test's option `classifyCrash` for it. */
   readonly ruling: 'expected' | 'violation' | undefined;
 }
 

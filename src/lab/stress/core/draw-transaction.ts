@@ -1,4 +1,7 @@
-/** Draws transactions on a few keys, with every kind of compare and every option of a write. */
+/**
+ * Draws random store transactions on a few keys for the stress workload `ranges`, with every kind of compare and every
+ * option of a write.
+ */
 
 import { utf8 } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/random.ts';

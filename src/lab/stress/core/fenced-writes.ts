@@ -1,4 +1,8 @@
-/** Compares what the holders of locks were told about their writes with the history of the store. */
+/**
+ * Checks the writes that lock holders have made in the stress workloads `locks` and `elections`: the replies must agree
+ * with the history of the store, and no write may follow one of a later holder. The fence (fencing token) of a holder
+ * is the create revision of its lock key.
+ */
 import { groupBy } from '../../common/core/collections.ts';
 
 export type WriteOutcome =

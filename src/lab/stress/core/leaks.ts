@@ -1,4 +1,8 @@
-/** What the real resources of simulated code mean for a verdict. */
+/**
+ * Adds leaks to the verdict of a simulated run. A leak is a use of the real world by simulated code, such as a real
+ * timer or socket. Most only cause a warning, but an `escape` (code that faults cannot reach) or a `halt` (a server
+ * that cannot run) makes the outcome `unknown`.
+ */
 import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
 import { type Finding, type StressVerdict, unknownFinding, verdictOf, withAdvice } from './verdict.ts';
 

@@ -1,4 +1,4 @@
-/** The longest time in which no operation succeeded. */
+/** Measures the downtime of a stress workload: the longest time in which none of its operations succeeded. */
 export class LongestGap {
   #lastMs: number;
   #servedMs: number;

@@ -1,4 +1,4 @@
-/** The objects that workloads and measurements create. */
+/** Builders for the Kubernetes manifests that the lab's built-in workloads and measurements create. */
 
 import type { NewObject } from '../../../kubernetes/api/kubernetes-object.ts';
 import type { ObjectMeta } from '../../../kubernetes/api/object-meta.ts';

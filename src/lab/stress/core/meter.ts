@@ -1,4 +1,4 @@
-/** Counts the operations of one workload by their outcome, in total and for the last interval. */
+/** Counts the operations of one stress workload and their latencies by outcome, in total and for the last interval. */
 import { Latencies, type LatencySummary } from '../../reports/core/latencies.ts';
 
 /**

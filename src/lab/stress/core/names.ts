@@ -1,4 +1,7 @@
-/** The keys, objects and values by which messages and violations are brought together. */
+/**
+ * Extracts the names of keys, objects and values from violations and messages, and matches them. Traces use these names
+ * to find the messages that concern a violation.
+ */
 
 /** Longer values are documents, which no violation names. */
 const valueMax = 100;

@@ -1,4 +1,7 @@
-/** Lists in a verdict what the option `notSimulated` has left out. */
+/**
+ * Lists in the verdict of a stress run the containers and exec probes that the option `notSimulated` has replaced with
+ * fakes, so that the user sees what was not tested.
+ */
 import { type NotApplied, notApplied } from './verdict.ts';
 
 type Declared = Readonly<Partial<Record<'containers' | 'exec', readonly string[]>>>;

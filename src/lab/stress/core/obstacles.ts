@@ -1,4 +1,8 @@
-/** Reads from manifests what their containers need in order to start, and writes the list of what is in the way. */
+/**
+ * Finds obstacles in the manifests of a test: things that keep its containers from starting, such as a missing
+ * ConfigMap or Secret. `stress` lists them all at once, instead of letting the user find them one by one through
+ * timeouts. `../obstacles.ts` reads the manifests from the cluster.
+ */
 import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';

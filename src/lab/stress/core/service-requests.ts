@@ -1,4 +1,7 @@
-/** Decides which requests to a Service had to be answered, given the faults and what happened to its pods. */
+/**
+ * Decides for the stress workload `service` which requests to a Service had to be answered, and which losses a fault
+ * explains, given what happened to the Service's pods.
+ */
 
 import { type Exemption, type Exemptions, type Interval, overlapping } from '../../checks/core/exemptions.ts';
 

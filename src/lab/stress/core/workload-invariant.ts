@@ -1,4 +1,7 @@
-/** An invariant whose violations are noticed while the clients work, each with its time. */
+/**
+ * Collects the violations of one invariant during a stress run, each with its time, and the cases in which it could not
+ * be applied. At the end it becomes a finding in the verdict.
+ */
 
 import { assert } from '../../../base/assert.ts';
 import { namesInText } from './names.ts';

@@ -1,7 +1,7 @@
 /**
- * Uses a cluster as people do, in a namespace of its own: creates, changes and deletes Deployments, StatefulSets,
- * DaemonSets, Jobs, CronJobs and their pods, and labels, taints and drains nodes. It does not wait for results. The
- * general checks judge the final state, and the workload judges the history.
+ * The built-in stress workload `apps`. Uses a cluster as people do, in a namespace of its own: creates, changes and
+ * deletes Deployments, StatefulSets, DaemonSets, Jobs, CronJobs and their pods, and labels, taints and drains nodes. It
+ * does not wait for results. The general checks judge the final state, and the workload judges the history.
  */
 
 import { Random } from '../../../base/random.ts';

@@ -1,6 +1,7 @@
 /**
- * Runs the specs in a random order, many at a time. `apps` looks for races in a few common features. This workload has
- * an exact expectation for each of many features, which must also hold with faults.
+ * The built-in stress workload `conformance`. It runs the specs, short scripts that each check one guarantee of a
+ * Kubernetes component, in a random order and many at a time. Whereas `apps` looks for races in a few common features,
+ * this workload has an exact expectation for each of many features, which must also hold with faults.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -53,18 +54,18 @@ export class Conformance extends Workload {
   /** Begins the next spec, unless its last run still goes on. The requests of the specs count as operations. */
   async operate(_client: number, random: Random): Promise<{ readonly type: 'done' }> {
     if (this.#waiting.length === 0) this.#waiting = random.shuffle(Object.keys(specs));
-    const promise = this.#waiting.pop() ?? '';
-    const spec = specs[promise];
-    const former = this.#last.get(promise);
+    const guarantee = this.#waiting.pop() ?? '';
+    const spec = specs[guarantee];
+    const former = this.#last.get(guarantee);
     if (spec === undefined || former?.state === 'running') return { type: 'done' };
-    const run = new SpecRun(promise, random.fork(`${this.#runs.length}`), {
+    const run = new SpecRun(guarantee, random.fork(`${this.#runs.length}`), {
       workload: this,
       objects: this.#objects,
       nodes: random.shuffle(this.#sharedNodes),
       takeSpareNode: () => this.#spareNodes.pop() ?? null,
     });
     this.#runs.push(run);
-    this.#last.set(promise, run);
+    this.#last.set(guarantee, run);
     // A failed run keeps its objects.
     const cleared = former?.problem === null ? former.clear() : Promise.resolve();
     cleared.then(() => run.play(spec)).catch((error: unknown) => this.#mistakes.push(error));
@@ -76,18 +77,18 @@ export class Conformance extends Workload {
     const running = (): readonly SpecRun[] =>
       this.#runs.filter((run) => run.state === 'running' && this.#reasonToSkip(run) === null);
     const stepsDone = (): number => this.#runs.reduce((sum, { steps }) => sum + steps, 0);
-    const awaited = (): string | null => running()[0]?.promise ?? null;
+    const awaited = (): string | null => running()[0]?.guarantee ?? null;
     const withinMs = maxWaitMs + this.cluster.inspection.options.timing.nodeGraceMs;
     for (let steps = -1; steps < stepsDone(); await this.settle(awaited, withinMs)) steps = stepsDone();
     if (this.#mistakes.length > 0) throw this.#mistakes[0];
     // The general checks name the cause if the whole cluster is stuck.
     const isStuck = awaited() !== null && !(await this.hasConverged());
-    const runsOf = groupBy(this.#runs, ({ promise }) => promise);
-    for (const promise of Object.keys(specs)) this.#judgeSpec(promise, runsOf.get(promise) ?? [], isStuck);
+    const runsOf = groupBy(this.#runs, ({ guarantee }) => guarantee);
+    for (const guarantee of Object.keys(specs)) this.#judgeSpec(guarantee, runsOf.get(guarantee) ?? [], isStuck);
   }
 
-  #judgeSpec(promise: string, runs: readonly SpecRun[], isStuck: boolean): void {
-    const invariant = this.invariant(promise);
+  #judgeSpec(guarantee: string, runs: readonly SpecRun[], isStuck: boolean): void {
+    const invariant = this.invariant(guarantee);
     invariant.isApplied = false;
     if (runs.length === 0) invariant.skip('the run ended before the spec began');
     for (const run of runs) {
@@ -105,7 +106,7 @@ export class Conformance extends Workload {
     for (const run of this.#last.values()) await run.clear();
   }
 
-  /** Returns what has taken the premise of a run away before it was decided, whether it has passed or not. */
+  /** Returns the fault or event that broke the premise of a run before it was decided, whether it has passed or not. */
   #reasonToSkip(run: SpecRun): string | null {
     if (run.abandonment !== null && run.expectations.violation === null) return run.abandonment;
     const { roster } = this.cluster.inspection;

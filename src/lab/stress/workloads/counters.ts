@@ -1,6 +1,6 @@
 /**
- * Counters with optimistic concurrency: clients read, increase and update them, and try again after a conflict. At the
- * end, the counters must match the number of acknowledged updates.
+ * The built-in stress workload `counters`. Counters with optimistic concurrency: clients read, increase and update
+ * them, and try again after a conflict. At the end, the counters must match the number of acknowledged updates.
  */
 
 import { Random } from '../../../base/random.ts';

@@ -1,6 +1,6 @@
 /**
- * Puts pods on a node that has stopped reporting: a Node object without a kubelet. The pods must be evicted, so that
- * their controllers can replace them on other nodes.
+ * The built-in stress workload `evictions`. Puts pods on a node that has stopped reporting: a Node object without a
+ * kubelet. The pods must be evicted, so that their controllers can replace them on other nodes.
  */
 
 import { isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';

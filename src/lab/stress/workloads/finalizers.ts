@@ -1,6 +1,7 @@
 /**
- * Deletes and changes objects that have finalizers, in random order. Each client uses an API server of its own. An
- * object must exist as long as it has a finalizer, and must be gone when it was deleted and has none.
+ * The built-in stress workload `finalizers`. Deletes and changes objects that have finalizers, in random order. Each
+ * client uses an API server of its own. An object must exist as long as it has a finalizer, and must be gone when it
+ * was deleted and has none.
  */
 
 import { Random } from '../../../base/random.ts';

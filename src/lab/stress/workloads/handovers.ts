@@ -1,4 +1,7 @@
-/** Moves the leadership of the store from master to master. When the faults have ended, each voter must get it. */
+/**
+ * The built-in stress workload `handovers`. It transfers the leadership of the store from master to master. When the
+ * faults have ended, each voter must be able to get it.
+ */
 
 import { Random } from '../../../base/random.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options-error.ts';

@@ -1,8 +1,10 @@
 /**
- * Clients that compete for locks or for leadership, by themselves or through an actor. The holder writes under its
- * fence, and these writes prove who held the lock at what time. Their outcomes are compared with the history of the
- * store. Some holders write once more after they have released the lock, like a write that was late: to the store, or
- * through an API server. Each new holder also checks that those before it know of their loss.
+ * The built-in stress workloads `locks` and `elections`, whose clients compete for locks or for leadership, by
+ * themselves or through an actor. The holder writes under its fence (its fencing token), and these writes prove who
+ * held the lock at what time. Their outcomes are compared with the history of the store.
+ *
+ * Some holders write once more after they have released the lock, like a write that was late: to the store, or through
+ * an API server. Each new holder also checks that those before it know of their loss.
  */
 
 import { createRequire } from 'node:module';
@@ -37,7 +39,7 @@ const actorChance = 0.4;
 const actorTimeoutMs = 10_000;
 
 /** A holder that has not been notified of a loss, and has not begun to release. */
-interface Believer {
+interface PresumedHolder {
   readonly holding: Holding;
   readonly cluster: Cluster;
 }
@@ -51,9 +53,9 @@ export class Locks extends Workload {
   readonly #outcomes = new Map<string, WriteOutcome>();
   readonly #history: AppliedWrite[] = [];
   readonly #holdings: Holding[] = [];
-  readonly #believers = new Set<Believer>();
+  readonly #presumedHolders = new Set<PresumedHolder>();
   /** Takeovers from a holder that had not been told. */
-  readonly #surprises: { readonly last: Holding; readonly next: Holding }[] = [];
+  readonly #unannouncedTakeovers: { readonly last: Holding; readonly next: Holding }[] = [];
 
   protected get role(): string {
     return 'holder';
@@ -108,7 +110,7 @@ export class Locks extends Workload {
     const times = { fromMs: cluster.nowMs(), untilMs: cluster.nowMs(), firstRevision: 0, lastRevision: 0 };
     const holding: Holding = { lock, holder, fence: fence.createRevision, ...times };
     this.#holdings.push(holding);
-    const believer = this.#believe({ holding, cluster }, won.value);
+    const presumed = this.#noteHolder({ holding, cluster }, won.value);
     // After a refusal, another client may hold the lock.
     for (let writes = random.integer(1, writesMax); writes > 0; writes -= 1) {
       const sentMs = cluster.nowMs();
@@ -119,7 +121,7 @@ export class Locks extends Workload {
       holding.firstRevision ||= revision;
       await cluster.sleep(random.fraction() * workMs);
     }
-    this.#believers.delete(believer);
+    this.#presumedHolders.delete(presumed);
     if ((await attempt(() => won.value.release())).type !== 'done' || !random.chance(lateWriteChance)) return won;
     const late = await (random.chance(0.6)
       ? this.#write(cluster, holding, won.value, random)
@@ -131,7 +133,7 @@ export class Locks extends Workload {
   override async judge(): Promise<void> {
     if (await this.catchUp()) this.#once.conclude(checkOutcomes(this.#outcomes, this.#history));
     this.#exclusive.conclude([...checkHoldings(this.#holdings), ...checkFenceOrder(this.#history)]);
-    for (const { last, next } of this.#surprises) {
+    for (const { last, next } of this.#unannouncedTakeovers) {
       const text = `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, while ${last.holder} still believed it held it`;
       // A lease that runs on a fast clock ends early.
       const drift = this.exemptions
@@ -150,16 +152,16 @@ export class Locks extends Workload {
   }
 
   /** Notes a new holder. One that is paused cannot be told anything. */
-  #believe(believer: Believer, held: LockHandle): Believer {
-    const next = believer.holding;
-    for (const { holding: last, cluster } of this.#believers) {
+  #noteHolder(presumed: PresumedHolder, held: LockHandle): PresumedHolder {
+    const next = presumed.holding;
+    for (const { holding: last, cluster } of this.#presumedHolders) {
       if (last.lock !== next.lock) continue;
       if (cluster.inspection.isClientPaused()) this.#reported.skip(`the former ${this.role} was paused`);
-      else this.#surprises.push({ last, next });
+      else this.#unannouncedTakeovers.push({ last, next });
     }
-    this.#believers.add(believer);
-    held.signal.addEventListener('abort', () => this.#believers.delete(believer));
-    return believer;
+    this.#presumedHolders.add(presumed);
+    held.signal.addEventListener('abort', () => this.#presumedHolders.delete(presumed));
+    return presumed;
   }
 
   #actorOf(client: number): string {

@@ -1,6 +1,6 @@
 /**
- * Keeps keys alive by renewing their leases. A key must exist for as long as the store has promised with its last
- * reply, and must be gone some time after the last renewal.
+ * The built-in stress workload `leases`. It keeps keys alive by renewing their leases. A key must exist for as long as
+ * the last renewal guarantees, and must be gone some time after that.
  */
 
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * Creates objects of one kind, waits until each has done its work, and deletes it. A feed follows their pods: each
- * acknowledged pod must be in it, and those of Jobs and StatefulSets must come in the right number and order.
+ * The built-in stress workloads `pods`, `jobs` and `ordinals`. Each creates objects of one kind, waits until each has
+ * done its work, and deletes it. They follow the changes of their pods in the store: each acknowledged pod must appear
+ * there, and those of Jobs and StatefulSets must come in the right number and order.
  */
 
 import { registryPrefix } from '../../../control-plane/apiserver/objects/storage/storage-prefix.ts';

@@ -1,7 +1,7 @@
 /**
- * Reads and changes a few keys, and checks that the operations are linearizable. The time for the check grows with the
- * number of concurrent operations on a key, with the length of its history, and with writes of unknown outcome. So four
- * clients share a key, and change to a new key after a while.
+ * The built-in stress workloads `registers` and `objects`. Reads and changes a few keys, and checks that the operations
+ * are linearizable. The time for the check grows with the number of concurrent operations on a key, with the length of
+ * its history, and with writes of unknown outcome. So four clients share a key, and change to a new key after a while.
  */
 import { utf8 } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/random.ts';

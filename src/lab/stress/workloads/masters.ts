@@ -1,6 +1,7 @@
 /**
- * Adds and removes masters, several at a time. Plans cannot name a master that is still joining, so the workload kills
- * some of those itself. In the end, the members of the store must be the masters of the cluster.
+ * The built-in stress workload `masters`. Adds and removes masters, several at a time. Plans cannot name a master that
+ * is still joining, so the workload kills some of those itself. In the end, the members of the store must be the
+ * masters of the cluster.
  */
 
 import type { Random } from '../../../base/random.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs a function of the user as a workload. The function is called repeatedly. An error that no fault can cause is
- * a finding.
+ * Runs a user's own function as a stress workload, by calling it repeatedly for each client. Errors that a fault can
+ * cause are counted, and any other error is a violation.
  */
 
 import { must } from '../../../base/assert.ts';

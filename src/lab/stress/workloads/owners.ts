@@ -1,6 +1,6 @@
 /**
- * Creates pairs of objects, of which one owns the other. The owned object must exist as long as its owner, and must be
- * deleted with it, also if a new object gets the name of the owner.
+ * The built-in stress workload `owners`. Creates pairs of objects, of which one owns the other. The owned object must
+ * exist as long as its owner, and must be deleted with it, also if a new object gets the name of the owner.
  */
 
 import { Random } from '../../../base/random.ts';

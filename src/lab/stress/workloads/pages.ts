@@ -1,6 +1,6 @@
 /**
- * Lists objects page by page, through changing API servers, and changes objects between the pages. All pages must show
- * the state at the version of the first one.
+ * The built-in stress workload `pages`. Lists objects page by page, through changing API servers, and changes objects
+ * between the pages. All pages must show the state at the version of the first one.
  */
 
 import { Random } from '../../../base/random.ts';

@@ -1,6 +1,7 @@
 /**
- * Creates pairs of pods for a node that has room for only one of them. When one is bound, the client tries to bind it
- * again, like a scheduler that does not know yet that another one has taken over.
+ * The built-in stress workload `placements`. Creates pairs of pods for a node that has room for only one of them. When
+ * one is bound, the client tries to bind it again, like a scheduler that does not know yet that another one has taken
+ * over.
  */
 
 import { Random } from '../../../base/random.ts';

@@ -1,6 +1,6 @@
 /**
- * Creates more objects than a quota allows, through all API servers at the same moment. Each client has a namespace
- * with a quota of its own.
+ * The built-in stress workload `quotas`. Creates more objects than a quota allows, through all API servers at the same
+ * moment. Each client has a namespace with a quota of its own.
  */
 
 import type { KubernetesObject } from '../../../kubernetes/api/kubernetes-object.ts';

@@ -1,6 +1,7 @@
 /**
- * Sends writes that exclude each other through all API servers at the same moment: creations of one name, and then
- * changes and deletions of one version. Each operation has an object of its own.
+ * The built-in stress workload `races`. Sends writes that exclude each other through all API servers at the same
+ * moment: creations of one name, and then changes and deletions of one version. Each operation has an object of its
+ * own.
  */
 
 import type { ApiClient } from '../../../cluster/api/api-client.ts';

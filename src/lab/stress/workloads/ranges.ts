@@ -1,7 +1,7 @@
 /**
- * Reads and watches ranges of the store at single replicas, with all options, from old and new revisions and those
- * around a compaction. It sees the writes of the other workloads, and sends transactions of its own. A simulation
- * compares each reply with the log.
+ * The built-in stress workload `ranges`. Reads and watches ranges of the store at single replicas, with all options,
+ * from old and new revisions and those around a compaction. It sees the writes of the other workloads, and sends
+ * transactions of its own. A simulation compares each reply with the log.
  */
 
 import { takeUntil, timer } from 'rxjs';

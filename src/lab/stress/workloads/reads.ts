@@ -1,7 +1,7 @@
 /**
- * Reads in all ways, from all masters: lists with selectors and pages, at old and new versions, single objects, and
- * watches that begin at a list and move between API servers. A simulation compares each reply with the committed log.
- * The workload itself checks that each watch arrives at the final state.
+ * The built-in stress workload `reads`. Reads in all ways, from all masters: lists with selectors and pages, at old and
+ * new versions, single objects, and watches that begin at a list and move between API servers. A simulation compares
+ * each reply with the committed log. The workload itself checks that each watch arrives at the final state.
  */
 
 import type { Observable, Subscription } from 'rxjs';

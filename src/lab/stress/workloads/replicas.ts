@@ -1,6 +1,7 @@
 /**
- * Compares the replicas of the store: at one revision, all must have the same keys. Clients seldom notice a replica
- * that has lost something in a restart or with a snapshot, as long as it does not lead.
+ * The built-in stress workload `replicas`. Compares the replicas of the store: at one revision, all must have the same
+ * keys. Clients seldom notice a replica that has lost something in a restart or with a snapshot, as long as it does not
+ * lead.
  */
 
 import { storePath } from '../../../cluster/topology/names.ts';

@@ -1,6 +1,7 @@
 /**
- * Updates Deployments: each client has its own Deployment, changes its image, and waits until all of its pods use the
- * new image. A feed follows all pods, because a pod too many is soon deleted again.
+ * The built-in stress workload `rollouts`. Each client has its own Deployment, changes its image, and waits until all
+ * of its pods use the new image. The workload follows every change of the pods, because a surplus pod is soon deleted
+ * again.
  */
 
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';

@@ -1,6 +1,6 @@
 /**
- * Sends requests to a Service while its Deployment is updated and scaled. Pods and clients are on the last node. No
- * request may be lost unless a fault explains that very loss.
+ * The built-in stress workload `service`. Sends requests to a Service while its Deployment is updated and scaled. Pods
+ * and clients are on the last node. No request may be lost unless a fault explains that very loss.
  */
 
 import { Random } from '../../../base/random.ts';

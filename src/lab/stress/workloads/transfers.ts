@@ -1,6 +1,6 @@
 /**
- * Moves amounts between accounts in the store. A transaction compares and writes two accounts, so each read of all
- * accounts must show the same sum.
+ * The built-in stress workload `transfers`. Moves amounts between accounts in the store. A transaction compares and
+ * writes two accounts, so each read of all accounts must show the same sum.
  */
 
 import { utf8 } from '../../../base/bytes.ts';

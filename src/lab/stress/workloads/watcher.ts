@@ -1,4 +1,7 @@
-/** One watcher of the workload `watchers`, which notes what it sees. */
+/**
+ * One watcher of the stress workload `watchers`. It watches ConfigMaps with numbered versions (the notes) in one of
+ * three ways, and checks that it sees every version once and in order.
+ */
 
 import { defer, type Observable, repeat, retry, switchMap, tap } from 'rxjs';
 import { Random } from '../../../base/random.ts';
@@ -10,7 +13,7 @@ import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
 import type { Event } from '../../../store/mvcc/event.ts';
 import { prefixRange } from '../../../store/mvcc/key-range.ts';
-import { Sightings } from '../core/sightings.ts';
+import { SeenVersions } from '../core/seen-versions.ts';
 import type { WorkloadInvariant } from '../core/workload-invariant.ts';
 import type { Listed } from '../reader.ts';
 import { configMaps, Reader } from '../reader.ts';
@@ -25,7 +28,7 @@ const folder = `${registryPrefix}configmaps/default/`;
 const reopenMs = 20;
 
 export class Watcher {
-  readonly sightings = new Sightings();
+  readonly seenVersions = new SeenVersions();
   readonly gone = new Set<string>();
   readonly #workload: Workload;
   readonly #names: readonly string[];
@@ -116,6 +119,6 @@ export class Watcher {
   /** `number` is null for a deleted note. */
   #take(key: string, number: number | null, isListed: boolean): void {
     if (number === null) this.gone.add(key);
-    else this.#note(this.sightings.take({ key, number, isListed }));
+    else this.#note(this.seenVersions.take({ key, number, isListed }));
   }
 }

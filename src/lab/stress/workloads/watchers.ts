@@ -1,7 +1,7 @@
 /**
- * Many watchers, half of them at the store and half at the API. The versions of the watched objects are numbered, so
- * each watcher notices missing or repeated changes. At the end, every watcher must have seen the same state as a list
- * shows. Then the objects are deleted, and every watcher must see that.
+ * The built-in stress workload `watchers`. Many watchers, half of them at the store and half at the API. The versions
+ * of the watched objects are numbered, so each watcher notices missing or repeated changes. At the end, every watcher
+ * must have seen the same state as a list shows. Then the objects are deleted, and every watcher must see that.
  */
 
 import type { Attempt } from '../../common/attempt.ts';
@@ -37,7 +37,7 @@ export class Watchers extends Workload {
     const found = await this.read(() => this.listOwn<Note>('configmaps'));
     const present = new Map(found?.value.map(({ metadata, data }) => [metadata.name ?? '', Number(data.number)]));
     if (found === null) this.#ordered.doubt = 'the notes cannot be listed';
-    this.#ordered.conclude(await this.#settleEach(({ sightings }) => sightings.difference(present)));
+    this.#ordered.conclude(await this.#settleEach(({ seenVersions }) => seenVersions.difference(present)));
     if (this.#ordered.finding().outcome !== 'holds') return;
     const deletions = this.invariant('each watcher sees every deletion');
     for (const name of this.#names) {

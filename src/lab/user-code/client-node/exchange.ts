@@ -1,4 +1,7 @@
-/** One HTTP request to a cluster and its response, without a socket. The request is translated as in a gateway. */
+/**
+ * Passes one HTTP request of @kubernetes/client-node to a simulated cluster and streams the response back, without a
+ * socket. The request is translated as the cluster's HTTP gateway would do it. `agent.ts` and `dispatcher.ts` use this.
+ */
 
 import {
   catchError,

@@ -10,7 +10,7 @@ import { readFailure } from '../../../../src/lab/engine/failure-file.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { fuzzWith } from '../../../../src/lab/fuzz/fuzz.ts';
 import { searchInline } from '../../../../src/lab/fuzz/inline-search.ts';
-import { searchAgain } from '../../../../src/lab/fuzz/search-again.ts';
+import { searchVariations } from '../../../../src/lab/fuzz/search-variations.ts';
 import { generatorOf } from '../../../../src/lab/fuzz/setups.ts';
 import { type LabTest, stress } from '../../../../src/lab.ts';
 
@@ -71,7 +71,7 @@ test('a leader is made to lose its leadership and regain it, also after an edit'
   const [failure] = (await search(staleCounter, 40)).failures;
   expect(failure?.text).toMatch(/issued twice[^]*(when|after) any client sends [^]*this run had one master/);
   const edited = () => staleCounter(true);
-  const { result } = await searchAgain(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
+  const { result } = await searchVariations(await readFailure(failure.file), null, runnerOf(edited), { runs: 10 });
   expect(result.outcome).toBe('violated');
 });
 
@@ -95,7 +95,7 @@ test('a fault at a time is saved with the request that it hit, and follows it', 
   const { failures } = await fuzzWith(generator, runnerOf(makeTest(100)), { files }, { runs: 1 });
   const saved = await readFailure(failures[0].file);
   expect(saved.anchored).toMatchObject([{ when: 'client-0 sends put begun', pause: 'client-0' }]);
-  const { result } = await searchAgain(saved, null, runnerOf(makeTest(1_500)), {});
+  const { result } = await searchVariations(saved, null, runnerOf(makeTest(1_500)), {});
   expect(result).toMatchObject({ outcome: 'violated', runs: 1 });
 });
 

@@ -1,6 +1,7 @@
 /**
- * Invariants that must hold in every cluster under any faults. Each function returns a checker that remembers what it
- * has seen; see `each`.
+ * The logic of the invariants that must hold in every cluster under any faults, for `builtInInvariants` and the checks
+ * of workloads. A checker is called with each item of a stream, remembers what it has seen, and returns a violation or
+ * null, as the function `each` of `operators.ts` expects.
  */
 import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
 

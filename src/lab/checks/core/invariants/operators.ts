@@ -1,7 +1,7 @@
 /**
- * Invariants about streams: `always`, `never`, `eventually` and `leadsTo`. An invariant does nothing until it is
- * watched with a clock. Then it emits each breach. When the watch ends, the claim expects nothing new, and it completes
- * as soon as all expected items have arrived or are late.
+ * The public operators for invariants about streams: `always`, `never`, `each`, `eventually` and `leadsTo`. An
+ * invariant does nothing until it is watched with a clock. Then it emits each violation (`Breach`). When the watch
+ * ends, the invariant expects nothing new, and it completes as soon as all expected items have arrived or are late.
  */
 
 import {

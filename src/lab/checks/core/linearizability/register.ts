@@ -1,4 +1,7 @@
-/** One key of the store as a sequential object: a register that may be absent. Null means absent. */
+/**
+ * The sequential model against which `checker.ts` checks the history of one key for linearizability: a register that
+ * may be absent. Null means absent.
+ */
 import type { Model } from './checker.ts';
 
 /** A call with its reply. `ok` is null if the outcome was not observed. */

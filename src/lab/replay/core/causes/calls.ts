@@ -1,7 +1,12 @@
-/** Turns the messages of a run into calls: each request of a client or an actor with its reply and its outcome. */
+/**
+ * Groups the recorded messages of a run into calls: each request of a client or actor with its reply and outcome. The
+ * other files of this folder search these calls for the causes of a violation.
+ *
+ * A party is the client or actor that makes a call. A part is what a message says about one key, object or lease.
+ */
 
 import { addTo, groupBy } from '../../../common/core/collections.ts';
-import { checking, contestOf } from '../contests.ts';
+import { checking, lockOrElectionOf } from '../lock-keys.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../participants.ts';
 import { type Part, type RunMessage, type RunRecord, withUnsent } from '../run-message.ts';
 import { difference, idsIn } from './terms.ts';
@@ -93,11 +98,16 @@ function isCall(message: RunMessage, messages: readonly RunMessage[]): boolean {
   return isUser(from) || isSpawned(to) ? parts.length > 0 : parts[0]?.type === 'write';
 }
 
-/** Invariants follow the store through watches of the program, and contenders watch the key of the holder. */
+/**
+ * Returns whether the user's code has opened a watch itself. The lab's invariants also watch the store, and so do
+ * clients that wait for a lock.
+ */
 function isOwnWatch({ from, to, line, parts }: RunMessage): boolean {
-  const isOfContest = parts.some(({ name }) => contestOf(name) !== null);
+  const isOfLockOrElection = parts.some(({ name }) => lockOrElectionOf(name) !== null);
   return (
-    isUser(from) && parts.length > 0 && !(isStore(to) && (isOfContest || (from === programPath && line === undefined)))
+    isUser(from) &&
+    parts.length > 0 &&
+    !(isStore(to) && (isOfLockOrElection || (from === programPath && line === undefined)))
   );
 }
 
@@ -177,10 +187,12 @@ function outcomeOf(
 function holdOf({ type, parts: [part] }: RunMessage, reply: RunMessage | undefined): string | undefined {
   if (type === granting) return reply?.parts[0]?.name ?? 'a lease';
   if (type === 'renew' || type === 'end') return part?.name;
-  if (type === checking) return contestOf(part?.name ?? '') ?? undefined;
+  if (type === checking) return lockOrElectionOf(part?.name ?? '') ?? undefined;
   if (part?.type !== 'write') return undefined;
   if (leaseObject.test(part.name)) return part.name;
-  return part.compared !== undefined && part.holders.length > 0 ? (contestOf(part.name) ?? part.name) : undefined;
+  return part.compared !== undefined && part.holders.length > 0
+    ? (lockOrElectionOf(part.name) ?? part.name)
+    : undefined;
 }
 
 export function neverArrived({ message, reply }: Call): boolean {
@@ -196,15 +208,15 @@ export function callsWithId(id: string, { ofId }: Calls): readonly Call[] {
 }
 
 /** Returns whether a call only gets, keeps or ends a lease, which happens beside the work of its party. */
-export function isUpkeep({ message: { type } }: Call): boolean {
+export function isLeaseUpkeep({ message: { type } }: Call): boolean {
   return type === granting || type === 'renew' || type === 'end';
 }
 
 /** Returns whether a call is a step in the protocol of a lock, an election or a lease, and no work of its own. */
 export function isCoordination(call: Call): boolean {
   const { name = '' } = call.writes[0] ?? {};
-  if (isUpkeep(call) || call.message.type === checking) return true;
-  return call.hold !== undefined && (contestOf(name) !== null || leaseObject.test(name));
+  if (isLeaseUpkeep(call) || call.message.type === checking) return true;
+  return call.hold !== undefined && (lockOrElectionOf(name) !== null || leaseObject.test(name));
 }
 
 /** Returns whether a call has made its party the holder of a lock, an election, a Lease or a key with a lease. */
@@ -216,7 +228,7 @@ export function acquires(call: Call): boolean {
 /** Returns the lease of the store that a call uses. */
 export function leaseOf(call: Call): string | undefined {
   const [part] = call.message.parts;
-  return isUpkeep(call) ? call.hold : part?.type === 'write' && part.compared ? part.holders[0] : undefined;
+  return isLeaseUpkeep(call) ? call.hold : part?.type === 'write' && part.compared ? part.holders[0] : undefined;
 }
 
 /** Returns whether a call can change something: it writes, or it goes to an actor of the user. */

@@ -1,4 +1,8 @@
-/** Chooses the messages and the remarks that explain a failure of the user's code. */
+/**
+ * Chooses the messages that the printed trace of a failure shows, if the user's own code has failed. It groups the
+ * messages into calls, builds a graph of possible causes, and takes the calls that are nearest to the violation.
+ * Remarks are the explanatory lines that the trace prints below a message.
+ */
 
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
@@ -7,22 +11,22 @@ import { displayNameOf, isStore, isUser } from '../participants.ts';
 import { raceOf } from '../remarks/races.ts';
 import type { Remark } from '../remarks/remark.ts';
 import type { Part, RunMessage, RunRecord } from '../run-message.ts';
-import { brokenPromises, completed, type Selection } from '../selection.ts';
-import { Subject } from '../subject.ts';
+import { brokenGuarantees, completed, type Selection } from '../selection.ts';
+import { Topic } from '../topic.ts';
 import { type Call, callsOf, endOf, revisionOf } from './calls.ts';
 import type { Graph } from './graph.ts';
 import { namedAmong } from './key-links.ts';
 import { roundsOf, roundText, talliesOf } from './rounds.ts';
 import { sliceOf } from './slice.ts';
 import { suspicionsOf } from './suspicion.ts';
-import { isAbout, strangersOf, symptomsOf } from './symptoms.ts';
+import { isAbout, symptomsOf, unrelatedCallsOf } from './symptoms.ts';
 import { overtakenTells, streaksOf, streakText, withoutPeers } from './tells.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
 export interface Explanation {
   readonly selection: Selection;
   /** Tells which entries of a list to show. */
-  readonly subject: Pick<Subject, 'has'>;
+  readonly topic: Pick<Topic, 'has'>;
   /** Says what the trace omits. */
   readonly foot: readonly string[];
 }
@@ -40,7 +44,7 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
     events,
     terms,
     suspicions: suspicionsOf(calls, events),
-    strangers: strangersOf(calls, terms),
+    unrelated: unrelatedCallsOf(calls, terms),
     streaks: streaksOf(calls.all, terms),
     rounds: roundsOf(calls.all),
     overtaken: overtakenTells(calls.all),
@@ -48,10 +52,10 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
   const slice = sliceOf(graph, symptomsOf(graph, violation, revision));
   if (slice.length === 0) return null;
   const keys = new Set(slice.flatMap(({ writes }) => writes.map(({ name }) => name)));
-  const broken = brokenPromises(record, new Subject([...violation.names, ...keys], record.messages), end);
+  const broken = brokenGuarantees(record, new Topic([...violation.names, ...keys], record.messages), end);
   const remarks = [
     ...broken.remarks,
-    // Clients race all the time. That is only a cause if the cluster has kept its promises.
+    // Clients race all the time, so a race is only reported as a cause if the cluster has kept its guarantees.
     ...(broken.remarks.length > 0 ? [] : raceOf(slice, slice, graph, events)),
     ...fatesOf(slice, graph),
     ...talliesOf(slice, graph.rounds),
@@ -79,7 +83,7 @@ export function explain(record: RunRecord, violation: RunViolation, end: number,
       hasAllFaults: true,
       suffixes: new Map(slice.map((call) => [call.number, suffixOf(call, graph)])),
     },
-    subject: { has: isOfList },
+    topic: { has: isOfList },
     foot: footOf(omitted, terms.find((term) => vaguenessOf(term) === 0) ?? [...keys][0]),
   };
 }
@@ -97,7 +101,7 @@ function footOf(omitted: number, name = 'NAME'): readonly string[] {
   return omitted === 0 ? [] : [`(${countText(omitted, 'other call')} of your code omitted. ${advice}.)`];
 }
 
-/** Tells what has become of calls, where their messages do not show it. */
+/** Returns remarks about outcomes of calls that their messages do not show. */
 function fatesOf(slice: readonly Call[], graph: Graph): readonly Remark[] {
   return slice.flatMap((call) => [
     ...repetitions(call, graph.ofSeries.get(call.series) ?? []),
@@ -136,7 +140,7 @@ function hiddenEffect(call: Call, { all, ofKey }: Graph): readonly Remark[] {
   return [{ about: call.number, cites: [], text }];
 }
 
-/** Its entry in the logs of other masters shows that a failed write can still be committed. */
+/** Returns the Raft messages that replicated a failed write, because they show that it can still be committed. */
 function firstAppends(
   { number, outcome, writes: [write], message }: Call,
   messages: readonly RunMessage[],

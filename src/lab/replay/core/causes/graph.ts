@@ -1,4 +1,8 @@
-/** The calls of a run as a graph. Links lead to possible causes, and a weak link has a great distance. */
+/**
+ * The graph in which `slice.ts` searches for the causes of a violation. Its nodes are the calls (requests with their
+ * replies) of a recorded run. A link leads from a call to a possible cause, and its distance is the greater, the less
+ * likely that cause is. A party is the client or actor that makes a call.
+ */
 
 import { type RunEvent } from '../run-message.ts';
 import { type Call, type Calls, isCoordination } from './calls.ts';
@@ -14,7 +18,7 @@ export interface Graph extends Calls {
   /** The words of the violation. */
   readonly terms: readonly string[];
   /** The calls about other things than the violation names, such as other orders. */
-  readonly strangers: ReadonlySet<Call>;
+  readonly unrelated: ReadonlySet<Call>;
   readonly streaks: Streaks;
   readonly rounds: Rounds;
   /** The tells that arrived out of order, each with one that overtook it. */
@@ -24,23 +28,23 @@ export interface Graph extends Calls {
 /** What the first call of each class adds to a distance, and what each further one adds. */
 const steps = { suspect: [0, 0.4], disturbed: [0.3, 0.6], ordinary: [0.5, 1] } as const;
 /** What is added for a call about another thing than the violation names. */
-const strangeness = 2.2;
+const unrelatedPenalty = 2.2;
 /** How many calls a party needs to react to a result. */
 export const reactionMax = 3;
 
 /**
- * Gives calls a distance by their place in a list, nearest first. Calls under suspicion have their own ranking, so any
- * number of ordinary calls cannot hide them. A repetition takes no place. With `isSameKey`, the calls matter
- * whatever they are about.
+ * Turns a list of calls into links whose distance grows with the position in the list. Calls that a fault has affected
+ * are ranked separately, so that no number of ordinary calls can hide them, and repetitions of a call are skipped. With
+ * `isSameKey`, calls about other things than the violation names get no penalty.
  */
 export function ranked(
   calls: readonly Call[],
   base: number,
-  { suspicions, strangers, streaks, rounds }: Graph,
+  { suspicions, unrelated, streaks, rounds }: Graph,
   isSameKey = false,
 ): readonly Link[] {
   const counts = { suspect: 0, disturbed: 0, ordinary: 0 };
-  let strange = 0;
+  let unrelatedCount = 0;
   const seen = new Set<string>();
   return calls.flatMap((call): readonly Link[] => {
     const type = suspicions.get(call) ?? 'ordinary';
@@ -48,7 +52,8 @@ export function ranked(
     if (seen.has(key)) return [];
     seen.add(key);
     const [first, further] = steps[type];
-    if (strangers.has(call) && !isSameKey) return [[call, base + first + strangeness + further * strange++]];
+    if (unrelated.has(call) && !isSameKey)
+      return [[call, base + first + unrelatedPenalty + further * unrelatedCount++]];
     counts[type] += 1;
     return [[call, base + first + further * (counts[type] - 1) + (isIdle(call) ? 0.5 : 0)]];
   });

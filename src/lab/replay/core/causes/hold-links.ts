@@ -1,12 +1,17 @@
-/** Links to the history of locks, elections and leases. */
+/**
+ * Links a call to the acquisitions and renewals of the locks, elections and leases that it depends on. These links are
+ * edges of the graph (`graph.ts`) that is searched for the causes of a violation, where a smaller distance means a more
+ * likely cause. A call's `hold` is the lock, election or lease that it acquires or renews.
+ */
 
-import { acquires, type Call, isUpkeep, leaseOf } from './calls.ts';
+import { acquires, type Call, isLeaseUpkeep, leaseOf } from './calls.ts';
 import { type Graph, type Link, ranked } from './graph.ts';
 
-/** How a party got the lock under which it works, and for an acquisition: its renewals, and the other holders. */
+/** Links a call to the acquisition of its sender's lock, and an acquisition to its renewals and the other holders. */
 export function holdLinks(call: Call, graph: Graph): readonly Link[] {
   const own = (graph.ofParty.get(call.party) ?? []).filter((other) => other.number < call.number && acquires(other));
-  if (isUpkeep(call)) return ranked(own.filter((other) => leaseOf(other) === call.hold).slice(-1), 0.2, graph, true);
+  if (isLeaseUpkeep(call))
+    return ranked(own.filter((other) => leaseOf(other) === call.hold).slice(-1), 0.2, graph, true);
   if (call.hold === undefined) {
     const troubled = own.filter((other) => graph.suspicions.has(other)).toReversed();
     return [
@@ -29,7 +34,7 @@ export function holdLinks(call: Call, graph: Graph): readonly Link[] {
 /** Returns the last successful renewal of what a call has acquired, and a failed attempt after it. */
 function lastRenewals(call: Call, { ofParty }: Graph): readonly Call[] {
   const lease = leaseOf(call);
-  const renewals = (ofParty.get(call.party) ?? []).filter((other) => isUpkeep(other) && other.hold === lease);
+  const renewals = (ofParty.get(call.party) ?? []).filter((other) => isLeaseUpkeep(other) && other.hold === lease);
   const last = renewals.findLastIndex(({ outcome, message }) => outcome === 'done' && message.type !== 'end');
   return renewals.slice(Math.max(0, last), last + 2).filter(({ outcome }) => outcome !== 'refused');
 }

@@ -1,4 +1,7 @@
-/** Finds what a trace must show around the call of a pod that a fault has interrupted. */
+/**
+ * Finds the context that the trace of a failed service must show around a pod's request that a fault has interrupted:
+ * the neighbouring requests, the retries, and the requests that overtook it. `service-trace.ts` uses this.
+ */
 import { memberOf } from '../../../../runtime/actor/address.ts';
 import { seconds } from '../lines.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
@@ -63,7 +66,7 @@ function stepsAround([call]: Exchange, all: readonly Exchange[]): readonly Excha
   return [before, later[0], retryOf(before?.[0]), retryOf(call)].filter((step) => step !== undefined);
 }
 
-/** Returns those of some exchanges that began while a call was waiting, and then the last, which shows the result. */
+/** Returns those of `some` that began while a call was waiting, and then the last one, which shows the result. */
 function overtakersOf([call, reply]: Exchange, some: readonly Exchange[]): readonly Exchange[] {
   const meanwhile = some.filter(([{ number }]) => number > call.number && number < (reply?.number ?? 0));
   return meanwhile.length === 0 ? [] : [...meanwhile.slice(-overtakersMax), ...some.slice(-1)];

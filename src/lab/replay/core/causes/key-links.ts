@@ -1,4 +1,8 @@
-/** Links between calls that concern the same key, object or id. */
+/**
+ * Links calls that concern the same key, object or id. These links are edges of the graph (`graph.ts`) that is searched
+ * for the causes of a violation, where a smaller distance means a more likely cause. A call is a request with its
+ * reply, and its party is the client or actor that made it.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { hasName, lastSegment } from '../../../stress/core/names.ts';

@@ -1,6 +1,7 @@
 /**
- * Finds two writes that rest on the same read result. The error of a lost update names a total or a row that most
- * requests are about, so no name leads to its cause.
+ * Finds a lost update in the traffic of a failed service: two writes that are based on the same read result.
+ * `service-trace.ts` needs this special search because the error of a lost update names a total or a row that most
+ * requests are about, so no name leads to its cause. An exchange is a request with its reply.
  */
 import { isServerRead } from '../../../../kubernetes/ports/server-catalog.ts';
 import { groupBy } from '../../../common/core/collections.ts';
@@ -16,7 +17,7 @@ interface Update {
   readonly commit: Exchange;
 }
 
-/** Older reads of a sender were made for no write. */
+/** How many recent reads of a sender are considered as the basis of its next write. */
 const openReadsMax = 16;
 /** The table, key or path in a name such as `SQL UPDATE accounts`, `Redis GET cart` or `PUT /carts/7`. */
 const targetPattern = /^(?:\w+ \w+ (?:FROM |INTO )?|[A-Z]+ (?=\/))(.+)/;

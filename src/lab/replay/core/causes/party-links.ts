@@ -1,4 +1,8 @@
-/** Links between the calls of one client or actor, whose state connects them. */
+/**
+ * Links the calls of one party (a client or an actor), which can influence each other through its local state. These
+ * links are edges of the graph (`graph.ts`) that is searched for the causes of a violation, where a smaller distance
+ * means a more likely cause. A call is a request with its reply.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { isProgram, isSpawned } from '../participants.ts';
@@ -66,8 +70,8 @@ function reactions(call: Call, graph: Graph): readonly Link[] {
   if (call.outcome === 'failed') return ranked(next, 0.5, graph);
   // Its party can have given up waiting for the reply, and retried.
   if (graph.suspicions.get(call) === 'suspect' && isProgram(call.party)) return ranked(next, 0.7, graph);
-  const again = next.findIndex((other) => isFromSameLine(other, call));
-  const operation = again === -1 ? next : next.slice(0, again);
+  const repeatIndex = next.findIndex((other) => isFromSameLine(other, call));
+  const operation = repeatIndex === -1 ? next : next.slice(0, repeatIndex);
   const isTroubled = (other: Call): boolean => other.outcome !== 'done' || graph.suspicions.has(other);
   if (!canChange(call)) return [];
   return [...ranked(operation.filter(isTroubled), 0.7, graph), ...ranked(operation, 1.5, graph)];
@@ -86,7 +90,9 @@ function handling(call: Call, graph: Graph): readonly Link[] {
   return watch === undefined ? [...ranked(made, 0.4, graph), ...ranked(asks, 0.4, graph)] : [];
 }
 
-/** Where an actor got stuck with an `ask` that it has never replied: its last calls before the next request. */
+/**
+ * For an `ask` that an actor never replied to, its last calls before the next request, which show where it got stuck.
+ */
 function lastSteps({ number, message, reply }: Call, graph: Graph): readonly Link[] {
   const { to, fault, failure } = message;
   if (reply !== undefined || fault === 'lost' || failure?.code !== 'deadlineExceeded') return [];
@@ -123,7 +129,7 @@ function protocolSteps(call: Call, graph: Graph): readonly Link[] {
     .toSorted((one, other) => one.length - other.length)
     .flatMap((alike) => alike.find((other) => !graph.streaks.has(other)) ?? []);
   const steps = lastOfTypes
-    .filter((other) => !graph.strangers.has(other))
+    .filter((other) => !graph.unrelated.has(other))
     .map((other, index): Link => [other, (other === heard[0] ? 0.2 : 0.4) + 0.3 * index]);
   const faster = graph.overtaken.get(call);
   return faster === undefined ? steps : [...steps, [faster, 0.2]];

@@ -1,4 +1,7 @@
-/** The asks that an actor sends to several peers at once. It decides by all results, so a trace shows them all. */
+/**
+ * Finds rounds: equal asks that an actor sends to several peers at once, such as vote requests. The actor decides by
+ * all of their results, so the trace of a failure shows a whole round, with equal results folded into one line.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { isSpawned } from '../participants.ts';

@@ -1,6 +1,10 @@
 /**
- * Chooses the traffic that explains the failure of a service. Most of it repeats, so a trace shows what the violation
- * names, what the faults have touched, and the points at which a sender's requests begin to have another outcome.
+ * Chooses the messages that the printed trace shows when a test of a service (a user's program in pods) fails. Most
+ * traffic repeats, so the trace shows what the violation names, what the faults have touched, and the points at which a
+ * sender's requests begin to have another outcome.
+ *
+ * An exchange is a request with its reply, or a single message. A series is a group of exchanges with the same parties,
+ * kind of request and outcome. A term is a word or id from the text of the violation.
  */
 
 import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
@@ -105,7 +109,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       shownMax.losses,
     ).flatMap((loss) => [loss, ...lostChanges(loss[0], all)]),
     ...nearest(logs, shownMax.logs),
-    ...newsIn(nearest(logs, Infinity), firstFault).slice(0, shownMax.news),
+    ...newLogLinesIn(nearest(logs, Infinity), firstFault).slice(0, shownMax.news),
     ...changes.toSorted(([one], [other]) => one.number - other.number).slice(0, shownMax.changes),
   ]);
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
@@ -122,7 +126,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       hasAllFaults: true,
       suffixes,
     },
-    subject: { has: () => true },
+    topic: { has: () => true },
     foot: [
       ...remarks,
       ...startRemarks(messages, traffic),
@@ -154,7 +158,7 @@ function withSessions(
 }
 
 /** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
-function newsIn(logs: readonly Exchange[], firstFault: number): readonly Exchange[] {
+function newLogLinesIn(logs: readonly Exchange[], firstFault: number): readonly Exchange[] {
   const later = logs.filter(([{ number }]) => number > firstFault);
   return [...groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) =>
     same.slice(0, 1),

@@ -1,6 +1,7 @@
 /**
- * Finds what a trace must show around the statements of a protocol with sessions. A statement says little without its
- * transaction, the transactions that it has waited for, and the reads and writes of others on its table.
+ * Finds the context that the trace of a failed service must show around database statements (SQL or Redis). A statement
+ * says little without its transaction, the transactions that it has waited for, and the reads and writes of others on
+ * its table. `service-trace.ts` uses this. An exchange is a request with its reply, or a single message.
  */
 import type { Connection } from '../../../../runtime/host/traffic.ts';
 import { groupBy } from '../../../common/core/collections.ts';
@@ -30,7 +31,7 @@ export class Sessions {
   readonly #waits: readonly Exchange[];
   /** By the key of a connection. */
   readonly #ends = new Map<string, Exchange>();
-  /** By each of its statements. One that its connection has cut short ends with the end of that connection. */
+  /** The transaction of each statement. If its connection ended before the commit, its last exchange is that end. */
   readonly #transactions = new Map<Exchange, readonly Exchange[]>();
 
   constructor(all: readonly Exchange[]) {
@@ -133,7 +134,9 @@ export class Sessions {
     };
   }
 
-  /** Says of a write that it has missed the open transaction in which its sender has made one of `others`. */
+  /**
+   * Returns a note for a write that was sent outside of the open transaction in which its sender made one of `others`.
+   */
   #strayOf([write]: Exchange, others: readonly Exchange[]): SessionContext['suffixes'] {
     const [earlier] =
       others.find((other) => {
@@ -144,7 +147,7 @@ export class Sessions {
     return earlier === undefined ? [] : [[write.number, ` (outside of the open transaction of ${earlier.number})`]];
   }
 
-  /** Says of a write that its transaction was not committed. */
+  /** Returns a note for a write whose transaction was not committed. */
   #fateOf(write: Exchange): SessionContext['suffixes'] {
     const transaction = this.#transactions.get(write) ?? [];
     const [last, reply] = transaction.at(-1) ?? write;

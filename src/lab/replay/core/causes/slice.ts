@@ -1,10 +1,11 @@
 /**
- * Finds the calls that led to a violation. It starts with the symptoms, and follows the links from each call to its
- * causes, the nearest first, until the trace is full.
+ * Selects the calls (requests with their replies) that led to a violation, for the printed trace. It is a shortest-path
+ * search in the graph of `graph.ts`: it starts with the symptoms, which are the calls in which the violation shows, and
+ * follows the links from each call to its possible causes, the nearest first, until the trace is full.
  */
 
 import { isUser } from '../participants.ts';
-import { type Call, canChange, isCoordination, isUpkeep } from './calls.ts';
+import { type Call, canChange, isCoordination, isLeaseUpkeep } from './calls.ts';
 import { type Graph, type Link, ranked } from './graph.ts';
 import { holdLinks } from './hold-links.ts';
 import { keyLinks } from './key-links.ts';
@@ -16,7 +17,7 @@ const messagesMax = 36;
 const foldedMessagesMax = 28;
 /** A call that is further than this from the nearest one is unlikely to matter. */
 const distanceMax = 3.2;
-/** How far inside of that limit the calls under suspicion begin, even if no link leads to them. */
+/** Calls that a fault has affected start this far below that limit, even if no link leads to them. */
 const unlinked = 0.5;
 /** More equal calls than this are a poll, and no duplicate. */
 const duplicatesMax = 3;
@@ -52,7 +53,7 @@ export function sliceOf(graph: Graph, seen: readonly Link[]): readonly Call[] {
       chosen.set(groupKeyOf(each, graph), each);
       messages += each.reply === undefined ? 1 : 2;
     }
-    // What has started a streak matters more than what happened during it.
+    // The first tell of a periodic series (a streak) matters more than the later ones, so follow its links.
     reach(linksOf(graph.streaks.get(call)?.[0] ?? call, graph), distance);
   }
   // Of equal tells, the first one has changed the state of the receiver.
@@ -74,7 +75,7 @@ function groupKeyOf(given: Call, { suspicions, ofSeries, streaks, rounds }: Grap
   const [first] = streaks.get(call) ?? [];
   if (first !== undefined) return `streak ${first.number}`;
   const isDuplicate = canChange(call) && (ofSeries.get(call.series)?.length ?? 0) <= duplicatesMax;
-  const isOwn = call.outcome === 'done' && (isDuplicate || suspicions.has(call) || isUpkeep(call));
+  const isOwn = call.outcome === 'done' && (isDuplicate || suspicions.has(call) || isLeaseUpkeep(call));
   return isOwn || (call.outcome === 'done' && rounds.has(call)) ? String(call.number) : call.series;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Finds the calls that differ from those of a run without faults. A test usually passes without faults, so the cause of
- * its failure is near one of these.
+ * Finds the calls (requests with their replies) of a failed run that a fault has affected. A test usually passes
+ * without faults, so the search for causes (`slice.ts`) prefers these calls. A party is the client or actor that makes
+ * a call.
  */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
@@ -28,7 +29,7 @@ export type Suspicion = 'suspect' | 'disturbed';
 /** A call is slow if it takes this many times as long as most calls of its type, and at least this time. */
 const slowFactor = 8;
 const slowMs = 50;
-/** Older knowledge of a party belongs to its earlier operations. */
+/** How many recent calls of a party count as the basis of its next write. Older ones belong to earlier operations. */
 const knowledgeMax = 4;
 const interruption = /^(killed|failed|crashed|paused|isolate begins|fault at|loses (the|lease \d+ of) )/;
 

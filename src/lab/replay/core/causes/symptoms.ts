@@ -1,10 +1,14 @@
-/** Finds the calls in which a violation shows: those that it names, and the last ones of the code that has failed. */
+/**
+ * Finds the symptoms of a violation: the calls (requests with their replies) that it names, and the last calls of the
+ * code that has failed. The search for causes (`slice.ts`) starts from them, and a smaller distance means a more
+ * relevant call. A term is a word or id from the text of the violation.
+ */
 
 import { addTo } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { hasName, isNumber } from '../../../stress/core/names.ts';
 import { isProgram, isUser, programPath } from '../participants.ts';
-import { type Call, type Calls, callsWithId, canChange, isUpkeep } from './calls.ts';
+import { type Call, type Calls, callsWithId, canChange, isLeaseUpkeep } from './calls.ts';
 import { type Graph, type Link, ranked, workOf } from './graph.ts';
 import { idsIn, mentions, vaguenessOf } from './terms.ts';
 
@@ -16,10 +20,10 @@ export function symptomsOf(graph: Graph, violation: RunViolation, revision: numb
   return [...namedCalls(graph), ...lastSeen(graph, violation, revision)];
 }
 
-/** A list has nearly everything, so it is only found as a cause of something else. */
+/** Returns whether a call mentions a term. Replies with lists do not count, because they mention nearly everything. */
 export function isAbout(call: Call, term: string): boolean {
   const [part, second] = call.reply?.parts ?? [];
-  if (isUpkeep(call)) return call.hold === term;
+  if (isLeaseUpkeep(call)) return call.hold === term;
   return hasName(call.words, term) || (part !== undefined && second === undefined && mentions(part, term));
 }
 
@@ -27,7 +31,7 @@ export function isAbout(call: Call, term: string): boolean {
  * Returns the calls about other things than the violation names. If it names one order, the line of code that has
  * written this order has written many others, which say nothing about it.
  */
-export function strangersOf(calls: Calls, terms: readonly string[]): ReadonlySet<Call> {
+export function unrelatedCallsOf(calls: Calls, terms: readonly string[]): ReadonlySet<Call> {
   const named = [...mostNamed(calls, terms)];
   const ids = new Set(named.flatMap(({ words }) => idsIn(words)));
   const related = new Set([...named, ...[...ids].flatMap((id) => callsWithId(id, calls))]);
@@ -46,7 +50,7 @@ function mostNamed({ all }: Calls, terms: readonly string[]): ReadonlySet<Call> 
   return new Set(groups.filter((_, index) => (sizes[index] ?? 0) <= sizeMax).flat());
 }
 
-/** The fewer calls have the same words of the violation, the nearer is each of them. */
+/** Links to the calls that mention terms of the violation. The rarer the terms, the smaller the distance. */
 function namedCalls(graph: Graph): readonly Link[] {
   const groups = new Map<string, Call[]>();
   const ofTerm = new Map<string, Set<string>>(graph.terms.map((term) => [term, new Set()]));
@@ -81,10 +85,10 @@ function lastSeen(graph: Graph, violation: RunViolation, revision: number): read
   if (!isFinal) return ranked((graph.ofParty.get(party) ?? []).slice(-3).toReversed(), 0, graph);
   const last = workOf(party, graph).toReversed();
   // A check is repeated until it passes, so its last round ends where a request comes again.
-  const again = last.findIndex((call, index) => index > 0 && call.series === last[0]?.series);
-  const round = last.slice(0, again === -1 ? 3 : again).filter(({ writes }) => writes.length === 0);
+  const repeatIndex = last.findIndex((call, index) => index > 0 && call.series === last[0]?.series);
+  const round = last.slice(0, repeatIndex === -1 ? 3 : repeatIndex).filter(({ writes }) => writes.length === 0);
   return round
-    .filter((call) => !graph.strangers.has(call))
+    .filter((call) => !graph.unrelated.has(call))
     .map((call, index) => [call, 0.5 + Math.log2(index + 1) / 2]);
 }
 

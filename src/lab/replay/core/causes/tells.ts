@@ -1,4 +1,7 @@
-/** Sorts the tells between actors into the periodic ones, which a trace folds, and those that say something new. */
+/**
+ * Analyzes the tells between a user's actors for the trace of a failure. It finds streaks, which are runs of periodic
+ * tells such as heartbeats that the trace folds into one line, and tells that arrived out of order.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { hasName } from '../../../stress/core/names.ts';

@@ -1,4 +1,7 @@
-/** The words by which a violation and calls, or several calls, are about the same thing. */
+/**
+ * Extracts terms (ids, names and words) from the text of a violation and from messages. The search for the causes of a
+ * failure uses them to decide whether a call is about the same thing as the violation, or as another call.
+ */
 
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { hasName, isNumber } from '../../../stress/core/names.ts';

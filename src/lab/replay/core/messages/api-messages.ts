@@ -1,4 +1,7 @@
-/** Describes the requests to API servers, their replies, and the events of their watches. */
+/**
+ * Describes the requests to API servers, their replies and their watch events for the message log of a run. A
+ * description has a type, such as `create`, and one part for each object that the message says something about.
+ */
 
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { ObjectMeta } from '../../../../kubernetes/api/object-meta.ts';

@@ -1,6 +1,6 @@
 /**
- * Cuts long payloads to one line. It keeps the fields that differ from the previous message of the same kind, and then
- * those that have changed most recently, because a trace seldom shows that previous message.
+ * Cuts long message payloads to one line for traces. It keeps the fields that differ from the previous message of the
+ * same kind, and then those that have changed most recently, because a trace seldom shows that previous message.
  */
 import { type PayloadTree, wholeText } from './payload-tree.ts';
 

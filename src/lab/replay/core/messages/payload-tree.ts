@@ -1,4 +1,7 @@
-/** Writes the payload of a message like JSON, with a notation for each value that JSON lacks. */
+/**
+ * Prints the payload of a message for traces, like JSON but with a notation for values that JSON lacks, such as bytes
+ * and Maps. The result is a tree, so that `payload-abridger.ts` can leave out single fields.
+ */
 import { utf8Text } from '../../../../base/bytes.ts';
 
 /** A string is the text of a value without parts. */

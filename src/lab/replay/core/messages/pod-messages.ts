@@ -1,4 +1,7 @@
-/** Describes the traffic of pods, and what happens within them. */
+/**
+ * Describes the network traffic of simulated pods, and events within them such as starts and file operations, for the
+ * message log of a run.
+ */
 import type { Blockers, Connection, Traffic } from '../../../../runtime/host/traffic.ts';
 import { shortened } from '../../../reports/core/format.ts';
 import { displayNameOf } from '../participants.ts';

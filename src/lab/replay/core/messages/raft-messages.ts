@@ -1,4 +1,7 @@
-/** Describes the messages between the stores of masters. */
+/**
+ * Describes the Raft messages between the store replicas for the message log of a run. A description has a type, such
+ * as `append`, and one part for each key, vote or confirmation that the message carries.
+ */
 
 import type { Message, ProposedEntry } from '../../../../store/raft/message.ts';
 import { decodeBatch } from '../../../../store/replica/command-codec.ts';

@@ -1,4 +1,7 @@
-/** Describes the requests to the store, its replies, and the items of its watches. */
+/**
+ * Describes the requests to the store, its replies and its watch items for the message log of a run. A description has
+ * a type, such as `put`, and one part for each key or lease that the message says something about.
+ */
 
 import { isSingleKey, type KeyRange } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue } from '../../../../store/mvcc/key-value.ts';
@@ -6,7 +9,7 @@ import type { Compare, Operation, Transaction, TransactionResult } from '../../.
 import type { WatchItem, WatchRequest } from '../../../../store/protocol/store.ts';
 import type { StoreReply, StoreRequest } from '../../../../store/replica/store-request.ts';
 import { nameOfValue } from '../../../stress/core/names.ts';
-import { checking, contestOf } from '../contests.ts';
+import { checking, lockOrElectionOf } from '../lock-keys.ts';
 import {
   type Action,
   abridged,
@@ -158,33 +161,33 @@ function hasSucceeded({ succeeded, results }: Omit<TransactionResult, 'type'>): 
 }
 
 function isCheck({ query }: RangeRequest): boolean {
-  return query.keysOnly && contestOf(nameOfRange(query.range)) !== null;
+  return query.keysOnly && lockOrElectionOf(nameOfRange(query.range)) !== null;
 }
 
-/** Returns null unless the transaction enters a lock or an election. */
+/** Returns whether the client now holds the lock or leadership that a transaction asks for, or null for other ones. */
 function standingOf({ success: [put], failure: [get] }: Transaction, result: TransactionResult): Part | null {
   if (put?.type !== 'put' || put.lease === 0 || get?.type !== 'range') return null;
-  const contest = contestOf(put.key);
-  if (contest === null) return null;
+  const lockOrElection = lockOrElectionOf(put.key);
+  if (lockOrElection === null) return null;
   const [first] = result.results;
   const last = result.results.at(-1);
   const isAlone = last?.type === 'range' && last.range.count === 1;
   const leads = result.succeeded || (first?.type === 'range' && first.range.keyValues[0]?.lease === put.lease);
-  return standing(put.key, contest, contest.startsWith('lock') ? leads && isAlone : leads);
+  return standing(put.key, lockOrElection, lockOrElection.startsWith('lock') ? leads && isAlone : leads);
 }
 
 /** The first in the queue of a lock holds it. The first in that of an election still has to win. */
 function partsOfQueue({ keyValues: [own, ahead] }: RangeReply, { query, queuedAt }: RangeRequest): readonly Part[] {
   const name = nameOfRange(query.range);
-  const contest = contestOf(name) ?? name;
+  const lockOrElection = lockOrElectionOf(name) ?? name;
   if (own === undefined || own.createRevision !== queuedAt) return [mention(name, 'it has lost its place')];
-  if (contest.startsWith('lock')) return [standing(own.key, contest, ahead === undefined)];
-  return [mention(name, `${ahead === undefined ? 'it' : 'another client'} is next in the ${contest}`)];
+  if (lockOrElection.startsWith('lock')) return [standing(own.key, lockOrElection, ahead === undefined)];
+  return [mention(name, `${ahead === undefined ? 'it' : 'another client'} is next in the ${lockOrElection}`)];
 }
 
-function standing(key: string, contest: string, isHeld: boolean): Part {
-  const verb = contest.startsWith('lock') ? 'holds' : 'has won';
-  const text = `${isHeld ? 'it' : 'another client'} ${verb} the ${contest}`;
+function standing(key: string, lockOrElection: string, isHeld: boolean): Part {
+  const verb = lockOrElection.startsWith('lock') ? 'holds' : 'has won';
+  const text = `${isHeld ? 'it' : 'another client'} ${verb} the ${lockOrElection}`;
   return { type: 'standing', isHeld, name: key, related: [], text };
 }
 

@@ -1,4 +1,7 @@
-/** Keeps the values of Secrets out of the store's messages, once a client of etcd's API may have written them there. */
+/**
+ * Redacts the values of Secrets in the recorded messages of the store, so that traces do not show them. This is needed
+ * once a client of etcd's API may have written them there.
+ */
 import { redacted } from '../../../../kubernetes/api/redaction.ts';
 import { SecretValues } from '../../../../kubernetes/api/secret-values.ts';
 import { operation } from '../../../../runtime/host/delivery/envelope.ts';

@@ -1,9 +1,12 @@
-/** Remarks about leases that end at the wrong time. */
+/**
+ * Finds leases that ended too early or too late in a recorded run. Each finding is a remark: a line that the trace of a
+ * failure prints below the message concerned.
+ */
 
 import { durationText } from '../../../reports/core/format.ts';
 import { isStore } from '../participants.ts';
-import { calmBefore } from './calm.ts';
-import { byName, type Evidence, lastBefore, type Remark, said } from './remark.ts';
+import { byName, type Evidence, lastBefore, type Remark, sentParts } from './remark.ts';
+import { stableTimeBefore } from './stable-time.ts';
 
 /** A lease ends a little late, because the leader must commit its revocation. The rest is a margin. */
 const overdueFactor = 5;
@@ -13,16 +16,16 @@ const overdueFactor = 5;
  * a former leader that does not know of the last renewal.
  */
 export function earlyEnds(evidence: Evidence): readonly Remark[] {
-  const renewals = byName(said(evidence, 'renewal'));
-  const calmMs = calmBefore(evidence.events);
-  return [...byName(said(evidence, 'revocation')).values()].flatMap(([first]) => {
+  const renewals = byName(sentParts(evidence, 'renewal'));
+  const stableMs = stableTimeBefore(evidence.events);
+  return [...byName(sentParts(evidence, 'revocation')).values()].flatMap(([first]) => {
     if (first === undefined || !isStore(first.message.from)) return [];
     const { number, atMs } = first.message;
     const last = lastBefore(renewals.get(first.name), number);
     // The time of a lease can begin as soon as the request is sent.
     const asked = evidence.messages[(last?.message.answers ?? 0) - 1];
     if (last === undefined || asked === undefined) return [];
-    if (atMs - asked.atMs > Math.min(last.ttlMs / 2, calmMs(first.message))) return [];
+    if (atMs - asked.atMs > Math.min(last.ttlMs / 2, stableMs(first.message))) return [];
     const since = durationText(atMs - last.message.atMs);
     const renewed = `message ${last.message.number} granted a TTL of ${durationText(last.ttlMs)} only ${since} ago`;
     return [{ about: number, cites: [last.message.number], text: `No client revoked ${first.name}, and ${renewed}.` }];
@@ -32,17 +35,17 @@ export function earlyEnds(evidence: Evidence): readonly Remark[] {
 /** Finds keys that still exist long after the time of their lease. Each new leader gives it its whole time again. */
 export function overdueLeases(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const renewals = byName(said(evidence, 'renewal'));
+  const renewals = byName(sentParts(evidence, 'renewal'));
   // A renewal whose reply is missing can have taken effect.
-  const attempts = byName(said({ messages: messages.filter(({ type }) => type === 'renew') }, 'mention'));
-  const calmMs = calmBefore(evidence.events);
-  return said(evidence, 'read').flatMap(({ related, message }) => {
+  const attempts = byName(sentParts({ messages: messages.filter(({ type }) => type === 'renew') }, 'mention'));
+  const stableMs = stableTimeBefore(evidence.events);
+  return sentParts(evidence, 'read').flatMap(({ related, message }) => {
     const { number, atMs, answers = number } = message;
     const last = lastBefore(renewals.get(related.at(-1) ?? ''), number);
     const asked = messages[answers - 1];
     if (last === undefined || asked === undefined) return [];
     const renewedMs = Math.max(last.message.atMs, lastBefore(attempts.get(last.name), number)?.message.atMs ?? 0);
-    if (Math.min(asked.atMs - renewedMs, calmMs(asked)) < last.ttlMs * overdueFactor) return [];
+    if (Math.min(asked.atMs - renewedMs, stableMs(asked)) < last.ttlMs * overdueFactor) return [];
     const renewed = `${durationText(atMs - last.message.atMs)} ago, for ${durationText(last.ttlMs)} (${last.message.number})`;
     const overdue = `The key still exists, although ${last.name} was last renewed ${renewed}`;
     const text = `${overdue}. No master has revoked the lease.`;

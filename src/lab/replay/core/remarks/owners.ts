@@ -1,16 +1,19 @@
-/** Remarks about objects that outlive their owners. */
+/**
+ * Finds objects that the garbage collector should have deleted in a recorded run, because their owners are gone. Each
+ * finding is a remark: a line that the trace of a failure prints below the message concerned.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { durationText } from '../../../reports/core/format.ts';
 import { displayNameOf, isCollector, isStore } from '../participants.ts';
 import { shortUid } from '../run-message.ts';
-import { calmBefore } from './calm.ts';
-import { byName, type Evidence, type Remark, type Said, said } from './remark.ts';
+import { byName, type Evidence, type Remark, type SentPart, sentParts } from './remark.ts';
+import { stableTimeBefore } from './stable-time.ts';
 
 /** The garbage collector needs milliseconds. The rest is time to recover from the last fault. */
 const overdueMs = 10_000;
 
-type Change = Said<'written' | 'event'>;
+type Change = SentPart<'written' | 'event'>;
 
 /** The acknowledged writes of each object, and then its watch events. */
 interface Changes {
@@ -23,21 +26,21 @@ interface Changes {
  * long after the deletion of all their owners.
  */
 export function keptObjects(evidence: Evidence): readonly Remark[] {
-  const owned = said(evidence, 'read').filter(({ uids }) => uids !== undefined && uids.owners.length > 0);
+  const owned = sentParts(evidence, 'read').filter(({ uids }) => uids !== undefined && uids.owners.length > 0);
   if (owned.length === 0) return [];
   const all = { messages: evidence.messages };
-  const changes = [...said(all, 'written'), ...said(all, 'event')];
+  const changes = [...sentParts(all, 'written'), ...sentParts(all, 'event')];
   const index = { ofUid: groupBy(changes, ({ uids }) => uids?.own), ofName: byName(changes) };
-  const calmMs = calmBefore(evidence.events);
-  const deletions = byName(said(all, 'write').filter(({ isDeletion }) => isDeletion));
+  const stableMs = stableTimeBefore(evidence.events);
+  const deletions = byName(sentParts(all, 'write').filter(({ isDeletion }) => isDeletion));
   const lastReads = [...byName(owned).values()].flatMap((reads) => reads.slice(-1));
   return lastReads
-    .filter(({ name, message }) => !deletions.has(name) && calmMs(message) >= overdueMs)
+    .filter(({ name, message }) => !deletions.has(name) && stableMs(message) >= overdueMs)
     .flatMap((read) => keptObject(read, index))
     .toSorted((one, other) => one.about - other.about);
 }
 
-function keptObject({ name, uids, message: read }: Said<'read'>, changes: Changes): readonly Remark[] {
+function keptObject({ name, uids, message: read }: SentPart<'read'>, changes: Changes): readonly Remark[] {
   const owners = uids?.owners ?? [];
   const ends = owners.flatMap((uid) => endOf(uid, changes));
   const last = ends.toSorted((one, other) => one.deletion.revision - other.deletion.revision).at(-1);

@@ -1,8 +1,11 @@
-/** Finds writes of a client or an actor that rest on something which another one has changed since. */
+/**
+ * Finds a race in a recorded run: a write of one party (a client or an actor) that is based on a value which another
+ * party has changed since. The result is a remark: a line that the trace of a failure prints below the write.
+ */
 
-import { type Call, type Calls, endOf, isUpkeep, revisionOf } from '../causes/calls.ts';
+import { type Call, type Calls, endOf, isLeaseUpkeep, revisionOf } from '../causes/calls.ts';
 import { interruptionsOf } from '../causes/suspicion.ts';
-import { contestOf } from '../contests.ts';
+import { lockOrElectionOf } from '../lock-keys.ts';
 import { displayNameOf, isUser } from '../participants.ts';
 import { covers, type Part, type RunEvent } from '../run-message.ts';
 import { byRevision, type Remark } from './remark.ts';
@@ -29,7 +32,7 @@ export function raceOf(
   const hasFailure = rivals.some(({ outcome, writes }) => outcome === 'failed' && writes.length > 0);
   for (const [index, write] of writes.entries()) {
     const own = (calls.ofParty.get(write.party) ?? []).filter(
-      (call) => call.party === write.party && endOf(call) < write.number && !isUpkeep(call),
+      (call) => call.party === write.party && endOf(call) < write.number && !isLeaseUpkeep(call),
     );
     for (const known of knowledgeOf(own, write)) {
       const { name, call } = known;
@@ -37,7 +40,7 @@ export function raceOf(
       const isInterrupted = interruptionsOf(write.party, events).some(
         ({ after }) => after >= call.number && after < endOf(write),
       );
-      // That a write rests on another key, or on an earlier write, is a guess. It needs a fault, or no better cause.
+      // That a write depends on another key or on an earlier write is a guess, which needs a fault or no better cause.
       const isGuess = index < suspectsMax && (isInterrupted || (isRead && !hasFailure));
       if (!isGuess && !(isRead && write.writes.some((part) => part.name === name))) continue;
       const missed = byRevision(rivals.filter((other) => isMissed(other, known, write, own))).at(-1);
@@ -53,7 +56,7 @@ function knowledgeOf(own: readonly Call[], { writes: [write] }: Call): readonly 
   const known = new Map<string, Knowledge>();
   for (const call of replies.slice(-repliesMax).toReversed()) {
     const { name = '' } = call.writes[0] ?? call.message.parts[0] ?? {};
-    if (!known.has(name) && contestOf(name) === null) known.set(name, { name, call });
+    if (!known.has(name) && lockOrElectionOf(name) === null) known.set(name, { name, call });
   }
   const isOwn = ({ name }: Knowledge): number => Number(name === write?.name);
   return [...known.values()].toSorted((one, other) => isOwn(other) - isOwn(one));
@@ -76,18 +79,18 @@ function remarkOf(write: Call, known: Knowledge, missed: Call, calls: Calls, eve
   const [first, second] = call.reads;
   const written = ({ writes: [part] }: Call): string =>
     part?.type === 'write' && part.isDeletion ? `the deletion of ${part.name}` : valueText(part);
-  const deed =
+  const action =
     call.revision > 0 ? `wrote ${written(call)}` : `read ${first && second === undefined ? valueText(first) : name}`;
   // The faults of a party since its last read can explain its write.
   const faultsOf = (party: string, since: number, until: number): readonly string[] => {
     const own = events.filter(({ about, after }) => about === party && after >= since && after < until);
     return [...new Set(own.flatMap(({ text }) => pastTense(text)))];
   };
-  const deeds = [deed, ...faultsOf(write.party, call.number, endOf(write))].join(', ');
+  const actions = [action, ...faultsOf(write.party, call.number, endOf(write))].join(', ');
   const read = calls.ofParty.get(missed.party)?.findLast((each) => each.number < missed.number && each.reads[0]);
   const others = faultsOf(missed.party, read?.number ?? 0, endOf(missed));
   const other = `${displayNameOf(missed.party)}${others.length === 0 ? '' : `, which ${others.join(' and ')},`}`;
-  const text = `${displayNameOf(write.party)} ${deeds}, and wrote ${written(write)} after ${other} had written ${written(missed)}.`;
+  const text = `${displayNameOf(write.party)} ${actions}, and wrote ${written(write)} after ${other} had written ${written(missed)}.`;
   return { about: endOf(write), cites: [endOf(call), endOf(missed)], text };
 }
 

@@ -1,7 +1,8 @@
 /**
- * Remarks point at messages that contradict a promise of the cluster, or that deserve attention. They follow from the
- * messages and events alone. A remark accuses the cluster only if no option of a request and no fault can explain what
- * it has done.
+ * A remark is a line that the trace of a failure prints below a message which contradicts a guarantee of the cluster,
+ * or which deserves attention. This file has the types and helpers for the rules in this folder, which derive remarks
+ * from the recorded messages and events alone. A remark blames the cluster only if neither a request option nor a fault
+ * can explain what it has done.
  */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
@@ -24,16 +25,19 @@ export interface Evidence {
   readonly matters?: (part: Part) => boolean;
 }
 
-/** A part with its message. */
-export type Said<Type extends Part['type']> = Part & { readonly type: Type; readonly message: RunMessage };
+/** A part (what a message says about one key, object or lease) together with its message. */
+export type SentPart<Type extends Part['type']> = Part & { readonly type: Type; readonly message: RunMessage };
 
 /** Returns the parts of one type that matter, in the order of their messages. */
-export function said<Type extends Part['type']>({ messages, matters }: Evidence, type: Type): readonly Said<Type>[] {
+export function sentParts<Type extends Part['type']>(
+  { messages, matters }: Evidence,
+  type: Type,
+): readonly SentPart<Type>[] {
   return messages.flatMap((message) =>
     message.parts
       .filter((part) => part.type === type && (matters?.(part) ?? true))
       .map((part) => ({ ...part, message })),
-  ) as Said<Type>[];
+  ) as SentPart<Type>[];
 }
 
 export function byName<Named extends { readonly name: string }>(all: readonly Named[]): Map<string, Named[]> {
@@ -66,6 +70,9 @@ export function firstAfter<Change extends { readonly revision: number }>(
 }
 
 /** Returns the messages between a request and its reply. */
-export function whileAsked(messages: readonly RunMessage[], { number, answers = number }: RunMessage): RunMessage[] {
+export function messagesDuringRequest(
+  messages: readonly RunMessage[],
+  { number, answers = number }: RunMessage,
+): RunMessage[] {
   return messages.slice(answers, number - 1);
 }

@@ -1,9 +1,12 @@
-/** Remarks about the agreement between the stores of masters. */
+/**
+ * Finds violations of Raft's rules in a recorded run: writes acknowledged before they were replicated, and second votes
+ * in one term. Each finding is a remark: a line that the trace of a failure prints below the message concerned.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { displayNameOf } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
-import { countBefore, type Evidence, type Remark, type Said, said, whileAsked } from './remark.ts';
+import { countBefore, type Evidence, messagesDuringRequest, type Remark, type SentPart, sentParts } from './remark.ts';
 
 /** The messages that only a leader sends. */
 const ofLeader: ReadonlySet<string> = new Set(['append', 'commit', 'heartbeat', 'snapshot']);
@@ -14,16 +17,16 @@ const ofLeader: ReadonlySet<string> = new Set(['append', 'commit', 'heartbeat', 
  */
 export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const confirmations = groupBy(said({ messages }, 'confirmation'), ({ message }) => message.to);
+  const confirmations = groupBy(sentParts({ messages }, 'confirmation'), ({ message }) => message.to);
   // The only voter of a cluster needs no vote, and no confirmation of its learners.
-  const elected = groupBy(said({ messages }, 'vote'), ({ message }) => message.to);
+  const elected = groupBy(sentParts({ messages }, 'vote'), ({ message }) => message.to);
   const removal = messages.find(({ type }) => type === 'memberRemove')?.number ?? Infinity;
-  const found = said(evidence, 'written').flatMap(({ name, message }) => {
+  const found = sentParts(evidence, 'written').flatMap(({ name, message }) => {
     const { number, from } = message;
     if (number > removal || countBefore(elected.get(from) ?? [], number) === 0) return [];
-    const meanwhile = whileAsked(messages, message);
+    const meanwhile = messagesDuringRequest(messages, message);
     const during = meanwhile.filter((other) => other.from === from);
-    const sent = said({ messages: during, matters: (part) => part.name === name }, 'entry');
+    const sent = sentParts({ messages: during, matters: (part) => part.name === name }, 'entry');
     const [first] = sent;
     // The write can have gone to an earlier leader, which has passed it on, or a later leader has committed it.
     if (first === undefined || during.some(({ type }) => type === 'propose')) return [];
@@ -38,7 +41,10 @@ export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   return found.some(({ isLost }) => isLost) ? found.filter(({ isLost }) => isLost) : found;
 }
 
-function confirmationOf(entry: Said<'entry'>, all: readonly Said<'confirmation'>[]): Said<'confirmation'> | undefined {
+function confirmationOf(
+  entry: SentPart<'entry'>,
+  all: readonly SentPart<'confirmation'>[],
+): SentPart<'confirmation'> | undefined {
   let index = countBefore(all, entry.message.number);
   while ((all[index]?.index ?? Infinity) < entry.index) index += 1;
   return all[index];
@@ -50,9 +56,9 @@ function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolea
 
 /** Finds masters that vote for two candidates in one term. A candidate votes for itself. */
 export function secondVotes({ messages }: Evidence): readonly Remark[] {
-  const votes = said({ messages }, 'vote');
-  const terms = groupBy([...said({ messages }, 'candidacy'), ...votes], ({ term }) => term);
-  const chosen = ({ type, message }: Said<'candidacy' | 'vote'>): string =>
+  const votes = sentParts({ messages }, 'vote');
+  const terms = groupBy([...sentParts({ messages }, 'candidacy'), ...votes], ({ term }) => term);
+  const chosen = ({ type, message }: SentPart<'candidacy' | 'vote'>): string =>
     type === 'vote' ? message.to : message.from;
   return votes.flatMap(({ term, message: { number, from, to } }) => {
     const ofTerm = terms.get(term) ?? [];

@@ -1,4 +1,7 @@
-/** Remarks about reads and writes. */
+/**
+ * Finds stale reads, lost updates and writes that ignored their conditions in a recorded run. Each finding is a remark:
+ * a line that the trace of a failure prints below the message concerned.
+ */
 
 import { addTo, groupBy } from '../../../common/core/collections.ts';
 import { lastSegment } from '../../../stress/core/names.ts';
@@ -11,10 +14,10 @@ import {
   type Evidence,
   firstAfter,
   lastBefore,
+  messagesDuringRequest,
   type Remark,
-  type Said,
-  said,
-  whileAsked,
+  type SentPart,
+  sentParts,
 } from './remark.ts';
 
 export const namedWrite = 'The violation names this write.';
@@ -23,12 +26,12 @@ export const namedWrite = 'The violation names this write.';
 const alikeMax = 4;
 
 /** Finds reads that lack a write which was acknowledged, or shown by another read, before they began. */
-export function oldReplies(evidence: Evidence): readonly Remark[] {
-  const answered = said(evidence, 'read').filter(({ message }) => !isInner(message));
-  const writes = newestOf(said(evidence, 'written'));
+export function staleReads(evidence: Evidence): readonly Remark[] {
+  const answered = sentParts(evidence, 'read').filter(({ message }) => !isInner(message));
+  const writes = newestOf(sentParts(evidence, 'written'));
   const reads = newestOf(answered);
   // An object can be deleted through another API group, and with its lease.
-  const ending = said({ messages: evidence.messages }, 'write').filter(
+  const ending = sentParts({ messages: evidence.messages }, 'write').filter(
     ({ isDeletion, holders, message }) => isDeletion || (isStore(message.to) && holders.length > 0),
   );
   const deletions = groupBy(ending, ({ name }) => lastSegment(name));
@@ -44,7 +47,9 @@ export function oldReplies(evidence: Evidence): readonly Remark[] {
     const earlier = missed.message.number;
     const newer = `${earlier} had ${missed.type === 'read' ? 'shown' : 'acknowledged'} revision ${missed.revision}`;
     const old = `This reply is stale: ${newer} before the read began.`;
-    const hasAsked = whileAsked(evidence.messages, message).some((other) => other.from === from && isCheck(other));
+    const hasAsked = messagesDuringRequest(evidence.messages, message).some(
+      (other) => other.from === from && isCheck(other),
+    );
     const alone = hasAsked
       ? ''
       : ` ${displayNameOf(from)} served the read from its local state, without checking for newer data.`;
@@ -53,8 +58,10 @@ export function oldReplies(evidence: Evidence): readonly Remark[] {
 }
 
 /** Returns the replies that showed a newer revision than all before them, for each name and each folder (`pods/`). */
-function newestOf(replies: readonly Said<'written' | 'read'>[]): ReadonlyMap<string, Said<'written' | 'read'>[]> {
-  const newest = new Map<string, Said<'written' | 'read'>[]>();
+function newestOf(
+  replies: readonly SentPart<'written' | 'read'>[],
+): ReadonlyMap<string, SentPart<'written' | 'read'>[]> {
+  const newest = new Map<string, SentPart<'written' | 'read'>[]>();
   for (const reply of replies) {
     const folders = [...reply.name.matchAll(/\//g)].map(({ index }) => reply.name.slice(0, index + 1));
     for (const key of [reply.name, ...folders])
@@ -71,7 +78,7 @@ function isCheck({ type, to }: RunMessage): boolean {
 /** Finds updates that were accepted although the object had changed since the revision that they name. */
 export function overwrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const acknowledged = said(evidence, 'written').filter(({ message }) => !isInner(message));
+  const acknowledged = sentParts(evidence, 'written').filter(({ message }) => !isInner(message));
   const writes = byName(byRevision(acknowledged));
   return acknowledged.flatMap(({ name, revision, action, message }) => {
     const [asked] = messages[(message.answers ?? 0) - 1]?.parts ?? [];
@@ -92,11 +99,11 @@ export function overwrites(evidence: Evidence): readonly Remark[] {
 export function brokenFences(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
   // A key that ends with its lease is deleted by no request, so only a watch shows that.
-  const changes = [...said({ messages }, 'written'), ...said({ messages }, 'event')];
+  const changes = [...sentParts({ messages }, 'written'), ...sentParts({ messages }, 'event')];
   // A watch of an API server also shows a deletion if an object leaves its selector.
   const deleted = changes.filter(({ action, message }) => action === 'deleted' && isStore(message.from));
   const deletions = byName(byRevision(deleted));
-  return said(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0 } }) => {
+  return sentParts(evidence, 'written').flatMap(({ name, revision, message: { number, answers = 0 } }) => {
     // Several branches of a transaction can write the key, so only the fences of all of them count.
     const branches = (messages[answers - 1]?.parts ?? []).flatMap((part) =>
       part.type === 'write' && part.name === name ? [part.fences] : [],
@@ -118,7 +125,7 @@ export function brokenFences(evidence: Evidence): readonly Remark[] {
 export function circumstances(evidence: Evidence, reply: RunMessage): readonly Remark[] {
   const request = evidence.messages[(reply.answers ?? 0) - 1];
   if (request === undefined) return [];
-  const alike = said(evidence, 'written').filter(
+  const alike = sentParts(evidence, 'written').filter(
     ({ message: { number, to, answers = 0 } }) =>
       number < reply.number && to === request.from && evidence.messages[answers - 1]?.type === request.type,
   );
@@ -128,7 +135,7 @@ export function circumstances(evidence: Evidence, reply: RunMessage): readonly R
 
 function unseenWrites(evidence: Evidence, { number, from, parts: [asked] }: RunMessage): readonly Remark[] {
   const reactsTo = asked?.type === 'write' ? asked.reactsTo : 0;
-  const later = said(evidence, 'written')
+  const later = sentParts(evidence, 'written')
     .filter(({ revision, message }) => message.to === from && message.number < number && revision > reactsTo)
     .slice(-alikeMax);
   if (reactsTo === 0 || later.length === 0) return [];

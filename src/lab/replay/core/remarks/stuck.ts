@@ -1,6 +1,7 @@
 /**
- * Remarks about something that did not happen: the last write of the stuck object, what the part that owed
- * the next step was told, and its last request with the reply. They only say what the messages show.
+ * Explains a liveness violation, in which an object is stuck, with remarks: lines that the trace prints below messages.
+ * They point at the last write of the object, at what the responsible component (the `debtor`, which owes the next
+ * step) has received about it, and at that component's last request. They only say what the messages show.
  */
 
 import { countText, durationText } from '../../../reports/core/format.ts';
@@ -8,7 +9,7 @@ import { lastSegment, wordsIn } from '../../../stress/core/names.ts';
 import type { Stuck } from '../../../stress/core/verdict.ts';
 import { displayNameOf, isApiServer, isInner, isProgram, isStore, memberOf } from '../participants.ts';
 import type { Part, RunEvent, RunMessage } from '../run-message.ts';
-import { type Remark, type Said, said } from './remark.ts';
+import { type Remark, type SentPart, sentParts } from './remark.ts';
 
 /** The number of other objects whose last change is shown. */
 const othersMax = 3;
@@ -27,13 +28,15 @@ export function stuckRemarks(
   matters: (part: Part) => boolean,
 ): readonly Remark[] {
   const ofObject = { messages, matters: ({ name }: Part) => name === object };
-  const stored = [...said(ofObject, 'event'), ...said(ofObject, 'written')].filter(({ message }) =>
+  const stored = [...sentParts(ofObject, 'event'), ...sentParts(ofObject, 'written')].filter(({ message }) =>
     isStore(message.from),
   );
   const last = stored.toSorted((one, other) => one.revision - other.revision).at(-1);
   const written = last === undefined ? [] : [lastWrite(messages, last)];
   if (debtor === undefined) return [...written, ...laterRefusal(messages, ofObject.matters, written[0]?.about ?? 0)];
-  const events = said({ messages }, 'event').filter(({ message }) => message.to === debtor && message.fault !== 'lost');
+  const events = sentParts({ messages }, 'event').filter(
+    ({ message }) => message.to === debtor && message.fault !== 'lost',
+  );
   return [
     ...written,
     ...(last === undefined ? [] : knowledge(events, last, debtor, messages)),
@@ -57,7 +60,10 @@ export function lostWithSender(messages: readonly RunMessage[], events: readonly
 }
 
 /** Prefers the reply to the client, whose request says who has written what. */
-function lastWrite(messages: readonly RunMessage[], { name, revision, message }: Said<'written' | 'event'>): Remark {
+function lastWrite(
+  messages: readonly RunMessage[],
+  { name, revision, message }: SentPart<'written' | 'event'>,
+): Remark {
   const isReply = ({ type, from, answers = 0, parts: [part] }: RunMessage): boolean =>
     type === 'answer' &&
     from === message.to &&
@@ -71,8 +77,8 @@ function lastWrite(messages: readonly RunMessage[], { name, revision, message }:
 
 /** Tells whether a watch has sent the last write to the debtor. */
 function knowledge(
-  events: readonly Said<'event'>[],
-  { name, revision }: Said<'written' | 'event'>,
+  events: readonly SentPart<'event'>[],
+  { name, revision }: SentPart<'written' | 'event'>,
   debtor: string,
   messages: readonly RunMessage[],
 ): readonly Remark[] {
@@ -95,11 +101,11 @@ function knowledge(
       : `No watch sends ${displayNameOf(debtor)} a later revision of it than this one.`;
   const resourceOf = ({ parts }: RunMessage): string | undefined => parts[0]?.text.replace(/, resourceVersion .*/, '');
   const resource = resourceOf(messages[watch - 1] ?? reported.message);
-  const again = messages
+  const lastWatch = messages
     .slice(number)
     .findLast((each) => each.from === debtor && each.type === 'watch' && resourceOf(each) === resource);
-  const reopened = again && {
-    about: again.number,
+  const reopened = lastWatch && {
+    about: lastWatch.number,
     cites: [],
     text: 'It restarts its watch, and does not receive the object again.',
   };
@@ -107,15 +113,19 @@ function knowledge(
 }
 
 /** A pod without a node can be waiting for any other pod to go. */
-function freedRoom(events: readonly Said<'event'>[], last: Said<'written' | 'event'>, debtor: string): Remark[] {
+function freedRoom(
+  events: readonly SentPart<'event'>[],
+  last: SentPart<'written' | 'event'>,
+  debtor: string,
+): Remark[] {
   const deletion = events.findLast(({ name, action }) => action === 'deleted' && name.startsWith('pods/'));
   if (!debtor.endsWith('/scheduler') || deletion === undefined || deletion.revision <= last.revision) return [];
   return [{ about: deletion.message.number, cites: [], text: 'This is the last deletion of a pod that it receives.' }];
 }
 
 /** Leaves out the reports of kubelets about their nodes, which come every few seconds. */
-function otherChanges(all: readonly Said<'event'>[], messages: readonly RunMessage[]): readonly Remark[] {
-  const ofNodes = said({ messages, matters: ({ name }) => name.startsWith('nodes/') }, 'written');
+function otherChanges(all: readonly SentPart<'event'>[], messages: readonly RunMessage[]): readonly Remark[] {
+  const ofNodes = sentParts({ messages, matters: ({ name }) => name.startsWith('nodes/') }, 'written');
   const reports = new Set(
     ofNodes.filter(({ message }) => message.to.endsWith('/kubelet')).map(({ revision }) => revision),
   );

@@ -1,17 +1,20 @@
-/** Remarks about watches that do not show what was written. */
+/**
+ * Finds watches that skipped a change or misreported a deletion in a recorded run. Each finding is a remark: a line
+ * that the trace of a failure prints below the message concerned.
+ */
 
 import { countUpTo, groupBy } from '../../../common/core/collections.ts';
 import { isStore } from '../participants.ts';
 import type { Action } from '../run-message.ts';
-import { byName, byRevision, type Evidence, firstAfter, type Remark, type Said, said } from './remark.ts';
+import { byName, byRevision, type Evidence, firstAfter, type Remark, type SentPart, sentParts } from './remark.ts';
 
-type Change = Said<'written'>;
-type Shown = Said<'event'>;
+type Change = SentPart<'written'>;
+type Shown = SentPart<'event'>;
 
 /** Finds watches of the store that showed a key, and later went past a change of it that they had asked for. */
 export function missedChanges(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const events = said({ messages }, 'event').filter(({ message }) => isStore(message.from));
+  const events = sentParts({ messages }, 'event').filter(({ message }) => isStore(message.from));
   const changes = byName(byRevision(storedChanges(evidence)));
   const found = [...groupBy(events, ({ message }) => message.watch ?? 0)].flatMap(([watch, shown]) => {
     const [request] = messages[watch - 1]?.parts ?? [];
@@ -43,9 +46,9 @@ function missedIn(
 }
 
 /** Finds watches that show a deletion as something else. */
-export function wrongEvents(evidence: Evidence): readonly Remark[] {
+export function misreportedDeletions(evidence: Evidence): readonly Remark[] {
   const deletions = byName(byRevision(storedChanges(evidence).filter(({ action }) => action === 'deleted')));
-  return said(evidence, 'event').flatMap(({ name, revision, action, message }) => {
+  return sentParts(evidence, 'event').flatMap(({ name, revision, action, message }) => {
     const deletion = firstAfter(deletions.get(name), revision - 1);
     if (deletion?.revision !== revision || action === 'deleted') return [];
     const { number } = deletion.message;
@@ -55,5 +58,5 @@ export function wrongEvents(evidence: Evidence): readonly Remark[] {
 }
 
 function storedChanges(evidence: Evidence): readonly Change[] {
-  return said(evidence, 'written').filter(({ message }) => isStore(message.from));
+  return sentParts(evidence, 'written').filter(({ message }) => isStore(message.from));
 }

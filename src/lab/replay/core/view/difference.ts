@@ -1,4 +1,7 @@
-/** Shows two values of a key as one document in the style of YAML, with the lines that differ marked. */
+/**
+ * Computes the diff that the trace viewer shows for two values of a key: one document in the style of YAML, with the
+ * lines that differ marked.
+ */
 
 export interface DifferenceLine {
   /** `parent` is an unchanged line with a change below it. */

@@ -1,4 +1,7 @@
-/** Decides which rows of a trace are listed. Rows are named by their indexes. */
+/**
+ * Decides which rows (messages and events) the trace viewer lists for a filter, and which it folds into gaps. Rows are
+ * identified by their indexes.
+ */
 
 import { countUpTo } from '../../../common/core/collections.ts';
 import type { TraceRow } from './trace-view.ts';

@@ -1,4 +1,7 @@
-/** Finds the keys and objects of a message as they were before and after it. */
+/**
+ * Finds the values that the keys and objects of a message had before and after it, for the details of the selected row
+ * in the trace viewer.
+ */
 
 import type { KeyVersion } from '../run-message.ts';
 import type { ObjectReference, TraceRow } from './trace-view.ts';

@@ -1,4 +1,7 @@
-/** Finds the messages that belong to a row: its request or reply, its causes, and its effects. */
+/**
+ * Finds the messages that the trace viewer links from the selected row: its request or reply, its causes, and its
+ * effects.
+ */
 
 import type { TraceRow } from './trace-view.ts';
 

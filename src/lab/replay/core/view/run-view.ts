@@ -1,4 +1,7 @@
-/** Makes the view of a recorded run: a row for each message and event, with the trace of the violation marked. */
+/**
+ * Converts a recorded run into the data of the trace viewer (an HTML page). It has a row for every message and event,
+ * and those that the printed trace of the violation shows are marked as causes.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';

@@ -1,4 +1,7 @@
-/** What the trace viewer shows, as plain data. */
+/**
+ * The data of the trace viewer, the HTML page in which a user browses all messages of a failed run. It is plain data,
+ * because it is embedded in the page.
+ */
 
 import type { Recording } from '../../../reports/core/picture/recording.ts';
 import type { KeyHistories } from '../run-message.ts';

@@ -1,4 +1,8 @@
-/** Collects the lanes of API servers, of the load balancer, of the elected roles, of workloads and of fault targets. */
+/**
+ * Collects lanes for the timeline chart of a run. A lane is one horizontal row that shows the state of something over
+ * time: an API server, the load balancer, an elected role, a workload, or a pod or node with faults. A state's `look`
+ * selects its colour. `RecordingBuilder` has the lanes of masters and clients.
+ */
 import type { KubernetesObject } from '../../../../kubernetes/api/kubernetes-object.ts';
 import { rounded } from '../statistics.ts';
 import { type Lane, type LaneState, laneTypes, type Outage } from './recording.ts';

@@ -1,4 +1,8 @@
-/** Draws a run over time: lanes for the masters with their roles and terms, for what they run, and for the clients. */
+/**
+ * Draws the timeline chart of a run as SVG shapes, for HTML reports and `Timeline.toSvg`. It has a lane (a horizontal
+ * row) for each master with its roles and terms, for the components and workloads, and for each client, with the faults
+ * as shaded areas.
+ */
 
 import { durationText } from '../format.ts';
 import { rounded } from '../statistics.ts';

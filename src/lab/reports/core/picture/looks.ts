@@ -1,4 +1,7 @@
-/** The marks of the picture, and the legend that explains them. The strong colours are those of Okabe and Ito. */
+/**
+ * The visual styles of the timeline chart and the Raft diagram, and the legend that explains them. A look is a named
+ * style, such as `leader` or `cut`. The strong colours are from the colour-blind-safe palette of Okabe and Ito.
+ */
 import { type Drawing, moved, type Shape, shape } from './shapes.ts';
 import { textWidth } from './text-width.ts';
 

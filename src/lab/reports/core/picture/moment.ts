@@ -1,4 +1,7 @@
-/** Draws the cluster at one moment of a recording: the ring of masters, and below it the ends of their logs. */
+/**
+ * Draws the cluster at one moment of a recorded run as SVG shapes: the masters in a ring with their links and messages,
+ * and below it the ends of their Raft logs. Reports show it beside the timeline chart.
+ */
 
 import { countUpTo } from '../../../common/core/collections.ts';
 import { type Look, legendOf, softText } from './looks.ts';

@@ -1,4 +1,4 @@
-/** Describes the requests of clients for their lanes. */
+/** Describes a client's request and classifies its result, for that client's row in the timeline chart of a run. */
 
 import { leavesOutcomeUnknown } from '../../../../kubernetes/client/retry.ts';
 import type { ApiResponse } from '../../../../kubernetes/protocol/apiserver.ts';

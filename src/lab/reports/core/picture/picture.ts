@@ -1,4 +1,7 @@
-/** The picture of a run as one SVG file, for slides and documents. */
+/**
+ * Renders a recorded run as one SVG file for `Timeline.toSvg`: the timeline chart, and beside it the cluster at one
+ * moment. It is meant for slides and documents.
+ */
 
 import { drawLanes } from './lanes.ts';
 import { drawMoment } from './moment.ts';

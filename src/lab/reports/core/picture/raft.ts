@@ -1,4 +1,7 @@
-/** Draws a Raft group for all pages: the masters in a ring and by site, their links and messages, and their logs. */
+/**
+ * Draws a Raft group as SVG shapes for the HTML pages: the masters in a ring, grouped by site, with their links,
+ * messages and logs. A `Look` is a named style from `looks.ts`.
+ */
 
 import { groupBy } from '../../../common/core/collections.ts';
 import { rounded } from '../statistics.ts';

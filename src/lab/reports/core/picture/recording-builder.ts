@@ -1,4 +1,7 @@
-/** Collects a recording from what happens in a cluster. It keeps a bounded number of messages and operations. */
+/**
+ * Builds the `Recording` that the timeline chart of a run shows, from the roles, faults, messages and client operations
+ * that `RunRecorder` reports. It keeps a bounded number of messages and operations.
+ */
 
 import { type FaultRule, isCut } from '../../../../runtime/host/faults/link-faults.ts';
 import { addTo, countUpTo } from '../../../common/core/collections.ts';

@@ -1,4 +1,8 @@
-/** What the picture of a run shows, as plain data. All times are milliseconds since the recording began. */
+/**
+ * The data of a run's timeline chart (its "picture"), which has a lane, or horizontal row, for each master, component
+ * and client. It is plain data, so that it can be embedded in an HTML page. All times are milliseconds since the
+ * recording began.
+ */
 import { countUpTo } from '../../../common/core/collections.ts';
 
 /** A replica in its pre-vote counts as a candidate. */

@@ -1,4 +1,7 @@
-/** Fits text of 12 pixels into a width without a browser. The estimates suit the widest common font, DejaVu Sans. */
+/**
+ * Estimates the width of 12-pixel text without a browser, so that the SVG charts of reports can shorten and wrap their
+ * labels. The estimates suit the widest common font, DejaVu Sans.
+ */
 
 export function textWidth(text: string): number {
   let width = 0;

@@ -19,7 +19,10 @@ export function perfettoOf(entries: readonly TimelineEntry[]): string {
   const rowOf: RowOf = (path) => {
     return { pid: numberOf(members, memberOf(path) || 'cluster'), tid: numberOf(parts, path || 'cluster') };
   };
-  const events = [...reigns(entries, rowOf), ...entries.flatMap((entry, index) => eventsOf(entry, index, rowOf))];
+  const events = [
+    ...leadershipSpans(entries, rowOf),
+    ...entries.flatMap((entry, index) => eventsOf(entry, index, rowOf)),
+  ];
   const names = [
     ...Array.from(members, ([name, pid]) => ({ ph: 'M', name: 'process_name', pid, args: { name } })),
     ...Array.from(parts.keys(), (name) => ({ ph: 'M', name: 'thread_name', ...rowOf(name), args: { name } })),
@@ -51,7 +54,7 @@ function eventsOf(entry: TimelineEntry, index: number, rowOf: RowOf): readonly T
 }
 
 /** Returns the time of each leader, from its election to the next one. */
-function reigns(entries: readonly TimelineEntry[], rowOf: RowOf): readonly TraceEvent[] {
+function leadershipSpans(entries: readonly TimelineEntry[], rowOf: RowOf): readonly TraceEvent[] {
   const elections = entries.filter((entry) => entry.type === 'leader');
   const endMs = entries.at(-1)?.atMs ?? 0;
   return elections.map(({ about, term, atMs }, index) => ({

@@ -1,4 +1,8 @@
-/** An episode of the workload `actors`: a tree of actors, the scripts that the program runs against it, and faults. */
+/**
+ * Draws a random episode for the stress workload `actors`, which tests the actor runtime. An episode is one test case:
+ * a tree of actors, the scripts (lists of steps such as tells and asks) that the test program runs against it, and
+ * faults.
+ */
 import type { Random } from '../../../../base/random.ts';
 import type { FaultStep } from '../../../../cluster/faults/core/plan.ts';
 import { parentOf } from '../../../../runtime/actor/address.ts';

@@ -1,6 +1,8 @@
 /**
- * The journal of an episode: what the program and each incarnation have done and seen. It does not travel as messages
- * of actors, so the runtime cannot influence it. An entry that has caused another one comes before it.
+ * The journal of an episode, which is one random test case of the stress workload `actors`. It lists what the test
+ * program and each actor incarnation have done and seen, and the runtime's guarantees are checked against it. Its
+ * entries do not travel as actor messages, so the runtime cannot influence them. An entry that has caused another one
+ * comes before it.
  */
 import { must } from '../../../../base/assert.ts';
 import type { ActorStatus } from '../../../../runtime/actor/failure.ts';

@@ -1,4 +1,8 @@
-/** The guarantees about spawning, stopping and supervising actors. */
+/**
+ * Checks the actor runtime's guarantees about spawning, stopping and supervision, for the stress workload `actors`.
+ * Each check reads the journal of one test case, in which all actors have noted what they did and saw. In an entry,
+ * `by` is the incarnation that wrote it and `at` its position.
+ */
 import { groupBy } from '../../../../base/group-by.ts';
 import { isWithin, parentOf } from '../../../../runtime/actor/address.ts';
 import type { Call, Entry, Facts, Guarantee, Journal } from './journal.ts';

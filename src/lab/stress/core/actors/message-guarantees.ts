@@ -1,4 +1,8 @@
-/** The guarantees about messages, streams and watches. */
+/**
+ * Checks the actor runtime's guarantees about messages, streams and watches, for the stress workload `actors`. Each
+ * check reads the journal of one test case, in which all actors have noted what they did and saw. In an entry, `by` is
+ * the incarnation that wrote it and `at` its position.
+ */
 import { groupBy } from '../../../../base/group-by.ts';
 import { program } from './episode.ts';
 import type { Entry, Facts, Guarantee, Journal, Verb } from './journal.ts';

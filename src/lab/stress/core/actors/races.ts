@@ -1,4 +1,7 @@
-/** Scripts, faults and placements that meet at one actor. Independent draws would seldom do that. */
+/**
+ * Hand-written race conditions that are mixed into the random test cases of the stress workload `actors`. Each combines
+ * a script, faults and thread placements that meet at one actor, which independent random draws would seldom do.
+ */
 import type { Random } from '../../../../base/random.ts';
 import type { FaultStep } from '../../../../cluster/faults/core/plan.ts';
 import type { Script, Step } from './script.ts';

@@ -1,4 +1,7 @@
-/** What the program and the actors of the workload `actors` do. */
+/**
+ * The scripts of the stress workload `actors`, which tests the actor runtime. A script is a list of steps that the test
+ * program or an actor performs, and a message carries the script that its receiver runs next.
+ */
 
 /** `to` is a path. The receiver of a message runs its `script`. */
 export type Step =

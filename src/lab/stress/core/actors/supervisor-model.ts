@@ -1,4 +1,7 @@
-/** Supervision as docs/reference/actors.md describes it. It shares no code with the runtime's. */
+/**
+ * A reference model of actor supervision as docs/reference/actors.md describes it, against which the stress workload
+ * `actors` checks restarts and their backoff. It shares no code with the runtime's supervision.
+ */
 import type { ActorSettings, Limits } from './episode.ts';
 
 export type Expected =

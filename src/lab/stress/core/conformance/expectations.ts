@@ -1,4 +1,7 @@
-/** Compares each change of the objects with what one spec expects and forbids. */
+/**
+ * Compares each change of the cluster's objects with the states that one spec expects and forbids. A spec is a short
+ * test script of the stress workload `conformance`.
+ */
 
 import { type KubeObject, nameOf } from '../../../../kubernetes/api/object-meta.ts';
 import { groupMismatch, mismatch, type Pattern, show } from './pattern.ts';
@@ -33,7 +36,7 @@ export class Expectations {
     if (object === null) this.#objects.delete(key);
     else this.#objects.set(key, object);
     if (changed === undefined) return;
-    if (this.#awaited !== null && selects(this.#awaited, changed)) this.#look(this.#awaited);
+    if (this.#awaited !== null && selects(this.#awaited, changed)) this.#evaluate(this.#awaited);
     for (const rule of this.#forbidden) {
       if (selects(rule, changed) && mismatch(changed, rule.pattern) === null)
         this.violation ??= `${rule.kind} ${nameOf(changed)} has a forbidden state: ${show(rule.pattern)}`;
@@ -44,7 +47,7 @@ export class Expectations {
   expect(selection: Selection, patterns: readonly Pattern[]): Expectation {
     const expectation = { ...selection, patterns, met: null };
     this.#awaited = expectation;
-    this.#look(expectation);
+    this.#evaluate(expectation);
     return expectation;
   }
 
@@ -60,7 +63,7 @@ export class Expectations {
     return awaited && `${awaited.kind} ${awaited.name}: ${groupMismatch(this.#selected(awaited), awaited.patterns)}`;
   }
 
-  #look(awaited: Expectation): void {
+  #evaluate(awaited: Expectation): void {
     const objects = this.#selected(awaited);
     if (groupMismatch(objects, awaited.patterns) !== null) return;
     awaited.met = objects;

@@ -1,4 +1,7 @@
-/** Compares objects with patterns, which name only the fields that matter. */
+/**
+ * Matches objects against patterns, which name only the fields that matter. The test scripts of the stress workload
+ * `conformance` write their expectations as such patterns.
+ */
 
 import { isJsonObject } from '../../../../kubernetes/api/json/json.ts';
 

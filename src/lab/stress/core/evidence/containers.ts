@@ -1,4 +1,7 @@
-/** Finds the containers of the user's manifests that have not run, and the options that name none of them. */
+/**
+ * Finds the containers of a user's manifests that have never run, and test options that name no existing container or
+ * image. A stress run with either has not tested what the user meant, so its outcome is `unknown` instead of `ok`.
+ */
 import { groupBy } from '../../../../base/group-by.ts';
 import { keysOfImage } from '../../../../base/image-keys.ts';
 import {

@@ -1,4 +1,7 @@
-/** Finds the steps of a fault plan that have tested nothing. */
+/**
+ * Finds the steps of a fault plan that had no effect. A stress run with such a step has not tested what the user meant,
+ * so its outcome is `unknown` instead of `ok`.
+ */
 import { faultNames } from '../../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../../cluster/faults/core/plan.ts';
 import { readyFaultPlans } from '../../../../cluster/faults/core/ready-plans.ts';

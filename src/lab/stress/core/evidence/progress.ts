@@ -1,6 +1,7 @@
 /**
- * Tells whether a workload of the user works again after the faults. Each kind of HTTP request counts by itself,
- * because an operation can ignore its failure, and because a service can hang for writes and still serve reads.
+ * Tracks the successes and failures of a user's workload, to tell whether it works again after the faults of a stress
+ * run. Each kind of HTTP request counts by itself, because an operation can ignore its failure, and because a service
+ * can hang for writes and still serve reads.
  */
 
 /** The attempts of the operation, or of one kind of request. */
@@ -33,7 +34,9 @@ const idleMax = 50;
 export const failuresMin = 3;
 /** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
 const intervalsMax = 10;
-/** An operation such as a leader's has no end: it lasts at least this long, and ends well when it is told to. */
+/**
+ * An operation that lasts at least this long and succeeds when it is told to end, such as leading, counts as endless.
+ */
 const heldMs = 1_000;
 /** Such an operation shows its progress by the replies that it still gets after this time. */
 const longOperationMs = 5_000;

@@ -1,4 +1,7 @@
-/** Finds the Deployments, StatefulSets and DaemonSets whose pods are not ready at the end of a run. */
+/**
+ * Finds the Deployments, StatefulSets and DaemonSets whose pods are not ready at the end of a stress run, although the
+ * faults have ended.
+ */
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf } from '../../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/selectors/label-selector.ts';
 import { isConditionTrue } from '../../../../kubernetes/kinds/condition.ts';

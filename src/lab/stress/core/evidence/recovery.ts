@@ -1,4 +1,7 @@
-/** Judges a workload of the user that has not recovered from the faults in the time that it was given. */
+/**
+ * Produces the findings for a user's workload that has not recovered from the faults of a stress run in time. It is a
+ * violation only if a request that used to work keeps failing without a fault. The other cases are undecided.
+ */
 import { type Finding, findingOf, unknownFinding } from '../verdict.ts';
 import type { Progress } from './progress.ts';
 import { gapsOf } from './rule.ts';

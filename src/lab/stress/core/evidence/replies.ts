@@ -1,4 +1,7 @@
-/** Judges HTTP replies. `fetch` resolves whatever the status is, so an operation can succeed without its server. */
+/**
+ * Counts the HTTP statuses that a user's workload gets, to find out whether a stress run has tested anything. `fetch`
+ * resolves whatever the status is, so an operation can seem to succeed although its server never served it.
+ */
 
 import { failuresMin } from './progress.ts';
 
@@ -42,20 +45,20 @@ export class Replies {
 }
 
 /** Describes the writes that no workload has got through, or all requests if that holds for each. */
-export function vainRequests(ofWorkloads: readonly Replies[]): readonly string[] {
+export function neverSuccessfulRequests(ofWorkloads: readonly Replies[]): readonly string[] {
   const joined = new Replies();
   for (const [kind, counts] of ofWorkloads.flatMap(({ byKind }) => [...byKind]))
     for (const [status, count] of counts) joined.add(kind, status, count);
-  const isVain = (counts: StatusCounts): boolean =>
+  const neverSucceeded = (counts: StatusCounts): boolean =>
     counts.size > 0 && [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
   const advice = (what: string): string =>
     `Check the URL, the body and the credentials. If it must fail, also send ${what} that succeeds, or send it from check`;
   const writes = [...joined.byKind]
-    .filter(([kind, counts]) => !readMethod.test(kind) && isVain(counts))
+    .filter(([kind, counts]) => !readMethod.test(kind) && neverSucceeded(counts))
     .filter(([, counts]) => [...counts.values()].reduce((sum, count) => sum + count) >= failuresMin)
     .map(([kind, counts]) => `no ${kind} has succeeded (${listed(counts)}). ${advice(`a ${kind}`)}`);
   const all = total(joined.byKind.values());
-  return writes.length > 0 || !isVain(all)
+  return writes.length > 0 || !neverSucceeded(all)
     ? writes
     : [`no HTTP request has succeeded (${listed(all)}). ${advice('one')}`];
 }

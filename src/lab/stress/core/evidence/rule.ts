@@ -1,6 +1,7 @@
 /**
- * What `OK` needs besides the absence of violations. A gap in this evidence makes a run `UNKNOWN`. A search needs
- * only one run without a gap, because a fault can keep a single run from its work.
+ * What a stress run must show for the outcome `ok`, besides the absence of violations: that faults were injected,
+ * containers ran, and so on. If some of this evidence is missing, the run has a gap and its outcome is `unknown`.
+ * `fuzz` needs only one run without a gap, because a fault can keep a single run from its work.
  */
 import { type Finding, unknownFinding } from '../verdict.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Spawned actors. Each operation is an episode: it spawns a random tree of actors, runs scripts on them under faults of
- * its own, and stops them. Its journal is checked against the guarantees of docs/reference/actors.md.
+ * The built-in stress workload `actors`, which tests the actor runtime. Each operation is an episode: it spawns a
+ * random tree of actors, runs scripts on them under faults of its own, and stops them. The actors note what they do in
+ * a journal, which is checked against the guarantees of docs/reference/actors.md.
  */
 import type { Random } from '../../../../base/random.ts';
 import type { Attempt } from '../../../common/attempt.ts';

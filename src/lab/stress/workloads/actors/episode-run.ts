@@ -1,4 +1,7 @@
-/** Runs one episode in a cluster, and collects its journal, its dead letters and the faults that have hit it. */
+/**
+ * Runs one episode, which is a random test case of the stress workload `actors`: a tree of actors, scripts and faults.
+ * It collects the journal in which the actors note what they do, the dead letters, and the faults that have hit them.
+ */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { Subscription } from 'rxjs';

@@ -1,4 +1,8 @@
-/** Carries notes to the journal past the runtime: by a call in simulation, and over a BroadcastChannel from threads. */
+/**
+ * Carries the notes of the scripted actors of the stress workload `actors` to the journal, the log against which the
+ * runtime is checked. It must bypass the runtime under test, so it uses a function call in simulation, and a
+ * BroadcastChannel from real threads.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { BroadcastChannel, receiveMessageOnPort } from 'node:worker_threads';

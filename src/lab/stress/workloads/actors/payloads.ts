@@ -1,4 +1,7 @@
-/** The values that the scripts send. Each call makes a new one, so that the receiver can compare. */
+/**
+ * The message payloads with which the stress workload `actors` tests serialization. Each call makes a new value, so
+ * that the receiver can compare what arrived with what was sent.
+ */
 import { hugePayload } from '../../core/actors/episode.ts';
 
 export function payloadOf(number: number): object {

@@ -1,4 +1,8 @@
-/** Runs the steps of scripts with the public calls, for an actor or for the program, and notes all in the journal. */
+/**
+ * Runs the steps of a script (tells, asks, spawns and so on) through the public actor API, on behalf of an actor or the
+ * test program of the stress workload `actors`. It notes every send and receipt in the journal, against which the
+ * runtime's guarantees are checked.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { AskFailedError, StreamEndedError } from '../../../../runtime/actor/failure.ts';
 import type { ActorRef } from '../../../../runtime/spawned/define-actor.ts';

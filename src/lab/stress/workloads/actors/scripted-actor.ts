@@ -1,4 +1,8 @@
-/** The actor of the workload `actors`. It runs the scripts in its messages. The package has it as a bundle. */
+/**
+ * The actor that the stress workload `actors` spawns to test the runtime. Each message carries a script, a list of
+ * steps that this actor runs, and it notes all that it does in a journal. The package ships it as a bundle of its own,
+ * because actors are loaded from modules.
+ */
 import { catchError, defer, EMPTY, filter, map, mergeMap, range, Subscription, take } from 'rxjs';
 import { parentOf } from '../../../../runtime/actor/address.ts';
 import { resultsOf$ } from '../../../../runtime/spawned/behaviour.ts';

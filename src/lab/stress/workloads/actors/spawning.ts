@@ -1,4 +1,7 @@
-/** How the program and the parents spawn the scripted actor. */
+/**
+ * The arguments and options with which the stress workload `actors` spawns its test actor (`scripted-actor.ts`), both
+ * from the test program and from parent actors.
+ */
 import { must } from '../../../../base/assert.ts';
 import type { ChildOptions } from '../../../../runtime/spawned/spawn-options.ts';
 import type { ActorSettings } from '../../core/actors/episode.ts';

@@ -1,11 +1,15 @@
-/** Faults and elections exempt a cluster that is late, or whose clocks disagree. */
+/**
+ * Computes how long a cluster had been free of faults and elections when a message was sent. Remarks in traces blame
+ * the cluster for being late only after such a stable time, because a fault or an election can explain a delay or
+ * clocks that disagree.
+ */
 
 import { countUpTo } from '../../../common/core/collections.ts';
 import { isUser } from '../participants.ts';
 import type { RunEvent, RunMessage } from '../run-message.ts';
 
 /** Returns a function that tells for how long the members had had no fault and no election when a message was sent. */
-export function calmBefore(events: readonly RunEvent[] = []): (message: RunMessage) => number {
+export function stableTimeBefore(events: readonly RunEvent[] = []): (message: RunMessage) => number {
   let open = 0;
   const changes = events.flatMap(({ after, atMs, about, text }) => {
     if (about.split(', ').every(isUser)) return [];

@@ -1,4 +1,7 @@
-/** Finds out whether a saved failure is still there, after the release or the test has changed. */
+/**
+ * Finds out whether a saved failure still exists after Threemaster or the test has changed. The saved seed then gives
+ * another run, so `replay` and `fuzzTest` search among variations of the saved faults.
+ */
 import { Random } from '../../base/random.ts';
 import type { Trial } from '../engine/core/trial.ts';
 import { undecidedOf } from '../engine/core/violation.ts';
@@ -26,7 +29,7 @@ export interface ReplaySearch {
   readonly text: string;
 }
 
-interface SearchedAgain {
+interface VariationSearch {
   readonly result: ReplaySearch;
   /** The trial that fails, and its run. Null if none does. */
   readonly failing: Trial | null;
@@ -38,14 +41,17 @@ interface SearchedAgain {
 /** Fewer runs say too little about a failure that needs a certain moment. */
 const runsMin = 10;
 
-/** With `test`, half of the runs have any faults. `rerun` is the run of `saved`, which can be undecided, too. */
-export async function searchAgain(
+/**
+ * Searches among variations of a saved trial. If `test` is given, half of the runs have unrelated random faults.
+ * `rerun` is the result of running `saved` itself, which can be undecided too.
+ */
+export async function searchVariations(
   saved: Trial,
   test: LabTest | null,
   runner: TrialRunner,
   { runs = 200, onProgress }: ReplayOptions,
   rerun?: RecordedTrial,
-): Promise<SearchedAgain> {
+): Promise<VariationSearch> {
   const random = new Random(saved.seed ?? 1, 'again');
   // A test that has failed under its own faults need not survive others.
   const wider = test === null || saved.steps.length === 0 ? null : generatorOf(test, saved, random);

@@ -1,21 +1,22 @@
 /**
- * The changes that one watcher has seen. It must see every version of each object, once and in order. Only the last
- * version of each object is kept, so memory use does not depend on the length of the watch.
+ * Checks the changes that one watcher of the stress workload `watchers` sees. It must see every version of each object,
+ * once and in order. Only the last version of each object is kept, so memory use does not depend on the length of the
+ * watch.
  */
 
 /** One change. The versions of an object are numbered from 1 without gaps. */
-export interface Sighting {
+export interface SeenVersion {
   readonly key: string;
   readonly number: number;
   /** True for the state in a list, which says nothing about earlier versions. */
   readonly isListed: boolean;
 }
 
-export class Sightings {
+export class SeenVersions {
   readonly #numbers = new Map<string, number>();
 
-  /** Returns the fault in a change, or null. */
-  take({ key, number, isListed }: Sighting): string | null {
+  /** Takes a change, and returns what is wrong with it, or null. */
+  take({ key, number, isListed }: SeenVersion): string | null {
     const last = this.#numbers.get(key);
     if (last !== undefined && number < last) return `${key}: version ${number} came after ${last}`;
     this.#numbers.set(key, number);

@@ -1,10 +1,13 @@
-/** Decides which messages are about the keys, objects, values or actors that a violation or a user names. */
+/**
+ * The topic of a trace: the keys, objects, values or actors that a violation or the user names. It decides which
+ * recorded messages are about them, and so belong in the trace.
+ */
 
 import { hasName, isNumber } from '../../stress/core/names.ts';
 import { controllerPath, displayNameOf, isProgram } from './participants.ts';
 import type { Part, RunMessage } from './run-message.ts';
 
-export class Subject {
+export class Topic {
   /** True if no key or object is named, so that any of them may matter. */
   readonly isVague: boolean;
   readonly #messages: readonly RunMessage[];
@@ -34,13 +37,13 @@ export class Subject {
     return this.#names.includes(path) || (isProgram(path) && this.#names.includes(displayNameOf(path)));
   }
 
-  /** Returns whether a message is about the subject, or from or to one of its actors. */
+  /** Returns whether a message is about the topic, or from or to one of its actors. */
   isIn({ from, to, parts, answers = 0 }: RunMessage): boolean {
     if (this.hasActor(from) || this.hasActor(to)) return true;
     return [...parts, ...(this.#messages[answers - 1]?.parts ?? [])].some((part) => this.has(part));
   }
 
-  /** Without a better hint, a trace tells what the user's code did last. */
+  /** Like `isIn`, but if nothing is named, all requests of the user's code and their replies count. */
   concerns(message: RunMessage): boolean {
     const request = this.#messages[(message.answers ?? 0) - 1] ?? message;
     return this.isIn(message) || (this.isVague && request.line !== undefined);
