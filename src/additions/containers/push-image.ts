@@ -1,4 +1,7 @@
-/** Pushes an image. This module is imported on first use. */
+/**
+ * Implements pushing an image by name for the cluster's API: it decides which registry and which credentials the name
+ * stands for, and pushes there. This module is imported on first use.
+ */
 
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Credential, ImageContent, PushedImage } from '../../node/images/content.ts';

@@ -116,7 +116,7 @@ export class StressRun {
   constructor(
     cluster: Cluster,
     options: StressOptions & TestNames,
-    conduct: RunSettings = { trialFaults: null, endsEarly: false },
+    settings: RunSettings = { trialFaults: null, endsEarly: false },
   ) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
@@ -125,9 +125,9 @@ export class StressRun {
     this.#podCrashes = new PodCrashes(cluster, this.#faultTimes, options.classifyCrash);
     this.#evidence = new Evidence(cluster, options);
     this.#options = options;
-    this.#settings = conduct;
+    this.#settings = settings;
     this.#checked = checkOptions(options);
-    const plans = [options.faults, conduct.trialFaults].flatMap((each) => (typeof each === 'object' && each) || []);
+    const plans = [options.faults, settings.trialFaults].flatMap((each) => (typeof each === 'object' && each) || []);
     this.#maintenance = new MaintenanceWatch(plans);
     this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
     this.#load = new Load(cluster, options, {

@@ -1,6 +1,6 @@
 /**
- * The streams of clients that read container logs. Each gets as many messages as it has credit for. If it follows the
- * log, it also gets new lines.
+ * Serves the streams of clients that read container logs, for fake and for real containers. Flow control is by credit:
+ * each stream gets only as many messages as its client has granted. A stream that follows the log also gets new lines.
  */
 
 import { assert } from '../../base/assert.ts';

@@ -1,4 +1,7 @@
-/** What additions give the container runtime of a node. Without any, it has only fake containers without a shell. */
+/**
+ * The optional parts that the packages in `src/additions` plug into the container runtime of a node: a shell, and a
+ * runtime for real programs. Without them, a node has only fake containers, which run nothing.
+ */
 import type { ProgramType } from '../../kubernetes/ports/programs-port.ts';
 import type { RuntimeUsage } from '../../kubernetes/protocol/runtime.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';

@@ -1,4 +1,7 @@
-/** Sends commands to the Programs port and waits for their completion. */
+/**
+ * Lets the container runtime of a node send commands to the Programs port, and calls back when each has completed. The
+ * runtime is a pure actor; the port does its I/O, such as starting real programs.
+ */
 
 import type { ProgramsCommand, ProgramsEvent } from '../../kubernetes/ports/programs-port.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';

@@ -1,6 +1,7 @@
 /**
- * Connects the real programs of a node with Services. When the first program starts, the node's proxy is informed, and
- * it sends the routes.
+ * Gets the routes to Services for the real programs of a node. The node's proxy, its kube-proxy, sends routes only when
+ * asked, so this class tells it when the first program starts, and passes the routes on to the Programs port, which
+ * runs the programs.
  */
 
 import type { ProgramsCommand } from '../../kubernetes/ports/programs-port.ts';

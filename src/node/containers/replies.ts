@@ -1,4 +1,7 @@
-/** The effects that respond to requests to a runtime. */
+/**
+ * Helpers for the container runtimes of a node, which are pure: each returns the effect that sends a reply to a request
+ * of the kubelet.
+ */
 
 import type { RuntimeFailureCode } from '../../kubernetes/protocol/runtime.ts';
 import type { Effect } from '../../runtime/actor/effect.ts';

@@ -1,4 +1,4 @@
-/** The user whom programs in a container see. */
+/** Decides which user and groups the programs in a fake, `worker` or `process` container see as their own. */
 import type { ContainerPrivileges, ProgramUser } from '../../kubernetes/ports/programs-port.ts';
 
 /** Returns the user that the security contexts name, or root. */

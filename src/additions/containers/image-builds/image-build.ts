@@ -97,7 +97,7 @@ export async function buildImage(
 }
 
 class Dockerfile {
-  readonly #asked: BuildRequest;
+  readonly #request: BuildRequest;
   readonly #stages: BuildStages;
   readonly #target: number;
   readonly #built = new Map<string, Promise<BuiltImage>>();
@@ -106,7 +106,7 @@ class Dockerfile {
 
   /** Mistakes are found before anything is downloaded. */
   constructor(asked: BuildRequest, text: string) {
-    this.#asked = asked;
+    this.#request = asked;
     const instructions = this.#accept(parseDockerfile(text));
     this.#stages = this.#accept(stagesOf(instructions, asked.arguments, ownArchitecture));
     this.#target = this.#accept(targetStage(this.#stages.stages, asked.target));
@@ -114,7 +114,7 @@ class Dockerfile {
   }
 
   async build(shared: Pick<BuildTools, 'cache' | 'files' | 'containers'>): Promise<BuiltImage> {
-    const { directory, dockerfile, network } = this.#asked;
+    const { directory, dockerfile, network } = this.#request;
     let folder: ReturnType<BuildTools['folder']> | undefined;
     const tools: BuildTools = {
       ...shared,
@@ -129,7 +129,7 @@ class Dockerfile {
     const key = JSON.stringify(origin);
     const known = this.#built.get(key);
     if (known !== undefined) return known;
-    const { registry } = this.#asked;
+    const { registry } = this.#request;
     const building =
       origin.type === 'scratch'
         ? Promise.resolve({ config: emptyConfig, layers: [] })
@@ -157,7 +157,7 @@ class Dockerfile {
     const { stages, globals } = this.#stages;
     const stage = must(stages[number], `stage ${number}`);
     const inherited = stage.base.type === 'stage' ? this.#arguments.get(stage.base.stage) : undefined;
-    const context = { given: this.#asked.arguments, globals, inherited, before: stages.slice(0, number) };
+    const context = { given: this.#request.arguments, globals, inherited, before: stages.slice(0, number) };
     const plan = this.#accept(planStage(stage, context, base));
     this.#arguments.set(number, plan.arguments);
     return plan;
@@ -171,7 +171,7 @@ class Dockerfile {
   /** Adds the name of the Dockerfile to an error that tells a line of it. */
   #located(error: Error): Error {
     if (!error.message.startsWith('line ')) return error;
-    const message = `${this.#asked.dockerfile}: ${error.message}`;
+    const message = `${this.#request.dockerfile}: ${error.message}`;
     return error instanceof BuildCommandError ? new BuildCommandError(message, error.exitCode) : new Error(message);
   }
 }

@@ -1,4 +1,7 @@
-/** Makes an image and pushes it to a registry. */
+/**
+ * Makes an image from files and pushes it to a registry over HTTP. The commands and the API that push or build images
+ * use it. What to request is decided in `../images`.
+ */
 import type { Credential, ImageContent } from '../../../node/images/content.ts';
 import { type ImageReference, imageIdOf, registryUrl } from '../../../node/images/reference.ts';
 import { sessionOf } from '../images/exchange.ts';

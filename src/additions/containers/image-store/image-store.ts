@@ -34,7 +34,7 @@ export interface StoredImage {
 export type UnpackedImage = Pick<PulledImage, 'imageId' | 'config' | 'layers'>;
 
 /** How much a pull can still unpack. */
-interface Room {
+interface Budget {
   bytes: number;
 }
 
@@ -82,9 +82,9 @@ export class ImageStore {
       const mirrors = await Promise.all(namesInMirror(reference, this.#mirrors).map((each) => withCredentials(each)));
       const own = await withCredentials(reference, credentials);
       const flow = pullFromSources(own, mirrors, this.#architecture);
-      const room: Room = { bytes: imageUnpackedBytesMax };
+      const budget: Budget = { bytes: imageUnpackedBytesMax };
       let next = flow.next();
-      while (next.done !== true) next = flow.next(await this.#perform(next.value, room));
+      while (next.done !== true) next = flow.next(await this.#perform(next.value, budget));
       const outcome = next.value;
       if (outcome.type === 'pulled') await this.add(outcome);
       return outcome;
@@ -111,7 +111,7 @@ export class ImageStore {
   add(image: UnpackedImage): Promise<void> {
     const { imageId } = image;
     if (this.#images.has(imageId)) return Promise.resolve();
-    const merging = this.#merging.get(imageId) ?? this.#putTogether(image).finally(() => this.#merging.delete(imageId));
+    const merging = this.#merging.get(imageId) ?? this.#assemble(image).finally(() => this.#merging.delete(imageId));
     this.#merging.set(imageId, merging);
     return merging;
   }
@@ -126,13 +126,13 @@ export class ImageStore {
     this.#pool.close();
   }
 
-  #perform(step: PullStep, room: Room): Promise<PullResponse> {
+  #perform(step: PullStep, budget: Budget): Promise<PullResponse> {
     if (step.type === 'request') return request(step.request, this.#end.signal);
     const { digest } = step.layer;
     if (existsSync(this.#layer(digest))) return Promise.resolve({ type: 'stored' });
     const known = this.#fetching.get(digest);
-    if (known !== undefined) return this.#share(known, step, room);
-    const fetching = this.#fetch(step, room).finally(() => this.#fetching.delete(digest));
+    if (known !== undefined) return this.#share(known, step, budget);
+    const fetching = this.#fetch(step, budget).finally(() => this.#fetching.delete(digest));
     this.#fetching.set(digest, fetching);
     return fetching;
   }
@@ -141,20 +141,20 @@ export class ImageStore {
    * Waits for the download of the same layer by another pull. Only a successful result is shared, because another
    * registry or other credentials can give another error.
    */
-  async #share(known: Promise<PullResponse>, step: LayerStep, room: Room): Promise<PullResponse> {
+  async #share(known: Promise<PullResponse>, step: LayerStep, budget: Budget): Promise<PullResponse> {
     const response = await known;
-    return response.type === 'stored' ? response : this.#perform(step, room);
+    return response.type === 'stored' ? response : this.#perform(step, budget);
   }
 
-  async #fetch({ request: asked, layer, diffId }: LayerStep, room: Room): Promise<PullResponse> {
+  async #fetch({ request: asked, layer, diffId }: LayerStep, budget: Budget): Promise<PullResponse> {
     const { digest, sizeBytes, compression } = layer;
     this.#lastFile += 1;
     const file = join(this.#folder('fetched'), String(this.#lastFile));
     try {
       const response = await download(asked, file, sizeBytes, this.#end.signal);
       if (response !== null) return response;
-      const task = { file, folder: this.#layer(digest), digest, diffId, compression, bytesMax: room.bytes };
-      room.bytes -= await this.#pool.run<UnpackTask, number>('unpack', task);
+      const task = { file, folder: this.#layer(digest), digest, diffId, compression, bytesMax: budget.bytes };
+      budget.bytes -= await this.#pool.run<UnpackTask, number>('unpack', task);
       return { type: 'stored' };
     } catch (error) {
       return { type: 'failed', message: `layer ${digest}: ${(error as Error).message}` };
@@ -163,7 +163,7 @@ export class ImageStore {
     }
   }
 
-  async #putTogether({ imageId, config, layers }: UnpackedImage): Promise<void> {
+  async #assemble({ imageId, config, layers }: UnpackedImage): Promise<void> {
     const tree = await this.treeOf(layers);
     const root = this.#architecture === null ? '' : join(this.#folder('roots'), hashOf(imageId));
     if (root !== '') await this.#makeRoot({ tree, root });

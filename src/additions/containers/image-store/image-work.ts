@@ -1,6 +1,6 @@
 /**
  * Unpacks layers and fills the folders of containers, on Piscina threads. The paths in an archive are never used on the
- * machine: the files of a layer are stored under numbers. Only the merged tree, which src/node/images has checked, is
+ * machine: the files of a layer are stored under numbers. Only the merged tree, which `../images` has checked, is
  * copied to containers.
  *
  *   FOLDER/layers/HEX/index.json   the entries of a layer in order

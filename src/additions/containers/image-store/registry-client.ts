@@ -1,4 +1,7 @@
-/** Sends HTTP requests to registries. src/node/images interprets the responses. */
+/**
+ * Sends the HTTP requests of pulls and pushes to registries. It only does the I/O: the pure code in `../images` decides
+ * what to request, and interprets the responses.
+ */
 
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
@@ -20,7 +23,7 @@ export function timeoutMsOf(body: Uint8Array | undefined): number {
 
 /** Sends a request with a small response. Never rejects. */
 export async function request(asked: RegistryRequest, signal: AbortSignal): Promise<RegistryReply> {
-  return tell(asked, async () => {
+  return reportingErrors(asked, async () => {
     const response = await send(asked, AbortSignal.any([signal, AbortSignal.timeout(timeoutMsOf(asked.body))]));
     return responseOf(response);
   });
@@ -37,7 +40,7 @@ export async function download(
   signal: AbortSignal,
   flags: 'w' | 'a' = 'w',
 ): Promise<RegistryReply | null> {
-  return tell(asked, async () => {
+  return reportingErrors(asked, async () => {
     const response = await send(asked, signal);
     if (response.status !== 200 || response.body === null) return responseOf(response);
     const body = Readable.fromWeb(response.body as ReadableStream<Uint8Array>);
@@ -68,7 +71,7 @@ async function responseOf(response: Response): Promise<RegistryReply> {
   return { type: 'response', status: response.status, headers: Object.fromEntries(response.headers), body, digest };
 }
 
-async function tell<Reply>(
+async function reportingErrors<Reply>(
   { url }: RegistryRequest,
   work: () => Promise<Reply>,
 ): Promise<Reply | { readonly type: 'failed'; readonly message: string }> {

@@ -1,4 +1,7 @@
-/** Performs the requests of uploads, and reads what is uploaded part by part. */
+/**
+ * Does the I/O for the uploads of images. The generators in `../images/upload-flow.ts` ("flows") decide what to send;
+ * this file sends their requests to the registry, and reads the uploaded data part by part.
+ */
 import { open } from 'node:fs/promises';
 import type { NoResponse } from '../images/exchange.ts';
 import { uploadPartBytes } from '../images/limits.ts';

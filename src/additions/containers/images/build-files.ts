@@ -1,4 +1,7 @@
-/** Chooses the files that COPY and ADD put into an image, and their places. */
+/**
+ * Chooses the files that a COPY or ADD instruction of a Dockerfile puts into an image, and their paths in the image.
+ * The image builder uses it.
+ */
 import type { CopyStep } from './build-plan.ts';
 import { invalidAt } from './dockerfile.ts';
 import { cleanParts, type FileTree, partsOf, type TreeFile } from './file-tree.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides what the instructions of a stage make of an image: its settings, and the steps that change its files. Models
- * the Dockerfile reference of Docker.
+ * Turns the instructions of one stage of a Dockerfile into a build plan: the settings of the image, and the steps that
+ * change its files. It does no I/O; the image builder carries the steps out. Models the Dockerfile reference of Docker.
  */
 import { type RunCommand, runCommandOf } from './build-run.ts';
 import { type BuildArguments, type BuildStage, type ImageOrigin, originOf, setArguments } from './build-stages.ts';

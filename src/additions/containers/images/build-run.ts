@@ -1,4 +1,7 @@
-/** Decides what RUN of a Dockerfile starts, and with which settings. */
+/**
+ * Decides which command a RUN instruction of a Dockerfile starts, and with which mounts and network. It does no I/O;
+ * the image builder runs the command.
+ */
 import type { Instruction } from './dockerfile.ts';
 import { listOf } from './dockerfile-words.ts';
 

@@ -1,4 +1,7 @@
-/** Runs a program that is no part of the shell, such as Node.js, as one of its commands. */
+/**
+ * Lets the built-in shell run a program that is not one of its own tools, such as Node.js, as a child process. The
+ * built-in shell is the implementation of `sh` in TypeScript that containers of the runtime `worker` use.
+ */
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
 import { BrokenPipe, type Streams, type Writer } from '../../shell/interpreter/streams.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';

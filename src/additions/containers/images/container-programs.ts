@@ -1,4 +1,7 @@
-/** The programs that the shell of a container finds besides its tools: launchers, and the files of the project. */
+/**
+ * The programs that the built-in shell of a `worker` container finds besides its own tools: launchers such as npm and
+ * tini, and the executable files of the user's project.
+ */
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
 import type { Files } from '../../shell/interpreter/files.ts';
 import type { Dialect } from '../../shell/interpreter/shell-state.ts';
@@ -16,10 +19,10 @@ export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
   readonly viewAt: ((folder: string) => ProjectView) | null;
   /** The commands of servers, such as `pg_isready`, which `start` runs. */
   readonly serverCommands: readonly string[];
-  /** Is told what the container asks for but cannot have here, with the remedy. */
+  /** Is called with a message that says what the container asks for but cannot have here, and what to do about it. */
   unsupported(problem: string): void;
-  /** What is missing counts as successful, so that a script gets to all its commands. */
-  readonly goesOn?: boolean;
+  /** In a dry run, a missing program counts as successful, so that a script gets to all its commands. */
+  readonly isDryRun?: boolean;
 }
 
 const notFoundCode = 127;
@@ -59,14 +62,14 @@ export class ContainerPrograms implements Programs {
     const problem = missingProgram(name, this.#host.viewAt?.(files.folder) ?? null);
     this.#host.unsupported(problem);
     yield* stderr.write(`sh: ${problem}\n`);
-    return this.#host.goesOn ? 0 : notFoundCode;
+    return this.#host.isDryRun ? 0 : notFoundCode;
   }
 
   *#refusing(call: ToolCall, tool: Tool): Task<number> {
     try {
       return yield* tool(call);
     } catch (error) {
-      if (!this.#host.goesOn || !(error instanceof UnsupportedError)) throw error;
+      if (!this.#host.isDryRun || !(error instanceof UnsupportedError)) throw error;
       this.#host.unsupported(`${call.name}: ${error.message}`);
       return 0;
     }

@@ -1,4 +1,7 @@
-/** Reads what a Dockerfile says about the containers of its image, without building it. */
+/**
+ * Reads what a Dockerfile says about the containers of its image, without building it. The runtime `worker` uses this
+ * to run a local Node.js project as if its image had been built.
+ */
 import { must } from '../../../base/assert.ts';
 import type { Dialect } from '../../shell/interpreter/shell-state.ts';
 import { type BuildStep, planStage, type StageContext } from './build-plan.ts';

@@ -1,4 +1,7 @@
-/** The files of an image or of a build folder by their paths, with the symbolic links between them. */
+/**
+ * A tree of the files of an image or of a build folder, by their paths, in which symbolic links can be followed. The
+ * image builder uses it to find the files that COPY and ADD name.
+ */
 import { targetOf } from './image-path.ts';
 import { linksMax } from './limits.ts';
 

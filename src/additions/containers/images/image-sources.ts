@@ -1,4 +1,7 @@
-/** Pulls an image from the first of its sources that has it. */
+/**
+ * Pulls an image from the first of its sources that has it: its mirrors, and then its own registry. The pull is a flow:
+ * a generator that yields requests, and is resumed with the responses by the image store.
+ */
 import type { Credential } from '../../../node/images/content.ts';
 import { type ImageReference, imageIdOf } from '../../../node/images/reference.ts';
 import { type PullOutcome, type PullResponse, type PullStep, pullImage } from './pull-flow.ts';

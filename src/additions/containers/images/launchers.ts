@@ -1,4 +1,7 @@
-/** Launchers such as npm and tini, as tools of the shell. Each passes signals on as the real one does. */
+/**
+ * Emulates programs that only launch another program, such as npm and tini, as tools of the built-in shell of `worker`
+ * containers. Each passes signals on to its child as the real one does.
+ */
 import { quoted } from '../../../base/shell-word.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
 import type { Process } from '../../shell/interpreter/process.ts';

@@ -1,4 +1,7 @@
-/** Finds what a command has removed from an image, so that the new layer can say so. */
+/**
+ * Finds the paths that a RUN instruction has removed from an image during a build, so that the new layer can record
+ * them as whiteouts.
+ */
 
 /**
  * Returns the paths that existed before, but do not exist now, without what was in removed folders. Models

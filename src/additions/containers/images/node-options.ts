@@ -1,4 +1,7 @@
-/** Reads the options of Node.js, on its command line and in NODE_OPTIONS. */
+/**
+ * Parses the options of Node.js, on its command line and in NODE_OPTIONS. The runtime `worker` needs them because it
+ * runs a `node` command on a worker thread, and not in a process.
+ */
 import type { Preload } from '../../../kubernetes/ports/container-thread.ts';
 
 export type Variables = Readonly<Record<string, string>>;

@@ -1,6 +1,7 @@
 /**
- * Decides which files of a project its image lacks: those that `.dockerignore` excludes or no COPY brings in, unless a
- * RUN can have made them. Paths begin with a slash, which stands for the build context.
+ * Decides which files of a local project the image of that project would lack: those that `.dockerignore` excludes or
+ * that no COPY brings in, unless a RUN can have made them. This is for the runtime `worker`, which runs a project
+ * without building its image. Paths begin with a slash, which stands for the build context.
  */
 import type { Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import { baseName, folderName } from '../../shell/interpreter/paths.ts';

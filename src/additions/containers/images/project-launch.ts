@@ -1,6 +1,7 @@
 /**
- * Decides what the commands of a mapped image start. Such an image is a project on an image of Node.js. If it is mapped
- * to a file, that is its default command.
+ * Decides what the commands of a mapped image start under the runtime `worker`. A mapped image is an image name that
+ * the option `images` maps to a local Node.js project, which then runs as if it had been built on an image of Node.js.
+ * If the name is mapped to a file, that file is the default command.
  */
 import type { ModuleProgram } from '../../../kubernetes/ports/container-thread.ts';
 import { serverClients } from '../../../kubernetes/ports/server-catalog.ts';

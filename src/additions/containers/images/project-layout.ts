@@ -1,6 +1,7 @@
 /**
- * Decides which files of a project a container sees at which paths, by the COPY instructions of its Dockerfile. What a
- * RUN would have made in a stage, such as `dist`, is expected at the same place in the project.
+ * Decides which files of a local project a `worker` container sees at which paths, by the COPY instructions of the
+ * project's Dockerfile. The image is not built, so what a RUN would have made in a stage, such as `dist`, is expected
+ * at the same path in the project.
  */
 import { baseName, folderName, joinPath, partsOf } from '../../shell/interpreter/paths.ts';
 import { hasWildcard, matchesPattern } from '../../shell/interpreter/pattern.ts';

@@ -1,6 +1,7 @@
 /**
- * Pushes an image: first the blobs that the registry does not have, then the manifest.
- * Models opencontainers/distribution-spec "Push".
+ * Pushes an image: first the blobs that the registry does not have, then the manifest. This is a flow: a generator that
+ * yields HTTP requests and is resumed with the responses, so it does no I/O itself. Models
+ * opencontainers/distribution-spec "Push".
  */
 import { utf8 } from '../../../base/bytes.ts';
 import type { Credential } from '../../../node/images/content.ts';

@@ -1,4 +1,7 @@
-/** The responses and error codes of the registry. Models opencontainers/distribution-spec "Error Codes". */
+/**
+ * The HTTP responses and error codes of the cluster's built-in image registry (`registry.ts`). Models
+ * opencontainers/distribution-spec "Error Codes".
+ */
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';
 
 export interface RegistryReply {

@@ -1,6 +1,7 @@
 /**
- * Finds out what a command would start, and what it would miss, by running it in the real shell without effects. Each
- * program and each tool for the network succeeds at once, no time passes, and no file changes.
+ * A dry run of a container's command. It finds out which programs the command would start, and what it would miss, by
+ * running it in the built-in shell without effects: each program and each network tool succeeds at once, no time
+ * passes, and no file changes.
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { emptyBytes, utf8 } from '../../../base/bytes.ts';
@@ -45,7 +46,7 @@ export function rehearse(given: Rehearsal): RehearsalResult {
     exited(0);
     return { signal: () => 'handled', input() {} };
   };
-  const programs = new ContainerPrograms({ ...given, streams, start, unsupported, init: undefined, goesOn: true });
+  const programs = new ContainerPrograms({ ...given, streams, start, unsupported, init: undefined, isDryRun: true });
   const tasks = new Tasks(0);
   const machine: Machine = {
     hostname: '',

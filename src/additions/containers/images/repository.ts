@@ -1,4 +1,7 @@
-/** A repository: its tags, manifests and blobs, and the document that stores them on disk. */
+/**
+ * One repository of the cluster's built-in image registry (`registry.ts`): its tags, manifests and blobs, and the
+ * document that stores them on disk.
+ */
 import { utf8 } from '../../../base/bytes.ts';
 import { isDigest } from '../../../node/images/digest.ts';
 import { parseObject } from '../../../node/images/json-object.ts';

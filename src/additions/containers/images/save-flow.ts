@@ -1,7 +1,8 @@
 /**
  * Reads an image from a registry, and describes the files of an archive with it. Like those of `docker save`, it has
- * the OCI layout and also the manifest.json of Docker. `docker load`, `podman load` and skopeo accept it.
- * Models opencontainers/image-spec image-layout.md and moby/moby image/tarexport.
+ * the OCI layout and also the manifest.json of Docker. `docker load`, `podman load` and skopeo accept it. Models
+ * opencontainers/image-spec image-layout.md and moby/moby image/tarexport. It is written as a flow: a generator that
+ * yields requests and is resumed with the responses.
  */
 import { utf8 } from '../../../base/bytes.ts';
 import { hexOf, isDigest } from '../../../node/images/digest.ts';

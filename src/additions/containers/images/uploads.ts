@@ -1,4 +1,7 @@
-/** The uploads in progress: the size of each, and the request that is writing to it. There is one at a time. */
+/**
+ * Tracks the blob uploads in progress at the cluster's built-in image registry (`registry.ts`). For each upload it
+ * keeps the size, and the request that is writing to it; only one request can write at a time.
+ */
 import type { Random } from '../../../base/random.ts';
 import { uploadIdCharacters, uploadsMax } from './limits.ts';
 

@@ -1,4 +1,7 @@
-/** Finds what a container has changed in the files of its image, for a new layer. */
+/**
+ * Finds what a Linux container has changed in the files of its image. The image builder uses it to make a new layer
+ * from the result of a RUN instruction.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removedPaths } from '../images/layer-changes.ts';

@@ -78,7 +78,7 @@ export class ContainerProgram implements RunningProgram {
     const runc = ['runc', ...log, ...command, '--pid-file', `${files}.pid`, ...args];
     const line = node.enter(options.within?.(runc) ?? runc);
     const [file = '', ...rest] = tty ? withTerminal(line, `${files}.tty`) : line;
-    this.#watcher = watch(dirname(files), () => this.#look());
+    this.#watcher = watch(dirname(files), () => this.#checkStarted());
     this.#watcher.on('error', () => {});
     this.#child = spawn(file, rest, {
       env: { PATH: toolPath(), SHELL: '/bin/sh' },
@@ -137,7 +137,7 @@ export class ContainerProgram implements RunningProgram {
   }
 
   /** Reports the start once the file with the process id exists. */
-  #look(): void {
+  #checkStarted(): void {
     if (this.#early === null || !existsSync(`${this.#options.files}.pid`)) return;
     const { listener, onStart, files } = this.#options;
     this.#pid = Number(readFileSync(`${files}.pid`, 'utf8'));
@@ -152,7 +152,7 @@ export class ContainerProgram implements RunningProgram {
   }
 
   async #ended(code: number): Promise<void> {
-    this.#look();
+    this.#checkStarted();
     const { files, listener, onExit } = this.#options;
     const isOutOfMemory = (await onExit?.()) ?? false;
     if (this.#early === null) listener.exited(isOutOfMemory ? exitCodes.killed : code, isOutOfMemory);

@@ -1,4 +1,8 @@
-/** Runs the programs of the type `containers`: Linux images with runc, without a container engine. */
+/**
+ * The runtime `containers`, which runs real Linux images with runc, without a container engine. The Programs port of a
+ * node (`../port/programs.ts`) calls it to make the sandboxes of pods and to start their containers. A "program" is the
+ * main process of a container, or an additional command in it.
+ */
 
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
@@ -179,13 +183,13 @@ export class LinuxContainers implements ProgramRuntime {
     if (found.some(({ containerPath }) => throughLinks(image.root, containerPath).isRoot)) {
       throw new Error('a volume cannot be mounted at /');
     }
-    const placed = await bindParts(node, join(folder, 'parts'), found);
-    const declared = await makeImageVolumes(node, join(folder, 'volumes'), image, placed);
-    const binds = await makeContainerRoot(folder, image.root, files, placed);
+    const volumeBinds = await bindParts(node, join(folder, 'parts'), found);
+    const declared = await makeImageVolumes(node, join(folder, 'volumes'), image, volumeBinds);
+    const binds = await makeContainerRoot(folder, image.root, files, volumeBinds);
     this.#containers.set(container, {
       folder,
       image,
-      binds: [...binds, ...placed, ...declared],
+      binds: [...binds, ...volumeBinds, ...declared],
       pid: null,
       cgroup: null,
     });
@@ -376,7 +380,7 @@ function countedBy(node: NodeNamespaces): Counted {
   };
 }
 
-/** Only a number is passed on, because images come from everywhere. */
+/** Returns the stop signal of an image as a number. Its text is never passed on, because images are untrusted. */
 function stopSignalOf({ stopSignal = 'SIGTERM' }: ImageConfig): number {
   const number = signalNumber(stopSignal);
   if (number === null) throw new Error(`the StopSignal of the image, ${signalProblem(stopSignal)}`);

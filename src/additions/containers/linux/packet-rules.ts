@@ -1,6 +1,7 @@
 /**
- * Keeps the nftables rules of a node up to date. They belong to one process of nft: when it ends, Linux removes them.
- * Many changes at once become one change of the rules.
+ * Keeps the nftables rules for the Linux containers of a node up to date: those for Services, NetworkPolicies and
+ * injected faults. The rules belong to one process of nft, so Linux removes them when it ends. Changes that come close
+ * together are written as one.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -14,7 +15,7 @@ import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
 
 /** The rules are written at most once in this time. */
 const writeEveryMs = 20;
-/** How often the first pod of a node, or a fault, looks for the rules. */
+/** How many times to check whether the rules are loaded, for the first pod of a node or after a change of faults. */
 const loadAttemptsMax = 100;
 
 export class PacketRules {
@@ -51,7 +52,10 @@ export class PacketRules {
     this.#writeSoon();
   }
 
-  /** Resolves when the node has rules. Without them, its first pod would be open. Rejects with a message for users. */
+  /**
+   * Resolves when the node's rules are loaded. Without them, no NetworkPolicy would apply to its first pod. Rejects
+   * with a message for users.
+   */
   async whenLoaded(node: NodeNamespaces): Promise<void> {
     this.#isLoaded ||= await this.#isInForce(node);
     if (!this.#isLoaded)
@@ -103,13 +107,16 @@ export class PacketRules {
     this.#writeSoon();
   }
 
-  /** `routes` are all present ones. */
+  /** `routes` contains all current routes, not only the changed ones. */
   setRoutes(routes: RouteChanges): void {
     this.#routes = routes;
     this.#writeSoon();
   }
 
-  /** During a partition, the links go before the rules, or else the last packets of the pods would cross it. */
+  /**
+   * Removes the rules. During a partition, the links of the pods are deleted first, because otherwise their last
+   * packets would cross the partition.
+   */
   close(closed?: () => void): void {
     clearTimeout(this.#timer);
     const node = this.#node;

@@ -1,4 +1,7 @@
-/** Reads the security profiles of the machine that containers name. */
+/**
+ * Reads the seccomp and AppArmor profiles of this machine that the security context of a Linux container names.
+ * `linux-containers.ts` puts the result into the specification for runc.
+ */
 import { readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import type { ContainerPrivileges } from '../../../kubernetes/ports/programs-port.ts';

@@ -13,7 +13,7 @@ const executable = 0o010;
 const anyExecutable = 0o111;
 const inheritsGroup = 0o2000;
 const permissions = 0o7777;
-/** After so many files, other work of the thread gets its turn. */
+/** After this many files, the function yields to the event loop. */
 const filesInTurn = 500;
 
 /** `root` is the folder in which this process sees the mounts that have the volume. */

@@ -1,7 +1,7 @@
 /**
- * Mounts the parts of volumes that containers ask for by a subPath. Other containers can change a volume at any time,
- * so what was opened is mounted, not its path a second time. Models kubernetes pkg/volume/util/subpath
- * doBindSubPath.
+ * Mounts the parts of volumes that Linux containers ask for with a `subPath`. Other containers can change a volume at
+ * any time, so the part is opened once and the open file is mounted, without resolving its path a second time. Models
+ * kubernetes pkg/volume/util/subpath doBindSubPath.
  */
 
 import { spawn } from 'node:child_process';
@@ -14,7 +14,7 @@ import type { VolumeMount } from '../programs/folders.ts';
 import { openWithin } from '../programs/open-within.ts';
 import { type NodeNamespaces, toolPath } from './node-namespaces.ts';
 
-/** Arguments: the places of the mounts. The open files begin at number 3, in the same order. */
+/** The arguments are the mount points. The open files begin at descriptor 3, in the same order. */
 const bindScript = `
 file=3
 for place; do
@@ -34,23 +34,23 @@ export async function bindParts(
   mounts: readonly VolumeMount[],
 ): Promise<readonly BindMount[]> {
   const files: number[] = [];
-  const places: string[] = [];
+  const mountPoints: string[] = [];
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   try {
-    const placed = mounts.map(withPathAsText).map(({ subPath, source, readOnlyBelow, ...rest }): BindMount => {
+    const binds = mounts.map(withPathAsText).map(({ subPath, source, readOnlyBelow, ...rest }): BindMount => {
       const mount = { ...rest, isReadOnlyBelow: isReadOnlyBelow(rest.containerPath, readOnlyBelow) };
       if (subPath === '') return { ...mount, source };
       const file = openWithin(source, subPath, { makes: true, root: node.pathOf('') });
       if (file === null) throw new Error(`subPath "${subPath}" leads out of its volume`);
       files.push(file);
-      const path = join(folder, String(places.length));
-      places.push(path);
+      const path = join(folder, String(mountPoints.length));
+      mountPoints.push(path);
       if (fstatSync(file).isDirectory()) mkdirSync(path);
       else writeFileSync(path, '');
       return { ...mount, source: path };
     });
-    if (places.length > 0) await bind(node, files, places);
-    return placed;
+    if (mountPoints.length > 0) await bind(node, files, mountPoints);
+    return binds;
   } finally {
     for (const file of files) closeSync(file);
   }
@@ -64,8 +64,8 @@ function isReadOnlyBelow(path: string, asked: VolumeMount['readOnlyBelow']): boo
   throw new Error(`the mount at ${path} asks for recursiveReadOnly, which needs Linux 5.12, not ${release()}`);
 }
 
-function bind(node: NodeNamespaces, files: readonly number[], places: readonly string[]): Promise<void> {
-  const [program = '', ...args] = node.enter(['sh', '-ec', bindScript, 'threemaster', ...places]);
+function bind(node: NodeNamespaces, files: readonly number[], mountPoints: readonly string[]): Promise<void> {
+  const [program = '', ...args] = node.enter(['sh', '-ec', bindScript, 'threemaster', ...mountPoints]);
   const child = spawn(program, args, { env: { PATH: toolPath() }, stdio: ['ignore', 'ignore', 'pipe', ...files] });
   let errors = '';
   child.stderr?.on('data', (bytes: Buffer) => (errors = (errors + bytes.toString()).slice(0, errorCharactersMax)));

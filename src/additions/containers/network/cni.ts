@@ -1,6 +1,7 @@
 /**
- * A network of the user for Linux containers, which plugins of the Container Network Interface set up. Models the
- * specification of CNI 1.0, and how containerd chooses a configuration and calls its plugins.
+ * Parses the configuration of a user's Container Network Interface (CNI) network, and the input and output of its
+ * plugins. It does no I/O: `../linux/cni-networks.ts` calls the plugins for Linux containers. Models the specification
+ * of CNI 1.0, and how containerd chooses a configuration and calls its plugins.
  */
 import type { PortMapping } from '../../../kubernetes/ports/programs-port.ts';
 

@@ -1,6 +1,7 @@
 /**
- * The nftables rules that lose the packets of a Linux container as the faults of its pod say. The first rule that
- * matches a peer decides, so they go from single addresses to the whole cluster.
+ * Writes the nftables rules that drop the packets of a Linux container according to the network faults that a test has
+ * injected. `packet-rules.ts` includes them in the node's table. The first rule that matches a peer decides, so they
+ * are ordered from single addresses to the whole cluster.
  */
 
 import {
@@ -55,7 +56,7 @@ export function faultRules({ faults, place }: FaultRulesInput, pod: PodDirection
   };
   const dropTo = (host: string): number => links.toAddress(host)[direction].drop;
   const api = routes.find(({ host }) => host === place.apiService)?.endpoints ?? [];
-  // The proxy knows no faults, so a Service behind it is as bad as its worst endpoint.
+  // The proxy knows nothing of faults, so a Service behind it loses as many packets as its worst endpoint.
   const behindProxy = untranslated.flatMap(({ host, port, protocol, endpoints }) =>
     rules(host, Math.max(0, ...endpoints.map((each) => dropTo(each.host))), ` ${protocol} ${peerPort} ${port}`),
   );

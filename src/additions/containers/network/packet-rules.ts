@@ -117,7 +117,8 @@ function faultChains(
     ['out', 'prerouting priority -95', 'ct direction original', 'iifname'],
     ['back', 'postrouting priority filter', 'ct direction reply', 'oifname'],
   ] as const;
-  // The rules of a pod end with it, and its address falls back to the machine, which would send resets across a cut.
+  // The rules of a pod are removed with it, and its address then belongs to the machine again. Without this chain, the
+  // machine would send TCP resets across a partition.
   const toVanished = mapOf(
     `ct direction reply ip daddr != ${nodeAddress} iifname`,
     pods.map(({ link }, index) => `"${link}" : goto out${index}`),

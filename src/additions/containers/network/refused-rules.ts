@@ -1,12 +1,13 @@
 /**
- * Finds the parts of the rules that nft refuses, so that the others can be loaded: Services, and pods with the limits
- * of their NetworkPolicies. nft names no part in its errors, so halves of them are checked until a single one is left.
+ * Finds the parts of a node's nftables rules that nft refuses, so that the others can still be loaded. A part is a
+ * Service, or a pod with the limits of its NetworkPolicies. nft names no part in its errors, so they are found by
+ * bisection. `../linux/packet-rules.ts` uses this after a failed load.
  */
 import type { PacketRulesInput } from './packet-rules.ts';
 
 type Part = { readonly type: 'route'; readonly index: number } | { readonly type: 'pod'; readonly index: number };
 
-/** Remembers refused parts by their content, so that a change of it is tried again. */
+/** Remembers refused parts by their content, so that a part is tried again once it has changed. */
 export class RefusedRules {
   #known: ReadonlySet<string> = new Set();
 
@@ -22,8 +23,8 @@ export class RefusedRules {
   }
 
   /**
-   * Finds the refused parts of `input`, and returns how many there are. This is a flow: it yields rules, and is resumed
-   * with whether nft accepts them.
+   * Finds the refused parts of `input`, and returns how many there are. This generator yields rules to check, and is
+   * resumed with whether nft accepts them.
    */
   *find(input: PacketRulesInput): Generator<PacketRulesInput, number, boolean> {
     const routes = input.routes.map((_, index): Part => ({ type: 'route', index }));

@@ -1,4 +1,7 @@
-/** The limits of a container for its cgroup, and the readings from it. Both versions of cgroups are supported. */
+/**
+ * Converts the resource limits of a Linux container into the settings of its cgroup, and parses the usage from the
+ * files of that cgroup. `../linux/linux-containers.ts` does the I/O. Both versions of cgroups are supported.
+ */
 import type { ProcessorLimits } from '../../../kubernetes/ports/programs-port.ts';
 
 export interface ContainerLimits extends ProcessorLimits {
@@ -6,7 +9,7 @@ export interface ContainerLimits extends ProcessorLimits {
   readonly memoryLimitBytes: number;
 }
 
-/** What the cgroups of a machine can count. */
+/** Which resources the cgroups of this machine can limit. */
 export interface Counted {
   readonly swap: boolean;
   readonly processes: boolean;
@@ -26,9 +29,7 @@ export interface CgroupReading {
   readonly memoryBytes: number;
 }
 
-/**
- * Processes and threads of a container. A container that only starts processes must not use up those of the machine.
- */
+/** The most processes and threads of a container, so that a fork bomb cannot use up those of the machine. */
 const processesMax = 16_384;
 /** The length of the periods in which the use of the processors is limited. */
 export const periodMicroseconds = 100_000;

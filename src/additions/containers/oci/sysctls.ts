@@ -1,4 +1,7 @@
-/** The settings of the kernel that a pod has for itself. Models runc libcontainer/configs/validate sysctl. */
+/**
+ * Finds the file of a sysctl that a pod with Linux containers sets. Only sysctls that belong to the pod's own
+ * namespaces are allowed. Models runc libcontainer/configs/validate sysctl.
+ */
 
 const ofMessages = new Set(['kernel.msgmax', 'kernel.msgmnb', 'kernel.msgmni', 'kernel.sem']);
 const ofSharedMemory = new Set(['kernel.shmall', 'kernel.shmmax', 'kernel.shmmni', 'kernel.shm_rmid_forced']);

@@ -1,4 +1,8 @@
-/** The ways to run the programs of containers, by the type that a command names. */
+/**
+ * The table of the three ways to run real containers: on worker threads, as processes of this machine, and as Linux
+ * containers. The Programs port (`programs.ts`) creates one of each for its node, and chooses by the type that a
+ * command names.
+ */
 import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
 import { WorkerRuntime } from '../../node-pods/worker-runtime/worker-runtime.ts';
 import { ownArchitecture } from '../image-store/architecture.ts';

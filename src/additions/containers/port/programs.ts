@@ -1,4 +1,9 @@
-/** The Programs port, with worker threads, processes, Linux containers, folders and sockets of this machine. */
+/**
+ * The Programs port of a node. A port does the I/O for an actor, which is pure: this one receives the commands of the
+ * node's container runtime, carries them out with worker threads, processes, Linux containers, folders and sockets of
+ * this machine, and reports the results as events. A "program" is the main process of a container, an additional
+ * command in it, or a forwarded connection.
+ */
 
 import { join } from 'node:path';
 import { nodeDisksFolder } from '../../../base/data-layout.ts';
@@ -88,7 +93,7 @@ class Programs {
       case 'findImage':
         return this.#findImage(command);
       case 'setVolume': {
-        this.#mustGuard();
+        this.#ensureGuard();
         const { podUid, name, content } = command;
         return this.#complete(command.id, this.#folders.setVolume(podUid, name, content));
       }
@@ -100,14 +105,14 @@ class Programs {
       case 'checkContainers': {
         const { id } = command;
         const message = this.#runtimes.containers.blocker ?? null;
-        return this.#tell(message === null ? { type: 'done', id } : { type: 'failed', id, message });
+        return this.#report(message === null ? { type: 'done', id } : { type: 'failed', id, message });
       }
       case 'makeSandbox':
         return this.#makeSandbox(command);
       case 'removeSandbox':
         return this.#complete(command.id, this.#forget(command.sandbox)?.removeSandbox(command.sandbox));
       case 'makeFolder': {
-        this.#mustGuard();
+        this.#ensureGuard();
         const { id, container, program } = command;
         const runtime = this.#runtimes[program];
         this.#runtimeOf.set(container, runtime);
@@ -138,7 +143,7 @@ class Programs {
       case 'probe': {
         const { id, probe, address, timeoutMs } = command;
         void probeNetwork(this.#fromNode(probe), address ?? this.#hostAddress, timeoutMs).then((verdict) =>
-          this.#tell({ type: 'probed', id, ...verdict }),
+          this.#report({ type: 'probed', id, ...verdict }),
         );
         return undefined;
       }
@@ -161,7 +166,7 @@ class Programs {
   #parts(name: string): NodeParts {
     const { registryMirrors: mirrors = {} } = this.#settings;
     const base = (): string => {
-      this.#mustGuard();
+      this.#ensureGuard();
       return this.#folders.base();
     };
     return {
@@ -172,7 +177,7 @@ class Programs {
       connections: this.#connections,
       ports: this.#ports,
       images: (architecture) => new ImageStore(base, { architecture, mirrors }),
-      guard: () => this.#mustGuard(),
+      guard: () => this.#ensureGuard(),
       boundAddress: (address) => this.#boundAddress(address),
     };
   }
@@ -193,7 +198,6 @@ class Programs {
     return this.#all().find(({ mounts = '' }) => mounts !== '')?.mounts ?? '';
   }
 
-  /** Returns the address at which a program listens. Null means that the pod is in the network of its host. */
   /** The kubelet sends a probe, so `localhost` is the node, and not the user's machine. */
   #fromNode(probe: ProbeAction): ProbeAction {
     if (probe.type === 'grpc' || !/^(?:localhost|127\.0\.0\.1|::1)$/.test(probe.host)) return probe;
@@ -202,6 +206,7 @@ class Programs {
     return { ...probe, ...(hidden === null ? node : { host: machineHost, port: hidden }) };
   }
 
+  /** Returns the address at which a program listens. Null means that the pod is in the network of its host. */
   #boundAddress(address: string | null): string {
     return boundAddress(address ?? this.#hostAddress);
   }
@@ -221,11 +226,11 @@ class Programs {
       const usage = await this.#running.get(program)?.usage();
       return usage === null || usage === undefined ? [] : [{ program, ...usage }];
     };
-    void Promise.all(programs.map(reading)).then((all) => this.#tell({ type: 'measured', id, readings: all.flat() }));
+    void Promise.all(programs.map(reading)).then((all) => this.#report({ type: 'measured', id, readings: all.flat() }));
   }
 
-  /** Messages can repeat what a pod or an image says, so they are shortened. */
-  #tell(event: ProgramsEvent): void {
+  /** Sends an event to the actor. Messages can quote text from a pod or an image, so they are shortened. */
+  #report(event: ProgramsEvent): void {
     if (this.#isClosed) return;
     const isLong = 'message' in event && event.message.length > messageBytesMax;
     this.#emit(isLong ? { ...event, message: event.message.slice(0, messageBytesMax) } : event);
@@ -234,66 +239,66 @@ class Programs {
   /** Reports the end of `work`, which is absent if there was nothing to do. */
   #complete(id: number, work: Promise<unknown> = Promise.resolve()): void {
     work.then(
-      () => this.#tell({ type: 'done', id }),
-      (error: Error) => this.#tell({ type: 'failed', id, message: error.message }),
+      () => this.#report({ type: 'done', id }),
+      (error: Error) => this.#report({ type: 'failed', id, message: error.message }),
     );
   }
 
   #readVolumeFile({ id, podUid, volume, path }: Command<'readVolumeFile'>): void {
     try {
-      this.#tell({ type: 'text', id, text: this.#folders.readVolumeFile(podUid, volume, path, this.#mounts) });
+      this.#report({ type: 'text', id, text: this.#folders.readVolumeFile(podUid, volume, path, this.#mounts) });
     } catch (error) {
-      this.#tell({ type: 'failed', id, message: (error as Error).message });
+      this.#report({ type: 'failed', id, message: (error as Error).message });
     }
   }
 
   #makeSandbox({ id, sandbox, spec }: Command<'makeSandbox'>): void {
-    this.#mustGuard();
+    this.#ensureGuard();
     const runtime = this.#runtimes[spec.type];
     this.#runtimeOf.set(sandbox, runtime);
     runtime.makeSandbox(sandbox, spec).then(
-      (address) => this.#tell(address === null ? { type: 'done', id } : { type: 'sandbox', id, address }),
+      (address) => this.#report(address === null ? { type: 'done', id } : { type: 'sandbox', id, address }),
       (error: Error) => {
         this.#forget(sandbox);
-        this.#tell({ type: 'failed', id, message: error.message });
+        this.#report({ type: 'failed', id, message: error.message });
       },
     );
   }
 
-  #mustGuard(): Guard {
+  #ensureGuard(): Guard {
     this.#guard ??= new Guard(this.#folders.base());
     return this.#guard;
   }
 
   #findImage({ id, program, ...asked }: Command<'findImage'>): void {
     this.#runtimes[program].findImage(asked).then(
-      (found) => this.#tell({ type: 'image', id, ...found }),
-      (error: Error) => this.#tell({ type: 'failed', id, message: error.message }),
+      (found) => this.#report({ type: 'image', id, ...found }),
+      (error: Error) => this.#report({ type: 'failed', id, message: error.message }),
     );
   }
 
   #write({ id, program, bytes, isEnd }: Command<'write'>): void {
     const running = this.#running.get(program);
     const taken = (isTaken: boolean): void =>
-      this.#tell(isTaken ? { type: 'done', id } : { type: 'failed', id, message: 'the program takes no more input' });
+      this.#report(isTaken ? { type: 'done', id } : { type: 'failed', id, message: 'the program takes no more input' });
     if (running === undefined) taken(false);
     else running.write(bytes, isEnd, taken);
   }
 
   #listener(program: number, spec: ProgramSpec | null): ProgramListener {
     return {
-      started: () => this.#tell({ type: 'started', program }),
+      started: () => this.#report({ type: 'started', program }),
       startFailed: (message) => {
         this.#running.delete(program);
         this.#faults.remove(program);
-        this.#tell({ type: 'startFailed', program, message });
+        this.#report({ type: 'startFailed', program, message });
       },
-      output: (stream, bytes) => this.#tell({ type: 'output', program, stream, bytes }),
-      threw: (error) => this.#tell({ type: 'threw', program, error }),
+      output: (stream, bytes) => this.#report({ type: 'output', program, stream, bytes }),
+      threw: (error) => this.#report({ type: 'threw', program, error }),
       exited: (exitCode, isOutOfMemory) => {
         this.#running.delete(program);
         this.#faults.remove(program);
-        this.#tell({ type: 'exited', program, exitCode, isOutOfMemory, message: this.#messageOf(spec) });
+        this.#report({ type: 'exited', program, exitCode, isOutOfMemory, message: this.#messageOf(spec) });
       },
     };
   }

@@ -1,4 +1,7 @@
-/** The standard streams of a child process that is a program. A program that writes too fast is slowed down. */
+/**
+ * Connects the standard streams of a child process to the node, for containers that are processes or Linux containers.
+ * It applies backpressure: a program is paused while too much of its output has not been processed.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { outputWindowBytes } from '../../../kubernetes/ports/programs-port.ts';
 

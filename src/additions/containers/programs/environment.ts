@@ -1,4 +1,7 @@
-/** The variables of programs that are no Linux containers. */
+/**
+ * Builds the environment variables for the programs of the runtimes `worker` and `process`, which are not Linux
+ * containers.
+ */
 
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';

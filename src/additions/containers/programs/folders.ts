@@ -24,7 +24,7 @@ import { resolvedWithin } from './resolved-within.ts';
 import { makeWorkingDirectory, throughLinks, writeRootFiles } from './root-files.ts';
 import { replaceFiles } from './volume-files.ts';
 
-/** A mount for the thread of a program: the path in the container, and the folder or file on the machine. */
+/** A mount whose source has been resolved: the path in the container, and the folder or file on the machine. */
 export interface PlacedMount extends MountPoint {
   readonly isReadOnly: boolean;
   /** True for a volume that Kubernetes keeps in memory. Here it is a folder, too. */
@@ -216,19 +216,19 @@ export class ProgramFolders {
       if (lstatSync(path, { throwIfNoEntry: false }) === undefined) await mkdir(path, { recursive: true });
     }
     await writeRootFiles(root, files);
-    const placed: PlacedMount[] = [];
+    const resolvedMounts: PlacedMount[] = [];
     for (const mount of mounts) {
       const found = await this.placeMount(podUid, mount);
       const { source } = found;
       if (!existsSync(source)) await mkdir(source, { recursive: true });
       const containerPath = throughLinks(root, found.containerPath, (path) =>
-        placed.some((each) => each.containerPath.equals(path)),
+        resolvedMounts.some((each) => each.containerPath.equals(path)),
       );
-      placed.push({ ...found, containerPath });
+      resolvedMounts.push({ ...found, containerPath });
       await linkMount(root, { ...found, containerPath }, isForProcess);
     }
-    this.#mounts.set(container, placed);
-    await makeWorkingDirectory(root, ContainerPath.of(workingDirectory), placed);
+    this.#mounts.set(container, resolvedMounts);
+    await makeWorkingDirectory(root, ContainerPath.of(workingDirectory), resolvedMounts);
   }
 
   async removeRoot(container: string): Promise<void> {

@@ -1,4 +1,7 @@
-/** The disk of a node, on which its `hostPath` volumes are. Models kubernetes pkg/volume/hostpath. */
+/**
+ * Maps the `hostPath` volumes of a node to folders of this machine. Each node has its own folder as its disk, except
+ * for the paths that the user shares with the option `shareWithPods`. Models kubernetes pkg/volume/hostpath.
+ */
 import { statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -20,14 +23,14 @@ export class HostPaths {
     this.#shared = shared.map(({ source, nodePath }) => ({ source, containerPath: pathOnNode(nodePath) }));
   }
 
-  /** Resolves with the place of a volume on the machine, which exists then. Rejects with a message for users. */
+  /** Resolves with the path of a volume on the machine, which then exists. Rejects with a message for users. */
   async open(path: string, type: string): Promise<string> {
-    const place = await this.#locate(pathOnNode(path));
-    if (statSync(place, { throwIfNoEntry: false }) === undefined) {
-      if (type === '' || type === 'DirectoryOrCreate') await mkdir(place, { recursive: true });
-      if (type === 'FileOrCreate') await writeFile(place, '');
+    const location = await this.#locate(pathOnNode(path));
+    if (statSync(location, { throwIfNoEntry: false }) === undefined) {
+      if (type === '' || type === 'DirectoryOrCreate') await mkdir(location, { recursive: true });
+      if (type === 'FileOrCreate') await writeFile(location, '');
     }
-    if (hasType(place, type)) return place;
+    if (hasType(location, type)) return location;
     throw new Error(
       `hostPath type check failed: ${path} is not a ${type.replace('OrCreate', '')}. A node has its own files, unless the option shareWithPods gives it those of your machine`,
     );
@@ -49,8 +52,8 @@ function pathOnNode(path: string): ContainerPath {
   return ContainerPath.of(asShellPath(path));
 }
 
-function hasType(place: string, type: string): boolean {
-  const stats = statSync(place, { throwIfNoEntry: false });
+function hasType(location: string, type: string): boolean {
+  const stats = statSync(location, { throwIfNoEntry: false });
   return (
     stats !== undefined &&
     (type === '' ||

@@ -1,4 +1,7 @@
-/** The initial files of containers with built-in images, which users can read, change and replace. */
+/**
+ * The initial files of containers with built-in images, which users can read, change and replace. A built-in image is a
+ * JavaScript program of Threemaster that stands in for a well-known image, such as nginx, under the runtime `worker`.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { BuiltInImage } from '../../../kubernetes/ports/built-in-images.ts';

@@ -1,4 +1,7 @@
-/** Finds the program for a container with a pulled image, by reading the files of the image. */
+/**
+ * Finds the program that a `worker` container with a pulled image starts, by reading the files of the image: a
+ * JavaScript module, or a tool of the built-in shell. The decisions that need no files are in `../images/launch.ts`.
+ */
 
 import { closeSync, existsSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { posix } from 'node:path';

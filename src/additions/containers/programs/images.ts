@@ -1,5 +1,7 @@
 /**
- * The images of the runtime `worker`: built-in programs, well-known names for these programs, and modules of the user.
+ * Finds the program that an image name stands for under the runtime `worker`, which runs JavaScript instead of Linux
+ * binaries. It is either a module of the user, or a built-in program that imitates a well-known image such as busybox
+ * or nginx.
  */
 
 import { keysOfImage, withoutTag } from '../../../base/image-keys.ts';

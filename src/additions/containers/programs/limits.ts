@@ -1,9 +1,12 @@
-/** Limits for real programs. */
+/**
+ * The limits and timeouts for containers that run real programs, under the runtimes `worker`, `process` and
+ * `containers`.
+ */
 
 /** Processes of one program. If it has more, it is killed as a fork bomb. */
 export const processesMax = 256;
 /** How often the memory and the processes of programs are checked. */
-export const processLookMs = 100;
+export const processPollMs = 100;
 /** If a thread does not report its memory within this time, the last value is used. */
 export const measureWaitMs = 100;
 /** The size of a file from which a container gets variables. */

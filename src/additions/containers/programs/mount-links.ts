@@ -1,4 +1,7 @@
-/** Makes the mounts of a container appear in its root. */
+/**
+ * Makes the mounts of a `worker` or `process` container appear in its root folder. These runtimes cannot really mount
+ * anything, so each mount becomes a link to the folder of its volume.
+ */
 import { lstatSync, statSync } from 'node:fs';
 import { cp, link, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { ContainerPath, type MountPoint } from '../../../platform/system/container-path.ts';
@@ -26,7 +29,10 @@ export async function linkMount(root: string, mount: LinkedMount, isForProcess: 
   else await writeFile(path, '');
 }
 
-/** Every user of Windows can make junctions and hard links, but only some file systems have them. */
+/**
+ * Links a volume on Windows without the right to make symbolic links. Every user can make junctions and hard links, but
+ * only some file systems have them.
+ */
 async function linkWithoutRight({ containerPath, source, isReadOnly }: LinkedMount, path: string): Promise<void> {
   try {
     await (statSync(source).isDirectory() ? symlink(source, path, 'junction') : link(source, path));

@@ -1,4 +1,7 @@
-/** The sandboxes of pods whose programs run on this machine: they only have host ports. */
+/**
+ * Opens the host ports of `worker` and `process` pods. These pods have no namespaces, so their host ports are all that
+ * their sandboxes consist of.
+ */
 
 import type { SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { hostPortBindings } from '../../../node/network/host-ports.ts';

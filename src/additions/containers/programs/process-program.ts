@@ -1,6 +1,6 @@
 /**
- * A program that is a process of the machine, with its own process group. ProcessTable enforces its limits from
- * outside.
+ * Runs the program of a `process` container as a process of this machine, in its own process group.
+ * `process-runtime.ts` creates it, and `ProcessTable` enforces its limits from outside.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -24,7 +24,10 @@ export interface ProcessProgramOptions {
   readonly stdin: boolean;
   /** In bytes. 0 means no limit. */
   readonly memoryLimitBytes: number;
-  /** The mark that distinguishes this program from others of the node. That of an exec begins with its container's. */
+  /**
+   * The value of the environment variable by which the processes of this program are told from others of the node. The
+   * mark of an exec begins with that of its container.
+   */
   readonly mark: string;
   /** True for an additional command in a container. */
   readonly isExec: boolean;

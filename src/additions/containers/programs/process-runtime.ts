@@ -1,4 +1,7 @@
-/** Runs the programs of the type `process`: programs of this machine, with the privileges of its user. */
+/**
+ * The runtime `process`, which runs the command of a container as a process of this machine, with the privileges of the
+ * user; the image is only a name. The Programs port of a node (`../port/programs.ts`) calls it.
+ */
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
@@ -97,7 +100,7 @@ export class ProcessRuntime implements ProgramRuntime {
       guard: guard(),
       table: this.#table,
     };
-    return startWithTerminal(tty, listener, (told) => new ProcessProgram({ ...options, listener: told }));
+    return startWithTerminal(tty, listener, (wrapped) => new ProcessProgram({ ...options, listener: wrapped }));
   }
 
   read(container: string, path: string, bytesMax: number): string {

@@ -1,11 +1,11 @@
 /**
- * Monitors the process groups of programs, without special privileges: the memory and the number of their processes. It
- * reads /proc, so these limits only work on Linux.
+ * Monitors the memory and the number of processes of `process` containers, and reports those that exceed their limits.
+ * It needs no privileges, because it polls /proc for their process groups; so these limits only work on Linux.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { system } from '../../../platform/system/system.ts';
-import { processesMax, processLookMs } from './limits.ts';
+import { processesMax, processPollMs } from './limits.ts';
 import type { ProgramUsage } from './running-program.ts';
 
 type Excess = 'memory' | 'processes';
@@ -27,7 +27,7 @@ export class ProcessTable {
 
   watch(group: number, watched: Watched): void {
     this.#watched.set(group, watched);
-    if (system.hasProc) this.#timer ??= setInterval(() => this.#look(), processLookMs).unref();
+    if (system.hasProc) this.#timer ??= setInterval(() => this.#poll(), processPollMs).unref();
   }
 
   /** Changes the memory limit of a monitored group. */
@@ -63,7 +63,7 @@ export class ProcessTable {
     return { cpuNanoseconds: sum.ticks * nanosecondsPerTick, memoryBytes: sum.pages * pageBytes };
   }
 
-  #look(): void {
+  #poll(): void {
     for (const [group, { pages, count }] of groupSums(this.#watched)) {
       const watched = this.#watched.get(group);
       if (watched === undefined) continue;

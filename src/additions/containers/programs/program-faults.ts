@@ -1,4 +1,7 @@
-/** Puts the faults of pods in force for the programs of one node, and reports the pods that they cannot reach. */
+/**
+ * Applies the faults that a test injects into pods (pauses and network faults) to the real programs of one node, and
+ * reports the pods for which a fault cannot take effect. The Programs port of the node creates it.
+ */
 
 import type { PodFaults, RealPod } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramSpec, ProgramType } from '../../../kubernetes/ports/programs-port.ts';

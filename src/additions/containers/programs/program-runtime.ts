@@ -1,6 +1,7 @@
 /**
- * The interface between the port and a way to run the programs of containers. A new way needs a file with a class like
- * this, and a line in `program-runtimes.ts`.
+ * The interface between the Programs port (`../port/programs.ts`), which does the I/O for the containers of a node, and
+ * one way to run them: on worker threads, as processes, or as Linux containers. A new way needs a class that implements
+ * `ProgramRuntime`, and a line in `../port/program-runtimes.ts`.
  */
 
 import type { PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
@@ -62,7 +63,7 @@ export interface NodeParts {
   readonly ports: PodPorts;
   /** Makes a store for pulled images of an architecture. Null for images with JavaScript. */
   readonly images: (architecture: string | null) => ImageStore;
-  /** Returns what cleans up if this process cannot. It is started at the first call. */
+  /** Returns the guard: a helper process that cleans up if this process is killed. It is started at the first call. */
   readonly guard: () => Guard;
   /** Returns the address at which a program listens. Null means that the pod is in the network of its host. */
   readonly boundAddress: (address: string | null) => string;

@@ -1,4 +1,7 @@
-/** Writes the files into a container's root that its image does not contain. */
+/**
+ * Writes the files that the cluster adds to the root folder of a container, such as /etc/hosts, and resolves paths in
+ * that folder without letting the symbolic links of an image lead out of it.
+ */
 
 import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';

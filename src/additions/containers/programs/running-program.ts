@@ -1,4 +1,7 @@
-/** The interface between the port and a running program, for all types of programs. */
+/**
+ * The interface between the Programs port (`../port/programs.ts`) and one running program, whatever runs it. A program
+ * is the main process of a container, an additional command in it, or a forwarded connection.
+ */
 
 import type { PartialMisses, PodFaults } from '../../../kubernetes/ports/pod-faults.ts';
 import type { ProgramLimits, ProgramReading, Uncaught } from '../../../kubernetes/ports/programs-port.ts';

@@ -1,7 +1,8 @@
 /**
- * Relays the TCP connections that the `worker` pods of a node open into the cluster, so that faults can hold and delay
- * their bytes. A pod's own thread cannot do this, because TLS and HTTP/2 write to their sockets natively. The
- * connection to the peer is opened first, so that the program is refused if the peer refuses.
+ * Relays the TCP connections that the `worker` pods of a node open into the cluster, so that injected faults can hold
+ * and delay their bytes. A pod's own thread cannot do this, because TLS and HTTP/2 write to their sockets natively. The
+ * connection to the peer is opened first, so that the program is refused if the peer refuses. A "cut" is a fault that
+ * drops all packets in one direction.
  */
 import type { Socket } from 'node:net';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -30,7 +31,7 @@ interface Connection {
   readonly from: PodLocation;
   readonly dial: Dial;
   readonly remote: Socket;
-  /** True once the pod at one end has vanished behind a cut. */
+  /** True once the pod at one end has been removed while a cut hid this from the other end. */
   isAbandoned?: true;
   /** Absent until it has its first fault. */
   announced?: Extract<NetworkNotice, { type: 'connection' }>;
@@ -68,7 +69,7 @@ export class WorkerConnections {
     for (const [client, connection] of this.#connections) this.#disturb(client, connection);
   }
 
-  /** Loses what a pod of this node has sent into a cut, also on the connections that other nodes relay. */
+  /** Discards what a removed pod of this node has sent into a cut, also on the connections that other nodes relay. */
   removePod(address: string): void {
     this.#abandon(address);
     this.#channel.postMessage({ type: 'podGone', address } satisfies NetworkNotice);

@@ -1,6 +1,6 @@
 /**
- * The routes of a node's workers to Services and to pods of other machines. Each worker has its own copy of the routes.
- * Clients with session affinity are stored here.
+ * Keeps the routes by which the `worker` pods of a node reach Services and pods on other machines. Each worker thread
+ * gets its own copy of the routes, but the endpoints of clients with session affinity are remembered here.
  */
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';

@@ -1,4 +1,7 @@
-/** The registry actor. It opens its folder, then its listener. It passes all requests to the pure Registry. */
+/**
+ * The actor that is the cluster's built-in image registry, as a pure step machine. It has its port open the folder and
+ * then the listener, and passes all HTTP requests to `Registry`, which decides the responses.
+ */
 
 import type { RegistryArgs } from '../../../cluster/actor-args/registry.ts';
 import type { BlobServerCommand, BlobServerEvent } from '../../../kubernetes/ports/blob-server-port.ts';
@@ -36,7 +39,7 @@ function step(state: RegistryState, input: Input<RegistryProtocol, RegistryEvent
     case 'started':
       return [toPort({ type: 'load' })];
     case 'io':
-      return happened(state, input.event);
+      return onPortEvent(state, input.event);
     case 'ask':
       if (state.address !== null) return [{ type: 'reply', request: input.request, body: state.address }];
       state.waiting.push(input.request);
@@ -48,7 +51,7 @@ function step(state: RegistryState, input: Input<RegistryProtocol, RegistryEvent
   }
 }
 
-function happened(state: RegistryState, event: BlobServerEvent): readonly Effect[] {
+function onPortEvent(state: RegistryState, event: BlobServerEvent): readonly Effect[] {
   switch (event.type) {
     case 'loaded': {
       const { host, port } = state.args;

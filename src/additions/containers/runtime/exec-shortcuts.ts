@@ -1,4 +1,7 @@
-/** The probes and hooks of a container that is declared as not simulated. They succeed without a program. */
+/**
+ * Answers the exec probes and hooks of a container that the user has declared as not simulated. Their commands are not
+ * run: they succeed, after as long as they would have slept.
+ */
 import { parseLines } from '../../shell/interpreter/parser.ts';
 import { shellArguments } from '../../shell/interpreter/sh.ts';
 import { ShellSyntaxError, type Word } from '../../shell/interpreter/syntax.ts';

@@ -1,4 +1,7 @@
-/** A container with a real program: its configuration, its state and its log. */
+/**
+ * The record that a node's container runtime keeps of one container with a real program: its configuration, its state
+ * and its log. It does no I/O; the Programs port, which does the node's I/O, runs the program.
+ */
 
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
@@ -33,8 +36,8 @@ const lastLogMs = 1_000;
 const lastLinesMax = 1_000;
 const lastCharactersMax = 65_536;
 /**
- * How long a handler may flush its logs and close its servers before it exits. A handler of rejections mostly goes on,
- * so a later exit has another cause.
+ * How long after an uncaught error an exit still counts as caused by it, because a handler may first flush its logs and
+ * close its servers. After an unhandled rejection a program usually continues, so a later exit has another cause.
  */
 const shutdownMs = { exception: 30_000, rejection: 1_000 };
 /** The exit codes after SIGKILL and SIGTERM. */
@@ -47,7 +50,7 @@ export class ProgramContainer {
   readonly type: ProgramType;
   config: ContainerConfig;
   readonly log = new LineLog();
-  /** The number of its program at the port. 0 before it is started. */
+  /** The number by which the Programs port knows its program. 0 before it is started. */
   program = 0;
   /** The end of its program, while the report of it is delayed. */
   delayedExit: Extract<ProgramsEvent, { type: 'exited' }> | null = null;
@@ -78,7 +81,7 @@ export class ProgramContainer {
     return this.#state;
   }
 
-  /** False if it has a number at the port, but no program. */
+  /** False if the container is declared as not simulated. It then gets a program number, but nothing is run. */
   get isRun(): boolean {
     return this.config.notSimulated !== 'container';
   }

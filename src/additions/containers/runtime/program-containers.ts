@@ -54,7 +54,7 @@ interface Stop {
 }
 
 const killTimer = 'program:kill:';
-const placeTimer = 'program:place';
+const slotTimer = 'program:place';
 const exitTimer = 'program:exit:';
 const exitDelayMs = 250;
 
@@ -159,7 +159,7 @@ export class ProgramContainers {
     const waiting = this.#starting.get(container.program);
     if (waiting !== undefined) waiting.push(request);
     else if (this.#queue.mayStart(containerId, request, this.#context.now().nowMs)) this.#launch(container, [request]);
-    else this.#awaitPlace();
+    else this.#awaitSlot();
   }
 
   /** Returns the container if it can be started. Otherwise, responds to the request. */
@@ -176,7 +176,7 @@ export class ProgramContainers {
     return null;
   }
 
-  /** Starts the waiting containers for which there is a place now. */
+  /** Starts the waiting containers for which the start queue has a free slot now. */
   #launchNext(): void {
     const { nowMs } = this.#context.now();
     for (let next = this.#queue.take(nowMs); next !== null; next = this.#queue.take(nowMs)) {
@@ -185,14 +185,14 @@ export class ProgramContainers {
       const container = this.#table.get(containerId);
       if (container !== undefined && startable.length > 0) this.#launch(container, startable);
     }
-    this.#awaitPlace();
+    this.#awaitSlot();
   }
 
-  #awaitPlace(): void {
+  #awaitSlot(): void {
     const atMs = this.#queue.nextAtMs();
     if (atMs === null) return;
     const afterMs = Math.max(0, atMs - this.#context.now().nowMs);
-    this.#context.push([{ type: 'timer', key: placeTimer, afterMs }]);
+    this.#context.push([{ type: 'timer', key: slotTimer, afterMs }]);
   }
 
   #launch(container: ProgramContainer, requests: number[]): void {
@@ -333,7 +333,7 @@ export class ProgramContainers {
 
   /** Handles a timer. Returns false if the timer does not belong to a container. */
   timedOut(key: string): boolean {
-    if (key === placeTimer) {
+    if (key === slotTimer) {
       this.#launchNext();
       return true;
     }
@@ -356,7 +356,7 @@ export class ProgramContainers {
     this.#settle(program);
   }
 
-  /** Gives the place of a program to the next one, because its start has ended. */
+  /** Gives the slot of a program in the start queue to the next one, because its start has ended. */
   #settle(program: number): void {
     this.#starting.delete(program);
     this.#queue.end(program);

@@ -1,4 +1,8 @@
-/** Runs commands in containers for exec, hooks and probes, and connects to ports of pods. */
+/**
+ * The part of a node's container runtime that runs commands in real containers, for exec, hooks and probes, and
+ * connects to ports of pods. It does no I/O: it returns commands for the Programs port, which runs each command or
+ * connection as a numbered "program".
+ */
 
 import { concatBytes, emptyBytes, ownBytes } from '../../../base/bytes.ts';
 import type { ProgramSpec, ProgramsEvent } from '../../../kubernetes/ports/programs-port.ts';

@@ -1,4 +1,7 @@
-/** The pulled images for real programs. The Programs port pulls them and stores their files. */
+/**
+ * The part of a node's container runtime that keeps track of the images pulled for real containers. It does no I/O: the
+ * Programs port pulls the images and stores their files.
+ */
 
 import { normalizeImageName } from '../../../kubernetes/kinds/pod/image-name.ts';
 import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';
@@ -21,7 +24,10 @@ export class ProgramImages {
     this.#calls = calls;
   }
 
-  /** A mapped image is on every node, as if it had been built there. */
+  /**
+   * Responds with whether the node has an image. An image that the option `images` maps to a local project is on every
+   * node, as if it had been built there.
+   */
   status(
     type: ProgramType,
     { image, neverPulls }: RequestOf<Asks['imageStatus']>,

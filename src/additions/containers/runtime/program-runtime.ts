@@ -1,8 +1,8 @@
 /**
- * The container runtimes `worker` and `process`, which run real programs on worker threads and in processes. This class
- * passes each request and each event to the part that handles it. The Programs port (src/platform/io) starts, stops and
- * measures programs. Requests are idempotent, as in CRI: stopping a stopped container or removing a missing one
- * succeeds.
+ * The pure part of the container runtimes `worker`, `process` and `containers`, which run real programs. This class
+ * passes each request of the kubelet, and each event, to the part that handles it. The I/O is done by the Programs port
+ * (`../port/programs.ts`), which starts, stops and measures programs. Requests are idempotent, as in CRI: stopping a
+ * stopped container or removing a missing one succeeds.
  */
 
 import { unreachable } from '../../../base/assert.ts';
@@ -140,7 +140,7 @@ export class ProgramRuntime implements RealRuntime {
   #take(input: RuntimeInput): void {
     switch (input.type) {
       case 'ask':
-        return this.#asked(input.request, input.body);
+        return this.#onRequest(input.request, input.body);
       case 'tell':
         return input.body.type === 'resizeSession' ? this.#push(this.#execs.resize(input.body.message)) : undefined;
       case 'subscribed':
@@ -155,7 +155,7 @@ export class ProgramRuntime implements RealRuntime {
       case 'timer':
         return this.#containers.timedOut(input.key) ? undefined : this.#push(this.#execs.timedOut(input.key));
       case 'io':
-        return this.#happened(input.event);
+        return this.#onPortEvent(input.event);
       default:
         return undefined;
     }
@@ -169,10 +169,10 @@ export class ProgramRuntime implements RealRuntime {
     this.#push([reply(request, body)]);
   }
 
-  #asked(request: number, ask: RuntimeAsk): void {
+  #onRequest(request: number, ask: RuntimeAsk): void {
     switch (ask.type) {
       case 'version':
-        return this.#nameItself(request);
+        return this.#replyWithVersion(request);
       case 'list':
         return this.#reply(request, { sandboxes: this.sandboxes(), containers: this.containers() });
       case 'runPodSandbox':
@@ -236,7 +236,7 @@ export class ProgramRuntime implements RealRuntime {
     }
   }
 
-  #nameItself(request: number): void {
+  #replyWithVersion(request: number): void {
     const names = { name: programRuntimeName, version: programRuntimeVersion };
     if (this.#defaultType !== 'containers') return this.#reply(request, names);
     const onCompletion = (completion: Completion): void =>
@@ -327,7 +327,7 @@ export class ProgramRuntime implements RealRuntime {
     return this.#push([this.#calls.call({ type: 'measure', programs }, onCompletion)]);
   }
 
-  #happened(event: ProgramsEvent): void {
+  #onPortEvent(event: ProgramsEvent): void {
     switch (event.type) {
       case 'started':
         return this.#containers.started(event.program);

@@ -1,4 +1,7 @@
-/** The sandboxes of pods with real programs. A sandbox is ready when the volumes of its pod are created. */
+/**
+ * The part of a node's container runtime that manages the sandboxes of pods with real programs. A sandbox is ready when
+ * the volumes of its pod are created. "The port" is the Programs port, which does the I/O that this class asks for.
+ */
 
 import type { WallMs } from '../../../base/brand.ts';
 import type { ProgramType } from '../../../kubernetes/ports/programs-port.ts';

@@ -1,6 +1,7 @@
 /**
- * The streams of exec, attach and connections to ports. Each gets as many messages as it has credit for, and the rest
- * waits here. A program can write more only after all its output was sent. So a slow client slows the program down.
+ * The sessions of exec, attach and port forwarding with real containers, with flow control. Each session gets as many
+ * messages as its client has granted credit for, and the rest waits here. A program can write more only after all its
+ * output was sent, so a slow client slows the program down.
  */
 
 import { assert } from '../../../base/assert.ts';

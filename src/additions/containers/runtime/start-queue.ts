@@ -1,15 +1,15 @@
 /**
- * Lets few containers of a node start at the same time. A start keeps a processor busy, and many at once would take the
- * processors from the masters, which then lose their leases. The others wait in their order.
+ * Limits how many real containers of a node start at the same time; the others wait in order for a free slot. A start
+ * keeps a processor busy, and many at once would starve the control plane, which would then lose its leases.
  */
 import { assert } from '../../../base/assert.ts';
 
-/** How long a start can occupy its place. A program that hangs at its start does not stop the others. */
-const placeMs = 10_000;
+/** How long a start can occupy its slot, so that a program that hangs at its start does not block the others. */
+const slotMs = 10_000;
 
 export class StartQueue {
   readonly #atOnceMax: number;
-  /** The starts that occupy a place, with their time. */
+  /** The starts that occupy a slot, with their time. */
   readonly #starting = new Map<number, number>();
   /** The requests to start each waiting container. */
   readonly #waiting = new Map<string, number[]>();
@@ -19,7 +19,7 @@ export class StartQueue {
     this.#atOnceMax = atOnceMax;
   }
 
-  /** Returns whether a container may start now. Otherwise, `take` returns the request when there is a place. */
+  /** Returns whether a container may start now. Otherwise, `take` returns the request when a slot is free. */
   mayStart(containerId: string, request: number, nowMs: number): boolean {
     this.#forgetHanging(nowMs);
     if (this.#starting.size < this.#atOnceMax && this.#waiting.size === 0) return true;
@@ -47,13 +47,13 @@ export class StartQueue {
     return { containerId, requests };
   }
 
-  /** Returns when the next place becomes free at the latest, or null if nothing waits. */
+  /** Returns when the next slot becomes free at the latest, or null if nothing waits. */
   nextAtMs(): number | null {
     if (this.#waiting.size === 0 || this.#starting.size === 0) return null;
-    return Math.min(...this.#starting.values()) + placeMs;
+    return Math.min(...this.#starting.values()) + slotMs;
   }
 
   #forgetHanging(nowMs: number): void {
-    for (const [program, sinceMs] of this.#starting) if (nowMs - sinceMs >= placeMs) this.#starting.delete(program);
+    for (const [program, sinceMs] of this.#starting) if (nowMs - sinceMs >= slotMs) this.#starting.delete(program);
   }
 }

@@ -1,6 +1,7 @@
 /**
- * `attach` to a fake container. Usually the client follows the log. If the dry run could not predict the command
- * of a container with `stdin`, the first client with input starts that command in the built-in shell instead.
+ * Implements `kubectl attach` for a fake container, which runs no program and only behaves as its profile says. Usually
+ * the client follows the log. If the dry run of the command (fake-shell.ts) could not predict what a container with
+ * `stdin` does, the first client with input starts that command in the built-in shell instead.
  */
 
 import { interruptedExitCode, LineDiscipline, withCarriageReturns } from '../../../base/line-discipline.ts';
@@ -27,7 +28,7 @@ export class LogProgram implements SessionProgram {
   readonly #runtime: SimulatedRuntime;
   readonly #terminal: LineDiscipline | null;
   #position: LogPosition;
-  #lookedAtMs = 0;
+  #lastReadAtMs = 0;
   #isOver = false;
 
   constructor(container: FakeContainer, runtime: SimulatedRuntime) {
@@ -38,7 +39,7 @@ export class LogProgram implements SessionProgram {
   }
 
   get dueAtMs(): number {
-    return this.#lookedAtMs + followMs;
+    return this.#lastReadAtMs + followMs;
   }
 
   write(bytes: Uint8Array, isEnd: boolean): void {
@@ -49,7 +50,7 @@ export class LogProgram implements SessionProgram {
   }
 
   read({ monotonicMs, wallMs }: ClockReading): SessionItem | null {
-    this.#lookedAtMs = monotonicMs;
+    this.#lastReadAtMs = monotonicMs;
     const { id, log } = this.#container;
     this.#runtime.container(id, wallMs);
     if (this.#position < log.end) {

@@ -127,7 +127,8 @@ export function containerProfileOf(
   const words = [...config.command, ...config.args];
   const { unknown, ...run } = shell.dryRun(words, config.env, place);
   const given = { ...annotated(annotations, ''), ...annotated(annotations, `.${config.name}`) };
-  // A script that succeeds without having run would mislead. For other programs, the defaults are expected.
+  // If the outcome of a script is unknown, the user is warned, because its success would mislead. For other programs,
+  // the defaults are expected.
   const isGuessed = config.isExpectedToEnd && shell.isScript(words) && given.exitCode === undefined;
   const problem = run.remark ?? (isGuessed ? unknown : undefined);
   return {

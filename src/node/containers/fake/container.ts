@@ -1,6 +1,7 @@
 /**
- * A fake container. Its state depends on its profile and the time. Log lines are created only when a client reads
- * the log, so an idle container costs nothing.
+ * One container of the runtime `simulated`. It runs no program: its state follows from the time and from its profile
+ * (container-profile.ts), which says when it becomes ready, when it ends and what it logs. Log lines are created only
+ * when a client reads the log, so an idle container costs nothing.
  */
 import { assert } from '../../../base/assert.ts';
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';

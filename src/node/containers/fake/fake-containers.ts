@@ -1,6 +1,8 @@
 /**
- * The container runtime `simulated` with its streams: sessions with containers, and their logs. A log is read when its
- * reader has credit. If the reader follows the log, it is read at intervals while the container is running.
+ * Connects the container runtime `simulated` (runtime.ts), whose containers run no programs, to the inputs and timers
+ * of its actor. It adds the streams: sessions with containers, and their logs. A log is read when its reader has
+ * granted credit for more messages; if the reader follows the log, it is read at intervals while the container is
+ * running.
  */
 
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
@@ -68,7 +70,7 @@ export class FakeContainers implements ContainerRuntime {
     this.#wallMs = input.wallMs;
     switch (input.type) {
       case 'ask':
-        return this.#asked(input);
+        return this.#onRequest(input);
       case 'subscribed':
         return withoutChanges(this.#subscribed(input));
       case 'credit':
@@ -117,7 +119,7 @@ export class FakeContainers implements ContainerRuntime {
     return effects;
   }
 
-  #asked(input: RuntimeAskInput): RuntimeResult {
+  #onRequest(input: RuntimeAskInput): RuntimeResult {
     const { request, body, monotonicMs, wallMs } = input;
     if (body.type === 'sendInput') return withoutChanges(this.#sessions.input(request, body.request, input));
     const result = this.#resultOf(this.runtime.handle(request, body, monotonicMs, wallMs), input);

@@ -1,4 +1,8 @@
-/** What fake containers ask of a shell. Without one, they never look at their commands. */
+/**
+ * The interface of the shell that fake containers use. A fake container runs no program, but a shell can predict the
+ * output and the exit of its command with a dry run, and can run the commands of `exec`. The shell is optional
+ * (../node-additions.ts); without one, fake containers ignore their commands.
+ */
 import type { WallMs } from '../../../base/brand.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import type { ProgramUser } from '../../../kubernetes/ports/programs-port.ts';

@@ -1,4 +1,7 @@
-/** The "pulled" images of fake containers. They only have names and sizes, no files. They are never removed. */
+/**
+ * Keeps the images that the runtime `simulated` has "pulled" for its fake containers. They only have names and sizes,
+ * no files, and they are never removed.
+ */
 import { normalizeImageName } from '../../../kubernetes/kinds/pod/image-name.ts';
 import type { RuntimeImage } from '../../../kubernetes/protocol/runtime.ts';
 

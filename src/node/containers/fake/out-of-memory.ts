@@ -1,4 +1,7 @@
-/** Computes when a fake container exceeds its memory limit. */
+/**
+ * Computes when a fake container exceeds its memory limit. A fake container runs no program; its memory usage is a
+ * curve over time in its profile (container-profile.ts).
+ */
 import type { ContainerConfig } from '../../../kubernetes/protocol/runtime.ts';
 import type { ContainerProfile } from './container-profile.ts';
 import { amountAt } from './usage-curve.ts';

@@ -90,7 +90,7 @@ export class SimulatedRuntime {
     this.#containers = new ContainerTable(idPrefix);
   }
 
-  /** Returns when `advance` must be called next, or undefined if nothing is planned. */
+  /** Returns when `advance` must be called next, or undefined if nothing is scheduled. */
   nextAtMs(): MonotonicMs | undefined {
     return this.#due.nextAtMs();
   }

@@ -1,4 +1,8 @@
-/** A program in a fake container, for the session of a client: a shell, a log, or a server. */
+/**
+ * The interface of what a client talks to in a session (exec, attach or a connection) with a fake container. Such a
+ * container runs no real program, so this is the built-in shell, a reader of its log, or a stub HTTP server.
+ * `sessions.ts` drives it.
+ */
 
 import type { SessionItem } from '../../../kubernetes/protocol/runtime.ts';
 import type { ClockReading } from '../../../runtime/actor/input.ts';

@@ -1,6 +1,7 @@
 /**
- * The sessions with fake containers: exec, attach, and connections to ports. A program is read only while the
- * client has credit, and receives input only when it wants some. So no data accumulates if one side is slow.
+ * The sessions with the fake containers of the runtime `simulated`: exec, attach, and connections to ports. The program
+ * of a session is read only while the client has granted credit for more messages, and receives input only when it
+ * wants some. So no data accumulates if one side is slow.
  */
 
 import { ownBytes } from '../../../base/bytes.ts';
@@ -44,7 +45,8 @@ interface Session {
 
 const killedExitCode = 137;
 /**
- * As a server that shuts down gracefully, a pod still responds to the clients of Services that it has just accepted.
+ * How long a connection through a Service outlives its container. Like a server that shuts down gracefully, a pod still
+ * responds to the clients that it has just accepted.
  */
 const lingerMs = 1_000;
 
@@ -71,8 +73,8 @@ export class SimulatedSessions {
     const container = this.#containerOf(opening, moment);
     if (container === undefined || container.state !== 'running' || this.#streamOf.has(sessionId)) {
       const body = refusalOf(opening);
-      const said: readonly Effect[] = credit > 0 ? [{ type: 'emit', stream, body }] : [];
-      return [...said, { type: 'end', stream, reason: credit > 0 ? 'completed' : 'rejected' }];
+      const refusal: readonly Effect[] = credit > 0 ? [{ type: 'emit', stream, body }] : [];
+      return [...refusal, { type: 'end', stream, reason: credit > 0 ? 'completed' : 'rejected' }];
     }
     const program = this.#programOf(opening, container);
     const isAttached = opening.type === 'attach';
@@ -113,7 +115,7 @@ export class SimulatedSessions {
     return [...this.#sessions.keys()].flatMap((stream) => this.#pump(stream, moment));
   }
 
-  /** Returns when `advance` must be called next, or infinity if nothing is planned. */
+  /** Returns when `advance` must be called next, or infinity if nothing is scheduled. */
   nextAtMs(): number {
     let nextAtMs = Number.POSITIVE_INFINITY;
     for (const { program, container, lingersUntilMs, credit } of this.#sessions.values()) {

@@ -1,4 +1,7 @@
-/** The contents of the volumes of fake pods, as their kubelet has set them. */
+/**
+ * Keeps the contents of the volumes of fake pods in memory, as their kubelet has set them. The runtime `simulated` uses
+ * it, so that commands in its built-in shell can read these files.
+ */
 import { equalBytes, ownBytes } from '../../../base/bytes.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 
