@@ -6,7 +6,7 @@
 /** Processes of one program. If it has more, it is killed as a fork bomb. */
 export const processesMax = 256;
 /** How often the memory and the processes of programs are checked. */
-export const processPollMs = 100;
+export const processCheckMs = 100;
 /** If a thread does not report its memory within this time, the last value is used. */
 export const measureWaitMs = 100;
 /** The size of a file from which a container gets variables. */

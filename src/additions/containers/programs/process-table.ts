@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { system } from '../../../platform/system/system.ts';
-import { processesMax, processPollMs } from './limits.ts';
+import { processCheckMs, processesMax } from './limits.ts';
 import type { ProgramUsage } from './running-program.ts';
 
 type Excess = 'memory' | 'processes';
@@ -27,7 +27,7 @@ export class ProcessTable {
 
   watch(group: number, watched: Watched): void {
     this.#watched.set(group, watched);
-    if (system.hasProc) this.#timer ??= setInterval(() => this.#poll(), processPollMs).unref();
+    if (system.hasProc) this.#timer ??= setInterval(() => this.#poll(), processCheckMs).unref();
   }
 
   /** Changes the memory limit of a monitored group. */
