@@ -12,7 +12,7 @@ import { absenceReport } from './core/reports.ts';
 import type { ClusterRecord, Home } from './home.ts';
 
 /** How often the file is checked for new lines. */
-const lookMs = 200;
+const recheckMs = 200;
 
 /** Returns the exit code. */
 export async function printLogs(
@@ -41,7 +41,7 @@ export async function printLogs(
   for (const text of last) terminal.print(text);
   if (follow) {
     while (await isOn(home, name)) {
-      await sleep(lookMs);
+      await sleep(recheckMs);
       at = await read(at, terminal.print);
     }
   }

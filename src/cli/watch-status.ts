@@ -16,7 +16,7 @@ import { printResult } from './terminal.ts';
  * The pause between two requests. A large cluster takes long to respond, so the pause is at least twice the time of the
  * last response.
  */
-const lookMs = 250;
+const recheckMs = 250;
 const restFactor = 2;
 
 const clearRest = '\u001B[J';
@@ -55,7 +55,7 @@ export async function watchStatus(context: CommandContext, name: string, output:
         return null;
       })) as ClusterStatus | null;
       if (status !== null) show({ ...summary, ...status }, name);
-      const pauseMs = Math.max(lookMs, status === null ? 0 : restFactor * (performance.now() - askedMs));
+      const pauseMs = Math.max(recheckMs, status === null ? 0 : restFactor * (performance.now() - askedMs));
       await sleep(pauseMs, null, { signal: interrupt.signal }).catch(() => {});
     }
     return 0;

@@ -114,7 +114,7 @@ export function announce(folder: string, key: string, waitMs: number, end: () =>
 }
 
 /** How often a folder is looked at if it cannot be watched. */
-const lookMs = 1_000;
+const recheckMs = 1_000;
 
 /** Calls `listener` when files of the folder may have changed. Returns a function that ends this. */
 function onChange(folder: string, listener: () => void): () => void {
@@ -123,7 +123,7 @@ function onChange(folder: string, listener: () => void): () => void {
     return () => watcher.close();
   } catch {
     // The number of watchers of a user is limited.
-    const timer = setInterval(listener, lookMs);
+    const timer = setInterval(listener, recheckMs);
     return () => clearInterval(timer);
   }
 }

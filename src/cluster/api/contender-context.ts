@@ -17,7 +17,7 @@ import type { StoreReply, StoreRequest } from '../../store/replica/store-request
 import type { ProgramClient } from './program-client.ts';
 
 /** The shortest interval at which a timer checks the cluster's clock while that clock is paused. */
-const standstillLookMs = 10;
+const standstillRecheckMs = 10;
 
 export function contenderContext(client: ProgramClient): ContenderContext {
   const { bridge, fabric } = client.parts;
@@ -47,7 +47,7 @@ function timersOf(client: ProgramClient): Timers {
       const dueMs = fabric.monotonicMs() + delayMs;
       const fire = (): void => {
         const remainingMs = dueMs - fabric.monotonicMs();
-        if (remainingMs >= 1) cancel = fabric.after(Math.max(remainingMs, standstillLookMs), fire);
+        if (remainingMs >= 1) cancel = fabric.after(Math.max(remainingMs, standstillRecheckMs), fire);
         else void client.whenRunning().then(work);
       };
       let cancel = fabric.after(delayMs, fire);

@@ -13,7 +13,7 @@ import { conditionsOf } from '../core/compared-fields.ts';
 import type { Replica } from './replica.ts';
 import { type RunContext, throwIfEnded } from './run-context.ts';
 
-const lookAgainMs = 100;
+const recheckMs = 100;
 
 /** Resolves with the backends of the companions that API servers still cannot call after the time. */
 export async function waitForBackends(
@@ -36,7 +36,7 @@ export async function waitForBackends(
     down = down.filter((_, index) => !states[index]);
     return down.length === 0;
   };
-  await waitUntil(new Deadline(clock, timeoutMs), areUp, () => lookAgainMs);
+  await waitUntil(new Deadline(clock, timeoutMs), areUp, () => recheckMs);
   return down;
 }
 

@@ -59,7 +59,7 @@ export interface RunResult {
 type Problem = readonly [subject: string, text: string];
 type StaleFault = Extract<OperatorFault, { readonly after: number }>;
 
-const lookAgainMs = 250;
+const recheckMs = 250;
 /** A companion gets this time to start before the operator. It may need something from the operator first. */
 const headStartMs = 5_000;
 const companionLinesMax = 3;
@@ -277,7 +277,7 @@ export class OperatorRun {
         return false;
       }
     };
-    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => lookAgainMs))) throw failure;
+    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => recheckMs))) throw failure;
   }
 
   /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */
@@ -340,7 +340,7 @@ export class OperatorRun {
       isDone = true;
     };
     work.then(done, done);
-    while (!(await until(this.#context, () => isDone, lookAgainMs))) {
+    while (!(await until(this.#context, () => isDone, recheckMs))) {
       if (deadline.hasPassed) throw new Error(`the step did not finish within ${secondsText(timeoutMs, 0)}`);
       if (!canWait || !this.#pace.isQuiet) continue;
       this.#gate.delayed = null;

@@ -39,7 +39,7 @@ import { nodeOutages } from './node-outages.ts';
 /** The minimum time between two updates of a page. */
 const changeMs = 250;
 /** How often the status of the masters is read. */
-const lookMs = 300;
+const recheckMs = 300;
 /** How often rollouts are read. They take seconds, and each read lists all workloads. */
 const rolloutsMs = 1_500;
 const ratesMs = 1_000;
@@ -134,7 +134,7 @@ export class DashboardFeed {
         this.#recorder.keepLast(recordingKeptMs);
       }),
       map((status) => ({ ...status, rollouts })),
-      repeat({ delay: () => this.#after(lookMs) }),
+      repeat({ delay: () => this.#after(recheckMs) }),
     );
     return merge(statuses$, rollouts$);
   }
@@ -151,7 +151,7 @@ export class DashboardFeed {
       first: () => this.#cluster.apiServers()[0],
       info,
       selection: {},
-      recheck$: this.#after(lookMs).pipe(repeat()),
+      recheck$: this.#after(recheckMs).pipe(repeat()),
     });
   }
 

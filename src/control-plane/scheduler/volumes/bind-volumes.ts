@@ -21,7 +21,7 @@ import { isBound, isReachable } from './claim.ts';
 const claims: GroupVersionResource = { group: '', version: 'v1', resource: 'persistentvolumeclaims' };
 const volumes: GroupVersionResource = { group: '', version: 'v1', resource: 'persistentvolumes' };
 /** How often the caches are checked. */
-const lookMs = 100;
+const recheckMs = 100;
 
 export function* bindVolumes(
   plan: VolumePlan,
@@ -39,10 +39,10 @@ export function* bindVolumes(
   }
   const wanted = [...plan.matched.keys(), ...plan.provisioned];
   const reported = new Set<string>();
-  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += lookMs) {
+  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += recheckMs) {
     const verdict = hasGivenUp(plan, snapshot, reported) ?? look(wanted, plan, snapshot);
     if (verdict !== null) return verdict;
-    yield* sleep(lookMs);
+    yield* sleep(recheckMs);
   }
   return unschedulable('binding volumes: timed out waiting for the condition');
 }

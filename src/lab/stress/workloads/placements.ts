@@ -18,7 +18,7 @@ import { Workload } from '../workload.ts';
 
 /** The share of the processors of a node that a pod requests. */
 const share = 0.6;
-const lookMs = 50;
+const recheckMs = 50;
 
 export class Placements extends Workload {
   readonly #history = new HistoryInvariants(this, [
@@ -37,7 +37,7 @@ export class Placements extends Workload {
       await Promise.all(names.map((name) => api.create(this.own('Pod', name, { spec }, { labels: { pair } }))));
       const isOver = (pods: readonly Pod[]): boolean => this.signal.aborted || pods.length === 0 || pods.some(isBound);
       const list = (): Promise<Pod[]> => api.list<Pod>('pods', { selector: `pair=${pair}` });
-      const bound = (await poll(this.cluster, list, isOver, Infinity, lookMs)).find(isBound);
+      const bound = (await poll(this.cluster, list, isOver, Infinity, recheckMs)).find(isBound);
       if (bound !== undefined) await attempt(() => this.#bindElsewhere(nameOf(bound)));
     });
     // A pod that stays would take the room of all later ones.
