@@ -10,7 +10,12 @@ export interface SecretPart {
 
 /** Enough for a URL in JSON in an env file. */
 const depthMax = 4;
-const url = /^(?:[a-z][\w+.:-]*:\/\/(?:([^\s/]*)@)?|([^\s:@/]+:\S*)@)[^\s/?#]*([^\s?#]*)[?#]?(\S*)$/i;
+/** A password can have a slash that is not escaped, but a port is no password. */
+const login = String.raw`[^\s/]*|[^\s/:]*:(?!\d+/)\S*`;
+const url = new RegExp(
+  String.raw`^(?:[a-z][\w+.:-]*://(?:(${login})@)?|([^\s:@/]+:\S*)@)[^\s/?#;]*([^\s?#;]*)[?#;]?(\S*)$`,
+  'i',
+);
 const withScheme = /^[\w+.:-]+:\/\/\S*$/;
 const quotedOr = (bare: string): string => String.raw`(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)'|(${bare}))`;
 /** A line of an env file, an INI file or YAML. */
@@ -22,13 +27,17 @@ const directive = new RegExp(
   String.raw`(pass(?:word)?|secret|token|key)[ \t>]+${quotedOr(String.raw`[^\s<=:]+`)}`,
   'gi',
 );
+/** A word that a machine has generated: one with digits and both cases, or a long hexadecimal number. */
+const generated = /^(?:(?=.*\d)(?=.*[a-z])(?=.*[A-Z]).{8,}|[\da-f]{16,})$/;
 const literal = /^(?:true|false|null)$/i;
 
 /** Returns the part itself, and the values within it if it is a URL, JSON, or a file or line of settings. */
 export function partsOf(part: SecretPart, depth = 0): readonly SecretPart[] {
   const value = part.value.trim();
   const inner =
-    depth === depthMax ? [] : (jsonParts(part.key, value) ?? [...urlParts(value), ...textParts(part.key, value)]);
+    depth === depthMax
+      ? []
+      : (jsonParts(part.key, value) ?? [...urlParts(value), ...textParts(part.key, value), ...generatedParts(value)]);
   const distinct = new Map(inner.map((each) => [`${each.key}=${each.value}`, each]));
   const wanted = [...distinct.values()].filter((each) => each.value !== value && !literal.test(each.value));
   return [part, ...wanted.flatMap((each) => partsOf(each, depth + 1))];
@@ -53,8 +62,8 @@ function jsonParts(key: string, text: string): readonly SecretPart[] | null {
 function urlParts(text: string): readonly SecretPart[] {
   const found = url.exec(text);
   if (found === null) return [];
-  const [, login = found[2] ?? '', , path = '', query = ''] = found;
-  const [user = '', ...password] = login.split(':');
+  const [, credentials = found[2] ?? '', , path = '', query = ''] = found;
+  const [user = '', ...password] = credentials.split(':');
   // The suffix makes a parameter a name, unless it is called a password, a token or a key.
   const parameters = query.split(/[&;]/).map((parameter) => {
     const [name = '', ...value] = parameter.split('=');
@@ -84,6 +93,11 @@ function textParts(key: string, text: string): readonly SecretPart[] {
     const passwords = bare.map((each) => each.slice(each.lastIndexOf(':') + 1)).filter((each) => /\D/.test(each));
     return [...matches.flatMap(matchedParts), ...[...bare, ...passwords].map((value) => ({ key, value }))];
   });
+}
+
+/** Finds keys and tokens in any other syntax, such as a list or JSON with comments. */
+function generatedParts(text: string): readonly SecretPart[] {
+  return text.split(/[^\w+-]+/).flatMap((value) => (generated.test(value) ? [{ key: 'token', value }] : []));
 }
 
 function matchedParts([, key = '', double, single, bare = '']: RegExpMatchArray): readonly SecretPart[] {

@@ -113,3 +113,14 @@ test.for(['a', 'a=', 'a:', 'a: ', '[', '"', 'key ', 'a:b@', 'a="', 'x://', '=', 
     expect(secretsOf({ value }).redact(value.trim())).toBe('<redacted>');
   },
 );
+
+test.for([
+  ['postgres://shop:open/sesame@db/orders', 'open/sesame'],
+  ['jdbc:sqlserver://db:1433;user=shop;password=open-sesame', 'open-sesame'],
+  ['Bearer k7Qz0pLm', 'k7Qz0pLm'],
+  ['first7Key,k7Qz0pLm', 'k7Qz0pLm'],
+  ['keys: [0123456789abcdef, other]', '0123456789abcdef'],
+  ['{"key":"k7Qz0pLm", // for the bank\n}', 'k7Qz0pLm'],
+] as const)('%j hides %s', ([value, part]) => {
+  expect(secretsOf({ settings: value }).redact(`shop sends ${part} to orders`)).toBe('shop sends <redacted> to orders');
+});

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replay, stress } from '../../../../src/lab/index.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
+import { tracePageIn } from '../../../support/trace-page.ts';
 
 async function failedRun(module: string, options: object) {
   const failureFile = join(temporaryProject({}), 'failure.json');
@@ -65,4 +66,41 @@ test('a trace has watch events and log lines, but no token and no value of a Sec
   const traffic = JSON.stringify(run.messages.filter(({ traffic }) => traffic));
   for (const secret of ['hunter', 'swordfish'])
     for (const form of [secret, btoa(secret)]) expect(traffic).not.toContain(form);
+});
+
+test("a trace and its page have no password from a Secret's URL, and no key from its JSON", async () => {
+  const folder = temporaryProject({
+    'secret.json': JSON.stringify({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'shop' },
+      stringData: { CONFIG: '{"apiKey":"swordfish-two"}', BANK_URL: 'http://shop:hunter-two@bank' },
+    }),
+    'shop.mjs': `import { createServer } from 'node:http';
+      const { apiKey } = JSON.parse(process.env.CONFIG);
+      const { password } = new URL(process.env.BANK_URL);
+      createServer((request, reply) => reply.end('welcome ' + password)).listen(80);
+      setInterval(() => {
+        console.log('logging in with', password, 'and', apiKey);
+        void fetch('http://localhost/charges?key=' + apiKey, { method: 'POST', body: JSON.stringify({ password }) });
+      }, 500);`,
+    'test.mjs': `import { fileURLToPath } from 'node:url';
+      const containers = [{ name: 'shop', image: 'shop', envFrom: [{ secretRef: { name: 'shop' } }] }];
+      export default {
+        runtime: 'worker', images: { shop: import.meta.resolve('./shop.mjs') },
+        async setup(cluster) {
+          await cluster.apply(fileURLToPath(import.meta.resolve('./secret.json')));
+          await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'shop' }, spec: { containers } });
+          await cluster.waitFor('pod/shop', 'Ready');
+        },
+        workloads: [{ rate: 1, run() {} }],
+        check() { throw new Error('pod/shop is wrong'); },
+      };`,
+  });
+  using run = await failedRun(join(folder, 'test.mjs'), { seconds: 2 });
+  for (const shown of [run.text + run.about('pod/shop').text, JSON.stringify(tracePageIn(run.toHtml()))]) {
+    expect(shown).toContain('logging in with <redacted> and <redacted>');
+    expect(shown).toContain('/charges?key=<redacted>');
+    expect(shown).not.toMatch(/hunter|swordfish/);
+  }
 });
