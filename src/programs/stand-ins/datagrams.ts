@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import type { Container } from '../container/container.ts';
 import { ownEnd } from './http-asking.ts';
 
-/** Listens at a port of the pod. Rejects if the port is in use. */
+/** Listens at all addresses of the pod. Rejects if the port is in use. */
 export async function bindDatagrams({ address }: Pick<Container, 'address'>, port: number): Promise<Socket> {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
-  socket.bind(port, address);
+  socket.bind(port);
   await once(socket, 'listening');
   // A datagram that cannot be sent is lost, as usual in UDP.
   return socket.on('error', () => {});

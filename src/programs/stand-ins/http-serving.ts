@@ -1,11 +1,22 @@
 /** Functions for the HTTP servers of built-in programs. */
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import type { Server as Listener } from 'node:net';
 import type { Container } from '../container/container.ts';
 import type { AsyncCall } from './async-tool.ts';
 
 /** The maximum size of a request's body. */
 const bodyBytesMax = 16 * 1024 * 1024;
+
+/** Redis has a hyphen before an optional address, and the others have a port after it. */
+const loopback = /^-?(?:localhost|127\.0\.0\.1|::1|\[::1\])(?::\d+)?$/;
+
+/** A port, and the addresses for it as the configuration of a server has them. */
+export interface Binding {
+  readonly port: number;
+  readonly addresses: readonly string[];
+}
 
 export type Handler = (request: IncomingMessage, url: URL, response: ServerResponse) => Promise<void> | void;
 
@@ -16,12 +27,12 @@ export interface ServerIdentity {
 }
 
 /**
- * Starts an HTTP server at the pod's address, or an HTTPS server if there is an identity. Resolves when it listens. If
- * a handler throws, the response is 500.
+ * Starts an HTTP server, or an HTTPS server if there is an identity. Resolves when it listens. If a handler throws, the
+ * response is 500.
  */
 export async function serve(
   container: Container,
-  port: number,
+  at: number | Binding,
   handler: Handler,
   identity?: ServerIdentity,
 ): Promise<Server> {
@@ -31,8 +42,14 @@ export async function serve(
       .catch((error: Error) => respond(response, 500, `${error.message}\n`));
   };
   const server = identity === undefined ? createServer(listener) : createSecureServer(identity, listener);
-  await container.listen(server, port);
+  await listenAt(container, server, typeof at === 'number' ? { port: at, addresses: [] } : at);
   return server;
+}
+
+/** Listens at the pod's loopback address if the configuration names no other, and otherwise at all of its addresses. */
+export async function listenAt(container: Container, server: Listener, { port, addresses }: Binding): Promise<void> {
+  const isLocal = addresses.length > 0 && addresses.every((address) => loopback.test(address));
+  await (isLocal ? once(server.listen(port, '127.0.0.1'), 'listening') : container.listen(server, port));
 }
 
 /** Returns the URL of a request. A path that begins with two slashes does not contain a host. */

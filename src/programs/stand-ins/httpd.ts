@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { optionTable, readOptions } from '../shell/options.ts';
 import type { AsyncCall, AsyncTool } from './async-tool.ts';
-import { respond, serve, serveUntilEnd } from './http-serving.ts';
+import { type Binding, respond, serve, serveUntilEnd } from './http-serving.ts';
 import { Log } from './log.ts';
 import { escaped, findFile, listFolder, pathOf, sendFile } from './static-files.ts';
 import { commonLine } from './web-log.ts';
@@ -34,19 +34,23 @@ export const httpd: AsyncTool = (call) =>
 
 async function busyboxHttpd(call: AsyncCall): Promise<number> {
   const options = readOptions(call.args, busyboxOptions);
-  const port = Number(/\d+$/.exec(options.value('p') ?? '80')?.[0]);
   const root = call.fs.absolute(options.value('h') ?? '.');
   const page = (title: string, text: string): string =>
     `<HTML><HEAD><TITLE>${title}</TITLE></HEAD>\n<BODY><H1>${title}</H1>\n${text}\n</BODY></HTML>\n`;
   const site = { root, indexes: ['index.html'], lists: false, server: '', page };
   const log = new Log(call);
-  const server = await serve(call.container, port, async (request, url, response) => {
+  const server = await serve(call.container, bindingOf(options.value('p') ?? '80'), async (request, url, response) => {
     await send(call, site, request, url, response);
     if (options.has('v'))
       log.write(`${request.socket.remoteAddress ?? ''}: url:${url.pathname}\nresponse:${response.statusCode}\n`);
   });
   // Without -f, the server continues in the background as long as the container runs.
   return options.has('f') ? serveUntilEnd(call, [server]) : 0;
+}
+
+/** Reads `[ADDRESS:]PORT`. */
+function bindingOf(text: string): Binding {
+  return { port: Number(/\d+$/.exec(text)?.[0]), addresses: [text] };
 }
 
 /** Apache as in its official image. It reads `Listen`, `DocumentRoot` and `DirectoryIndex` from its configuration. */
@@ -56,7 +60,7 @@ export const httpdForeground: AsyncTool = async (call) => {
     [...text.matchAll(new RegExp(`^\\s*${name}\\s+(.*?)\\s*$`, 'gim'))].map(([, value = '']) =>
       value.replaceAll('"', ''),
     );
-  const ports = said('Listen').map((each) => Number(/\d+$/.exec(each)?.[0]));
+  const bindings = said('Listen').map(bindingOf);
   const page = (title: string, reason: string): string =>
     `<!DOCTYPE HTML PUBLIC "-//IETF//DTD HTML 2.0//EN">\n<html><head>\n<title>${title}</title>\n</head><body>\n<h1>${title.replace(/^\d+ /, '')}</h1>\n<p>${reason}</p>\n</body></html>\n`;
   const site: Site = {
@@ -69,8 +73,8 @@ export const httpdForeground: AsyncTool = async (call) => {
   const access = new Log({ stderr: call.stdout });
   const errors = new Log(call);
   const servers = [];
-  for (const port of ports.length === 0 ? [80] : ports) {
-    const server = await serve(call.container, port, async (request, url, response) => {
+  for (const at of bindings.length === 0 ? [80] : bindings) {
+    const server = await serve(call.container, at, async (request, url, response) => {
       const bytes = await send(call, site, request, url, response);
       access.write(`${commonLine(request, response.statusCode, bytes === 0 ? '-' : bytes)}\n`);
     });

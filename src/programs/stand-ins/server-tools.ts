@@ -48,7 +48,6 @@ function callOf(tool: string, call: AsyncCall): ToolCall {
     fs: toolFilesOf(new ContainerPaths(startup)),
     workingDirectory: call.fs.folder,
     address: container.address,
-    loopback: container.address,
     // The shell runs these writes in their order. A pipe without a reader takes none.
     output: (stream, content) => void call[stream].write(content).catch(() => {}),
     input: () => call.read(),

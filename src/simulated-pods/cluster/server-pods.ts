@@ -113,7 +113,6 @@ export class ServerPods {
       seed,
       fs,
       machine: unscoped(machineVariables),
-      loopback: '127.0.0.1',
       output: (stream, content) => void process[stream].write(content),
       // The stop signal of an image can be another one.
       stopping: () => new Promise((resolve) => process.on('SIGTERM', () => resolve()).on('SIGINT', () => resolve())),

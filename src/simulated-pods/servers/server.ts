@@ -61,8 +61,6 @@ export interface ToolCall {
   readonly workingDirectory: string;
   /** That of the pod. */
   readonly address: string;
-  /** Where 127.0.0.1 leads. On threads, that is the pod's address. */
-  readonly loopback: string;
   output(stream: 'stdout' | 'stderr', content: Uint8Array | string): void;
   /** Resolves with the next part of the standard input, or with null at its end. */
   input(): Promise<Uint8Array | null>;

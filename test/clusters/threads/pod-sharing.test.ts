@@ -46,6 +46,20 @@ test('a config file shares folders and a port, and nothing else', async () => {
   expect(await resultOf(cluster, evaluating(body))).toEqual(['machine', 'machine', 'ECONNREFUSED']);
 });
 
+test('a built-in server that is configured for localhost refuses other clients', async () => {
+  await using cluster = await Cluster.start(options);
+  const line = `echo 'events {} http { server { listen 127.0.0.1:8001; listen [::1]:8001; listen 8002; } }' > /tmp/nginx.conf
+    nginx -c /tmp/nginx.conf > /dev/null 2>&1 &
+    httpd -p localhost:8003
+    redis-server --bind 127.0.0.1 -::1 --port 8004 > /dev/null &
+    for port in 8001 8002 8003 8004; do
+      until nc -z localhost $port; do sleep 0.05; done
+      nc -z $(hostname -i) $port && echo $port
+    done 2> /dev/null
+    echo done`;
+  expect(await logOf(cluster, { name: 'main', image: 'busybox', command: ['sh', '-c', line] })).toBe('8002\ndone\n');
+});
+
 test('a path that does not exist cannot be shared', async () => {
   const missing = join(temporaryProject({}), 'missing');
   await expect(Cluster.start({ shareWithPods: [`${missing}:/data`] })).rejects.toThrow(`${missing} does not exist`);

@@ -1,6 +1,8 @@
 /** The image `postgres` initializes its data as the entry point of the official one does. */
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
@@ -40,6 +42,13 @@ describe.runIf(installedPostgres !== null)('the image postgres', { timeout: 300_
         ]);
       expect((await logIn('sesame')).stdout).toBe('7\n');
       await expect(logIn('wrong')).rejects.toThrow('password authentication failed');
+    }));
+
+  test('on threads, is ready but refuses other pods if it listens on localhost', () =>
+    onThreads(async (cluster) => {
+      await deploy(cluster, { args: ['-c', 'listen_addresses=localhost'] });
+      const { podIP } = (await cluster.api.get('pod/db-0')).status;
+      await expect(once(connect(5432, podIP), 'connect')).rejects.toThrow('ECONNREFUSED');
     }));
 
   test('in simulation, trusts localhost, but not its own address', () => {

@@ -110,6 +110,21 @@ describe.runIf(installedRedis !== null).for(modes)('Redis %s', ([, run]) => {
       expect(await command(host, 'PING')).toBe('PONG');
     }));
 
+  test('at localhost, serves only its own pod', () =>
+    run(
+      async (cluster) => {
+        const objects = store({ args: ['--bind', '127.0.0.1', '--protected-mode', 'yes'] });
+        const pinger = { name: 'pinger', image: 'pinger', env: [{ name: 'HOST', value: 'localhost' }] };
+        objects.at(-1).spec.template.spec.containers.push(pinger);
+        await cluster.apply(objects);
+        const { status } = await cluster.waitFor('pod/redis-0', 'Ready');
+        const logged = async () => /PONG|DENIED/.exec(await cluster.podLog('pod/redis-0', { container: 'pinger' }));
+        expect((await until(cluster, logged))[0]).toBe('PONG');
+        await expect(command(status.podIP, 'PING')).rejects.toThrow('ECONNREFUSED');
+      },
+      { images: { pinger: 'test/external/redis/pinger.mjs' } },
+    ));
+
   test('in protected mode, serves only its own pod', () =>
     run(
       async (cluster) => {

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { isIPv4, type Socket } from 'node:net';
 import { threadId } from 'node:worker_threads';
+import { machineHost } from '../../../runtime/ports/pod-faults.ts';
 import type { PodPort } from '../../system/port-table.ts';
 import { portTable } from './port-mapping.ts';
 
@@ -27,11 +28,11 @@ export function isPrivatePort(port: PodPort): boolean {
 
 /**
  * Returns `own` if an accepted connection is known to be from the cluster's user or one of its pods. Nobody can tell
- * who has opened one that is `closed` already, such as that of a probe.
+ * who has opened one that is `closed` already, such as that of a probe. `pod` is the address of the server's pod.
  */
-export function peerOf(socket: Socket): 'own' | 'closed' | 'stranger' {
+export function peerOf(socket: Socket, pod?: string): 'own' | 'closed' | 'stranger' {
   const peer = endOf(socket.remoteAddress, socket.remotePort);
-  const own = endOf(socket.localAddress, socket.localPort);
+  const own = endOf(socket.localAddress, socket.localPort, pod);
   if (peer === null || own === null) return 'closed';
   for (let reads = 0; reads < readsMax; reads += 1) {
     const row = rowOf(peer, own);
@@ -44,8 +45,10 @@ export function peerOf(socket: Socket): 'own' | 'closed' | 'stranger' {
 }
 
 /** Returns an end as the operating system has it. */
-function endOf(address = '', port = 0): PodPort | null {
+function endOf(address = '', port = 0, pod?: string): PodPort | null {
   const host = address.replace('::ffff:', '');
+  if (host === machineHost && pod !== undefined)
+    return { host, port: portTable()?.listenerAt('tcp', 'loopback', { host: pod, port }) ?? port };
   return isIPv4(host) ? { host, port: portTable()?.machinePortOf('tcp', { host, port }) ?? port } : null;
 }
 

@@ -14,7 +14,7 @@ import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import { machineHost } from '../../../runtime/ports/pod-faults.ts';
 import type { Listener, PortTable, Protocol } from '../../system/port-table.ts';
 
-type Startup = Pick<ContainerStartup, 'address' | 'hasOwnNetwork' | 'sharedPorts' | 'networks' | 'podPorts' | 'start'>;
+type Startup = Pick<ContainerStartup, 'address' | 'hasOwnNetwork' | 'sharedPorts' | 'networks' | 'podPorts'>;
 
 /** Returns whether the cluster itself serves at a loopback address of the machine, as its API does. */
 export type IsOfCluster = (protocol: Protocol, to: SocketAddress) => boolean;
@@ -36,8 +36,6 @@ export class PodAddresses {
   scopeOf(given: string): Listener['scope'] | null {
     const host = inUsualNotation(given) ?? given;
     if (isWildcard(host)) return 'everywhere';
-    // Built-in programs and real servers name the pod's address in place of a wildcard.
-    if (host === this.own && this.#startup.start.type !== 'module') return 'everywhere';
     return this.#isLoopback(host) ? 'loopback' : host === this.own ? 'address' : null;
   }
 

@@ -136,7 +136,8 @@ async function listen(call: AsyncCall, settings: Settings, port: number, log: Er
     if (server === undefined) return void response.destroy();
     return reply({ call, settings, server, request, response, port, scheme }, pathOf(url), log, access);
   };
-  return serve(call.container, port, handler, identity);
+  const listens = servers.flatMap((server) => server.listens).filter((each) => each.port === port);
+  return serve(call.container, { port, addresses: listens.map(({ target }) => target) }, handler, identity);
 }
 
 async function identityOf({ fs }: AsyncCall, { certificate, key }: Server): Promise<ServerIdentity> {

@@ -5,6 +5,8 @@
 import { ConfigurationError, type Directive } from './syntax.ts';
 
 interface Listen {
+  /** The first argument of the directive. */
+  readonly target: string;
   readonly port: number;
   readonly isSecure: boolean;
   readonly isDefault: boolean;
@@ -133,7 +135,7 @@ function serverOf({ block }: Directive, outer: Scope, note: (directive: Directiv
     else note(directive);
   });
   for (const directive of inner) locations.push(...locationsOf(directive, scope, note));
-  const usual: Listen = { port: 80, isSecure: false, isDefault: false };
+  const usual: Listen = { target: '80', port: 80, isSecure: false, isDefault: false };
   return { listens: listens.length === 0 ? [usual] : listens, names, certificate, key, scope, locations };
 }
 
@@ -149,7 +151,7 @@ function listenOf({ args, sourceLine }: Directive): readonly Listen[] {
   const port = Number(digits);
   if (port < 1 || port > 65_535)
     throw new ConfigurationError(`invalid port in "${target}" of the "listen" directive in ${sourceLine}`);
-  return [{ port, isSecure: more.includes('ssl'), isDefault: more.includes('default_server') }];
+  return [{ target, port, isSecure: more.includes('ssl'), isDefault: more.includes('default_server') }];
 }
 
 function locationsOf(directive: Directive, outer: Scope, note: (directive: Directive) => void): readonly Location[] {

@@ -1,7 +1,7 @@
 /** `redis-server`: an in-memory store with the most frequent commands. Data is saved only with `appendonly yes`. */
 import { createServer, type Socket } from 'node:net';
 import type { AsyncCall, AsyncTool } from '../async-tool.ts';
-import { type Closing, serveUntilEnd } from '../http-serving.ts';
+import { type Closing, listenAt, serveUntilEnd } from '../http-serving.ts';
 import { Log } from '../log.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 import { Database } from './database.ts';
@@ -33,7 +33,7 @@ export const redisServer: AsyncTool = async (call) => {
     socket.once('close', () => sockets.delete(socket));
     attend(socket, shared);
   });
-  await call.container.listen(server, port);
+  await listenAt(call.container, server, { port, addresses: settings.get('bind').split(/\s+/) });
   log.write(`1:M ${new Date().toUTCString().slice(5, 25)} * Ready to accept connections tcp\n`);
   // Connections of clients have no natural end, so they are closed.
   const closing: Closing = {

@@ -16,8 +16,6 @@ import type { Network, SocketHost } from './lockstep-process.ts';
 export interface RelayOptions {
   /** That of the pod. */
   readonly address: string;
-  /** Where 127.0.0.1 leads. */
-  readonly loopback: string;
   /** Is called when a connection of another user is reset. Null in simulation, which has no other users. */
   readonly onStranger: (() => void) | null;
   /** Shows all clients outside of the pod at one address, because on threads theirs would pass for localhost. */
@@ -45,13 +43,7 @@ const tcpOptionNames: Readonly<Record<number, keyof TcpOptions>> = {
   18: 'userTimeoutMs',
 };
 
-interface Relay extends RelayOptions {
-  /** The address that the program has bound, by the end at which the pod listens for it. */
-  readonly listening: Map<string, string>;
-}
-
-export function relayOf(given: RelayOptions): Network {
-  const options = { listening: new Map<string, string>(), ...given };
+export function relayOf(options: RelayOptions): Network {
   return {
     socket: (host) => new RelayedSocket(options, host),
     resolve: (name) =>
@@ -66,13 +58,12 @@ export function relayOf(given: RelayOptions): Network {
 export class RelayedSocket implements Resource {
   /** Undefined until it is connected. */
   remote: SocketAddress | undefined;
-  readonly #options: Relay;
+  readonly #options: RelayOptions;
   readonly #host: SocketHost;
   readonly #unread = new ByteQueue();
   readonly #accepted: RelayedSocket[] = [];
   #local: SocketAddress = { host: anywhere, port: 0 };
   #listener: Server | undefined;
-  #forgetListener: (() => void) | undefined;
   #socket: Socket | undefined;
   #hasInputEnded = false;
   #isBroken = false;
@@ -82,9 +73,13 @@ export class RelayedSocket implements Resource {
   #tcp = tcpDefaults;
   #keepsAlive = false;
 
-  constructor(options: Relay, host: SocketHost) {
+  constructor(options: RelayOptions, host: SocketHost) {
     this.#options = options;
     this.#host = host;
+  }
+
+  get #isOnThreads(): boolean {
+    return this.#options.onStranger !== null;
   }
 
   events(): number {
@@ -134,7 +129,6 @@ export class RelayedSocket implements Resource {
     const socket = this.#socket;
     this.#isClosed = true;
     this.#listener?.close();
-    this.#forgetListener?.();
     for (const accepted of this.#accepted.splice(0)) accepted.close();
     if (socket === undefined || socket.destroyed) return;
     if (this.remote === undefined) socket.destroy();
@@ -143,21 +137,18 @@ export class RelayedSocket implements Resource {
   }
 
   #listen(): Promise<Answer> {
+    const { address, upgrade, onStranger, hidesClients } = this.#options;
+    const { host, port } = this.#local;
     const accept = (socket: Socket): void => {
       if (this.#isClosed) return reset(socket);
       const accepted = new RelayedSocket(this.#options, this.#host);
       accepted.#attach(socket, this.#options.screen?.(socket));
-      accepted.#establish(socket, this.#options.hidesClients);
+      accepted.#establish(socket, hidesClients && host !== localhost);
       this.#accepted.push(accepted);
       this.#host.changed(this);
     };
-    const { address, loopback, listening, upgrade, onStranger } = this.#options;
-    const { host, port } = this.#local;
-    const inPod = { host: host === localhost ? loopback : host, port };
-    // On threads, localhost and the pod's address are one, so the first of the two listeners gets all clients.
-    if ((listening.get(keyOf(inPod)) ?? host) !== host) return Promise.resolve(0);
     const listener = createServer(socketOptions, (socket) => {
-      const peer = onStranger === null ? 'own' : peerOf(socket);
+      const peer = onStranger === null ? 'own' : peerOf(socket, address);
       if (peer === 'own') return upgrade ? upgrade(socket, accept) : accept(socket);
       reset(socket.on('error', () => {}));
       return peer === 'stranger' && onStranger?.();
@@ -165,11 +156,8 @@ export class RelayedSocket implements Resource {
     if (onStranger !== null) makePrivate({ host: host === localhost || host === anywhere ? address : host, port });
     this.#listener = listener;
     return new Promise((resolve, reject) =>
-      listener.on('error', reject).listen(inPod, () => {
+      listener.on('error', reject).listen({ host, port }, () => {
         this.#local = { host, port: (listener.address() as { readonly port: number }).port };
-        const key = keyOf({ host: inPod.host, port: this.#local.port });
-        listening.set(key, host);
-        this.#forgetListener = () => listening.delete(key);
         resolve(0);
       }),
     );
@@ -177,14 +165,14 @@ export class RelayedSocket implements Resource {
 
   #connect({ host, port }: SocketAddress): Answer {
     if (this.#socket !== undefined) return -(this.#takeError() || errno[this.remote ? 'EISCONN' : 'EALREADY']);
-    const { address, loopback } = this.#options;
+    const { address } = this.#options;
     const isLocal = host === localhost || host === anywhere;
     // Linux has chosen the local address by now, and a program can announce it before the connection is made.
-    this.#local = { host: isLocal ? loopback : address, port: 0 };
+    this.#local = { host: isLocal ? localhost : address, port: 0 };
     // On threads, all pods share the machine's loopback device, and a peer sees this one only if it binds its address.
     const isWithinCluster = host.startsWith('127.') || host.startsWith(`${defaultServiceNetwork}.`);
-    const source = address === loopback && isWithinCluster && { localAddress: address };
-    const socket = connect({ host: isLocal ? loopback : host, port, ...source, ...socketOptions });
+    const source = this.#isOnThreads && !isLocal && isWithinCluster && { localAddress: address };
+    const socket = connect({ host: isLocal ? localhost : host, port, ...source, ...socketOptions });
     this.#attach(socket.once('connect', () => this.#establish(socket)));
     return -errno.EINPROGRESS;
   }
@@ -208,7 +196,9 @@ export class RelayedSocket implements Resource {
     const remote = ipv4Of(socket.remoteAddress);
     const shown = isHidden ? elsewhere : remote;
     this.#local = { host: ipv4Of(socket.localAddress), port: socket.localPort ?? 0 };
-    this.remote = { host: remote === this.#options.loopback ? localhost : shown, port: socket.remotePort ?? 0 };
+    // On threads, the clients in the pod come from its address.
+    const isInPod = this.#isOnThreads && remote === this.#options.address;
+    this.remote = { host: isInPod ? localhost : shown, port: socket.remotePort ?? 0 };
     this.#applyOptions();
   }
 
@@ -243,10 +233,6 @@ export class RelayedSocket implements Resource {
 function reset(socket: Socket): void {
   if (socket.writableEnded || 'encrypted' in socket) socket.destroy();
   else socket.resetAndDestroy();
-}
-
-function keyOf({ host, port }: SocketAddress): string {
-  return `${host}:${port}`;
 }
 
 /** The library only knows IPv4, and the only other address of a pod is `::1`. */

@@ -40,7 +40,7 @@ export async function runInLockstep(call: ToolCall, program: Program): Promise<n
     hasRealTime: simulation === null,
     hasRealChance: simulation === null,
     now: processClock(),
-    network: relayOf({ address: call.address, loopback: call.loopback, screen, upgrade, hidesClients, onStranger }),
+    network: relayOf({ address: call.address, screen, upgrade, hidesClients, onStranger }),
     files: new PodFiles(call, program.folderInPod),
     output(stream, bytes) {
       output(stream, bytes);

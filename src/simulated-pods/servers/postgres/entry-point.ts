@@ -34,7 +34,7 @@ const tracedLog = /(?<=LOG: {2})(?:.*automatic recovery|.*is ready to accept|.*t
 
 export function checkReadiness(call: ToolCall): Promise<number> | null {
   if (call.tool !== 'pg_isready') return null;
-  return isReady(call.args, call.env, call.loopback).then(({ exitCode, output }) => {
+  return isReady(call.args, call.env).then(({ exitCode, output }) => {
     call.output('stdout', output);
     return exitCode;
   });

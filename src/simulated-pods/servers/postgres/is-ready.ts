@@ -24,7 +24,6 @@ const options = {
 export async function isReady(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
-  ownAddress: string,
 ): Promise<Readiness> {
   try {
     const { values } = parseArgs({ args: [...args], options });
@@ -34,7 +33,7 @@ export async function isReady(
     const database = values.dbname?.replace(/^dbname=(\S+).*/, '$1') || env['PGDATABASE'] || user;
     const isLocal = /^(?:\/|(?:localhost|127\.0\.0\.1|::1)$)/.test(host);
     const timeoutMs = 1_000 * Number(values.timeout ?? 3);
-    const exitCode = await ping(isLocal ? ownAddress : host, port, startMessage({ user, database }), timeoutMs);
+    const exitCode = await ping(isLocal ? '127.0.0.1' : host, port, startMessage({ user, database }), timeoutMs);
     return { exitCode, output: values.quiet ? '' : `${host}:${port} - ${states[exitCode]}\n` };
   } catch (error) {
     return { exitCode: 3, output: `pg_isready: ${(error as Error).message}\n` };

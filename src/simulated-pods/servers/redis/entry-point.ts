@@ -21,7 +21,7 @@ const isClient = ({ tool }: ToolCall): boolean => tool.endsWith('-cli');
 export function checkReadiness(call: ToolCall): Promise<number> | null {
   const ping = isClient(call) ? pingOf(call) : null;
   if (ping === null) return null;
-  return sendPing(ping, call.loopback).then((outcome) => {
+  return sendPing(ping).then((outcome) => {
     if (outcome === 'other') return start(call);
     if (ping.warning !== '') call.output('stderr', ping.warning);
     if (outcome === 'pong') call.output('stdout', 'PONG\n');

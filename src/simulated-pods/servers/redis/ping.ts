@@ -35,10 +35,10 @@ export function pingOf({ server, args, env }: Pick<ToolCall, 'server' | 'args' |
   return { host, port, commands: [...login, ['PING']], warning };
 }
 
-export function sendPing({ host, port, commands }: Ping, loopback: string): Promise<'pong' | 'refused' | 'other'> {
+export function sendPing({ host, port, commands }: Ping): Promise<'pong' | 'refused' | 'other'> {
   const expected = `${'+OK\r\n'.repeat(commands.length - 1)}+PONG\r\n`;
   return new Promise((resolve) => {
-    const socket = connect({ host: host === '127.0.0.1' || host === 'localhost' ? loopback : host, port, family: 4 });
+    const socket = connect({ host: host === 'localhost' ? '127.0.0.1' : host, port, family: 4 });
     let replies = '';
     socket.on('error', ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && resolve('refused'));
     socket.on('close', () => resolve(replies === expected ? 'pong' : 'other'));
