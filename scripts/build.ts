@@ -63,6 +63,8 @@ const asScript: BuildOptions = {
 const workerEntry = 'src/platform/threads/worker-entry.ts';
 const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
 const containerEntry = 'src/programs/container-thread.ts';
+/** This is a script, because threads get it with `--require`. */
+const furtherThread = 'src/programs/further-thread.ts';
 const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** The module that the workload `actors` spawns. */
 const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
@@ -122,7 +124,11 @@ async function writeThreads(): Promise<void> {
     build({
       ...asScript,
       ...small,
-      entryPoints: { 'worker-entry': workerEntry, 'compiler-libraries': compilerLibraries },
+      entryPoints: {
+        'worker-entry': workerEntry,
+        'compiler-libraries': compilerLibraries,
+        'further-thread': furtherThread,
+      },
     }),
     writeThreadsOf(['actors/entries']),
     build({ ...asModule, ...small, entryPoints: [scriptedActor] }),

@@ -42,6 +42,7 @@ const kinds = {
   'udp everywhere': 10,
   'udp address': 11,
   'udp loopback': 12,
+  parent: 13,
 } as const;
 /** The 32-bit cells of an entry. `key` has the kind and the port of the pod, and is 0 while the entry is not valid. */
 const cells = { thread: 0, parent: 1, address: 2, machinePort: 3, key: 4 } as const;
@@ -142,10 +143,18 @@ export class PortTable {
     return null;
   }
 
+  /** Records a thread that starts others, so that their entries end with its own parent. */
+  addParent(owner: PortOwner): void {
+    this.#record(keyOf('parent', 0), anyHost, 0, owner);
+  }
+
   /** Removes the entries of a thread that has ended, and those of the threads that it has started. */
   forgetThread(thread: number): void {
     for (let entry = this.#used() - 1; entry >= 0; entry -= 1) {
-      if (this.#read(entry, 'thread') === thread + 1 || this.#read(entry, 'parent') === thread + 1) this.#free(entry);
+      const owner = this.#read(entry, 'thread') - 1;
+      if (owner !== thread && this.#read(entry, 'parent') !== thread + 1) continue;
+      this.#free(entry);
+      if (owner !== thread && owner !== -1) this.forgetThread(owner);
     }
   }
 

@@ -60,6 +60,38 @@ test('a built-in server that is configured for localhost refuses other clients',
   expect(await logOf(cluster, { name: 'main', image: 'busybox', command: ['sh', '-c', line] })).toBe('8002\ndone\n');
 });
 
+test('the threads that a module starts have the files and the loopback of its pod', async () => {
+  const port = await machineServer({ port: 0, host: '127.0.0.1' });
+  const thread = `import { fork } from 'node:child_process';
+    import { once } from 'node:events';
+    import fs from 'node:fs';
+    import { createServer } from 'node:http';
+    import { parentPort, Worker, workerData } from 'node:worker_threads';
+    for (const file of workerData) fs.appendFileSync(file, 'x');
+    const machine = await fetch('http://localhost:${port}').then(() => 'reached', (error) => error.cause.code);
+    await once(fork('./first.cjs'), 'exit').then(([code]) => fs.appendFileSync('/host/codes', String(code)));
+    const nested = "require('fs').appendFileSync('/host/nested', process.env.NODE_OPTIONS)";
+    new Worker(nested, { eval: true }).on('exit', () =>
+      createServer((_, reply) => reply.end(machine)).listen(81, 'localhost', () => parentPort.postMessage('listens')));`;
+  const folder = temporaryProject({ ...app, 'app/thread.mjs': thread, 'app/mine': '', 'app/first.cjs': '' });
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = `const files = [__dirname + '/mine', 'new', '/host/file'];
+    const replies = [];
+    for (const file of ['./thread.mjs', url.pathToFileURL(__dirname + '/thread.mjs')]) {
+      const thread = new (require('node:worker_threads').Worker)(file, { workerData: files });
+      await events.once(thread, 'message');
+      replies.push(await (await fetch('http://localhost:81', { headers: { connection: 'close' } })).text());
+      await thread.terminate();
+    }
+    return [...replies, ...[...files, '/host/nested', '/host/codes'].map((file) => fs.readFileSync(file, 'utf8'))];`;
+  const value = '--require ./first.cjs';
+  const container = evaluating(body, { volumeMounts, workingDir: '/app' }, [{ name: 'NODE_OPTIONS', value }]);
+  const result = await resultOf(cluster, container, { volumes: [{ name: 'host', emptyDir: {} }] });
+  expect(result).toEqual(['ECONNREFUSED', 'ECONNREFUSED', 'xx', 'xx', 'xx', value + value, '00']);
+  expect(readFileSync(join(folder, 'app/mine'), 'utf8')).toBe('');
+  expect(existsSync(join(folder, 'app/new'))).toBe(false);
+});
+
 test('a path that does not exist cannot be shared', async () => {
   const missing = join(temporaryProject({}), 'missing');
   await expect(Cluster.start({ shareWithPods: [`${missing}:/data`] })).rejects.toThrow(`${missing} does not exist`);

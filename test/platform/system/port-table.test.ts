@@ -53,3 +53,11 @@ test('a pod of processes has the ports of the machine', () => {
   unshare();
   expect(table.machinePortOf('tcp', one)).toBeNull();
 });
+
+test('the end of a thread removes the ports of the threads that its children have started', () => {
+  const table = new PortTable();
+  table.addParent(owner);
+  table.add('tcp', one, 50_001, { thread: 9, parent: owner.thread });
+  table.forgetThread(owner.parent);
+  expect(table.machinePortOf('tcp', one)).toBeNull();
+});

@@ -1,6 +1,6 @@
 /**
  * Shows a module the files of its container through `node:fs`: its volumes, its image and its own root folder. So no
- * call changes a file of the machine. This is not a security boundary: native code, threads and processes that a module
+ * call changes a file of the machine. This is not a security boundary: native code and the processes that a module
  * starts use the original calls.
  */
 import fs from 'node:fs';

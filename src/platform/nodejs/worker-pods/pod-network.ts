@@ -1,7 +1,7 @@
 /**
  * Gives the thread of a container the addresses of its pod, as `pod-addresses.ts` decides. This is done where Node.js
  * passes an address to the operating system, so it holds for all variants of `listen`, `connect` and `send`, and for
- * names. This is not a security boundary: threads and processes that a module starts use the original calls.
+ * names. This is not a security boundary: the processes that a module starts use the original calls.
  */
 import { isIPv6, type Server } from 'node:net';
 import { performance } from 'node:perf_hooks';

@@ -3,16 +3,17 @@ import os from 'node:os';
 import { Readable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { MessagePort } from 'node:worker_threads';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import { routeKey } from '../../../kubernetes/ports/routes.ts';
 import type { Container } from '../../../programs/container/container.ts';
-import type { ContainerFaults } from '../../../programs/container/container-faults.ts';
+import { ContainerFaults } from '../../../programs/container/container-faults.ts';
 import { ServiceRoutes } from '../../../programs/container/service-routes.ts';
 import { PortTable } from '../../system/port-table.ts';
 import { publishPatches, redefine, replace } from '../patch.ts';
 import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
 import { keepOwnTimeZone } from '../time-zone.ts';
+import { confineThreads, inherit } from './further-threads.ts';
 import { enforceKeepAlive } from './keep-alive.ts';
 import { becomeProcess } from './own-process.ts';
 import { type IsOfCluster, PodAddresses } from './pod-addresses.ts';
@@ -33,17 +34,40 @@ export function becomePod(
 ): void {
   captureOutput(container);
   // This comes first, so that all other redirections see the addresses of pods.
-  const ports = new PortTable(startup.podPorts.memory);
-  mapPodPorts(ports, startup.podPorts.nodeThread);
-  allowPrivilegedPorts(startup.address);
+  const ports = usePodPorts(startup);
   const routes = new ServiceRoutes(startup, port);
   leadToServices(routes, faults);
   // This comes last, so that it sees the addresses that the program has asked for, and not the endpoints of Services.
   confineToPod(new PodAddresses(startup, ports, servedByCluster(startup, routes, faults)));
   resolveAsPod(startup, faults);
-  if (startup.start.type === 'module') showPod(startup, startup.start.url, port);
+  if (startup.start.type === 'module') showPod(startup, startup.start.url, port, ports);
   if (startup.node?.isChild) passInput(container);
   replace(globalThis as { container?: Container }, 'container', container);
+}
+
+/**
+ * Gives a further thread of a module the files and the loopback of its pod. It has no link to the node, so it reaches
+ * other pods and Services as a program of the machine does.
+ */
+export function joinPod(): void {
+  const { startup, moduleUrl, workingDirectory } = inherit();
+  const ports = usePodPorts(startup);
+  const { port1: silent } = new MessageChannel();
+  const isOfCluster = servedByCluster(
+    startup,
+    new ServiceRoutes(startup, silent),
+    new ContainerFaults(startup, silent),
+  );
+  confineToPod(new PodAddresses(startup, ports, isOfCluster));
+  showMachine(startup, moduleUrl, ports).workingDirectory = workingDirectory;
+  publishPatches();
+}
+
+function usePodPorts({ podPorts, address }: ContainerStartup): PortTable {
+  const ports = new PortTable(podPorts.memory);
+  mapPodPorts(ports, podPorts.nodeThread);
+  allowPrivilegedPorts(address);
+  return ports;
 }
 
 /** The API, etcd and the name server are at 127.0.0.1 of the machine, and the cluster tells pods these addresses. */
@@ -59,20 +83,27 @@ function servedByCluster(
 }
 
 /** Gives a module and its packages the process, the files and the host name of the pod. */
-function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort): void {
-  const paths = new PodPaths(startup, moduleUrl);
+function showPod(startup: ContainerStartup, moduleUrl: string, port: MessagePort, ports: PortTable): void {
   becomeProcess(startup, port);
-  enterWorkingDirectory(paths);
   enforceKeepAlive(startup.networkChannel);
+  showMachine(startup, moduleUrl, ports);
+  if (startup.node?.flags.includes('--expose-gc')) exposeGc();
+  publishPatches();
+}
+
+/** Installs what all threads of a module have in common. */
+function showMachine(startup: ContainerStartup, moduleUrl: string, ports: PortTable): PodPaths {
+  const paths = new PodPaths(startup, moduleUrl);
+  confineThreads(startup, moduleUrl, paths, ports);
+  enterWorkingDirectory(paths);
   confineFiles(paths);
   confineUnixSockets(paths, startup.address);
   loadFromVolumes(paths);
   keepOwnTimeZone();
-  if (startup.node?.flags.includes('--expose-gc')) exposeGc();
   replace(os, 'hostname', () => startup.hostname);
   replace(os, 'homedir', () => process.env['HOME'] ?? '/root');
   replace(os, 'tmpdir', () => process.env['TMPDIR']?.replace(/(?<=.)\/$/, '') || '/tmp');
-  publishPatches();
+  return paths;
 }
 
 /** `--expose-gc` applies to the whole process, so another thread can clear it too early. */
