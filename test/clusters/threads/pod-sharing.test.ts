@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createRequire, isBuiltin } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -90,6 +91,43 @@ test('the threads that a module starts have the files and the loopback of its po
   expect(result).toEqual(['ECONNREFUSED', 'ECONNREFUSED', 'xx', 'xx', 'xx', value + value, '00']);
   expect(readFileSync(join(folder, 'app/mine'), 'utf8')).toBe('');
   expect(existsSync(join(folder, 'app/new'))).toBe(false);
+});
+
+test.runIf(isBuiltin('node:sqlite'))('the databases of node:sqlite are files of the container', async () => {
+  const folder = temporaryProject(app);
+  const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
+  const seed = new DatabaseSync(join(folder, 'app/seed.db'));
+  seed.exec('PRAGMA journal_mode = WAL; CREATE TABLE t (k); INSERT INTO t VALUES (1)');
+  seed.close();
+  const before = readFileSync(join(folder, 'app/seed.db'));
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = `const { DatabaseSync } = await import('node:sqlite');
+    const rows = (at) => outcome(() => {
+      const db = new DatabaseSync(at);
+      db.exec('CREATE TABLE IF NOT EXISTS t (k); INSERT INTO t VALUES (2)');
+      return db.prepare('SELECT * FROM t').all().length;
+    });
+    const places = [__dirname + '/seed.db', 'new.db', '/host/a.db', 'file:/host/a.db?mode=rw', ':memory:', ${JSON.stringify(join(folder, 'out.db'))}];
+    const read = new DatabaseSync('seed.db').prepare('SELECT * FROM t').all().length;
+    return [read, ...(await Promise.all(places.map(rows))), fs.existsSync('/host/a.db')];`;
+  const run = (more: object) =>
+    resultOf(cluster, evaluating(body, { volumeMounts, ...more }), { volumes: [{ name: 'host', emptyDir: {} }] });
+  expect(await run({})).toEqual([1, 2, 1, 1, 2, 1, 1, true]);
+  const refused = 'ERR_SQLITE_ERROR';
+  const securityContext = { readOnlyRootFilesystem: true };
+  expect(await run({ securityContext })).toEqual([1, refused, refused, 1, 2, 1, refused, true]);
+  expect(readdirSync(folder, { recursive: true })).toEqual(
+    ['app', 'app/main.cjs', 'app/package.json', 'app/seed.db'].map((name) => join(name)),
+  );
+  expect(readFileSync(join(folder, 'app/seed.db'))).toEqual(before);
+});
+
+test('a heap snapshot is a file of the container', async () => {
+  const folder = temporaryProject(app);
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = "return fs.statSync(require('node:v8').writeHeapSnapshot(__dirname + '/heap')).size > 0;";
+  expect(await resultOf(cluster, evaluating(body))).toBe(true);
+  expect(existsSync(join(folder, 'app/heap'))).toBe(false);
 });
 
 test('a path that does not exist cannot be shared', async () => {

@@ -15,6 +15,7 @@ import { allowPrivilegedPorts, mapPodPorts } from '../sockets/port-mapping.ts';
 import { keepOwnTimeZone } from '../time-zone.ts';
 import { confineThreads, inherit } from './further-threads.ts';
 import { enforceKeepAlive } from './keep-alive.ts';
+import { confineNativeFiles } from './native-files.ts';
 import { becomeProcess } from './own-process.ts';
 import { type IsOfCluster, PodAddresses } from './pod-addresses.ts';
 import { confineFiles } from './pod-files.ts';
@@ -97,6 +98,7 @@ function showMachine(startup: ContainerStartup, moduleUrl: string, ports: PortTa
   confineThreads(startup, moduleUrl, paths, ports);
   enterWorkingDirectory(paths);
   confineFiles(paths);
+  confineNativeFiles(paths);
   confineUnixSockets(paths, startup.address);
   loadFromVolumes(paths);
   keepOwnTimeZone();
