@@ -122,12 +122,24 @@ test.runIf(isBuiltin('node:sqlite'))('the databases of node:sqlite are files of 
   expect(readFileSync(join(folder, 'app/seed.db'))).toEqual(before);
 });
 
+test('a container has the usual folders for logs and temporary files', async () => {
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(app)) });
+  const body = "return ['/var/log', '/var/tmp', '/dev/shm'].map((folder) => fs.readdirSync(folder));";
+  expect(await resultOf(cluster, evaluating(body))).toEqual([[], [], []]);
+});
+
 test('a heap snapshot is a file of the container', async () => {
   const folder = temporaryProject(app);
   await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
   const body = "return fs.statSync(require('node:v8').writeHeapSnapshot(__dirname + '/heap')).size > 0;";
   expect(await resultOf(cluster, evaluating(body))).toBe(true);
   expect(existsSync(join(folder, 'app/heap'))).toBe(false);
+});
+
+test.runIf(existsSync('/etc/os-release'))('a package can tell for which system it must load an add-on', async () => {
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(app)) });
+  const release = await resultOf(cluster, evaluating("return fs.readFileSync('/etc/os-release', 'utf8');"));
+  expect(release).toBe(readFileSync('/etc/os-release', 'utf8'));
 });
 
 test('a path that does not exist cannot be shared', async () => {

@@ -46,9 +46,11 @@ export interface PathUse {
 /** The originals, because the patched ones ask this file. */
 const { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } = fs;
 const devices = /^\/(?:dev\/(?:null|zero|full|u?random|std(?:in|out|err)|fd\/\d+)|proc\/self\/fd\/\d+)$/;
+/** Images of Node.js have these, so programs write there without creating them. */
+const usualFolders = ['/dev/shm', '/var/log', '/var/tmp'];
 const kernelFolders = /^\/(?:proc|sys)(?:\/|$)/;
 /** Packages look for these files before they start a child process or load an add-on. */
-const systemFiles = /^\/(?:(?:usr\/(?:local\/)?)?(?:s?bin|lib\w*)|etc\/ssl\/certs)\//;
+const systemFiles = /^\/(?:(?:usr\/(?:local\/)?)?(?:s?bin|lib\w*)|etc\/ssl\/certs)\/|^\/etc\/(?:os|alpine)-release$/;
 
 export class PodPaths {
   workingDirectory: string;
@@ -88,7 +90,8 @@ export class PodPaths {
       this.#mounts.some(({ containerPath }) => inContainer(folder).parent.equals(containerPath));
     const workspace = this.#project === null ? [] : foldersAround(this.#project.folder).filter(isBelowMount);
     this.#kept = [...code, ...workspace].map(inContainer);
-    for (const folder of [this.#project?.folder, this.#project?.alias]) if (folder) this.#makeWayTo(folder);
+    for (const folder of [this.#project?.folder, this.#project?.alias]) if (folder) this.#makeFolder(dirname(folder));
+    for (const folder of usualFolders) this.#makeFolder(this.#throughLinks(resolve(folder), true));
   }
 
   /** Returns where an argument of a call leads, or null if it is no path. */
@@ -221,10 +224,11 @@ export class PodPaths {
     }
   }
 
-  /** Creates the folders around the project, in which a real image would have it. */
-  #makeWayTo(folder: string): void {
+  /** Creates a folder that a real image would have, such as the one around the project. */
+  #makeFolder(folder: string): void {
     const path = inContainer(folder);
-    if (mountAt(path, this.#mounts) === undefined) mkdirSync(path.parent.below(this.#root), { recursive: true });
+    const host = path.below(this.#root);
+    if (mountAt(path, this.#mounts) === undefined && !existsSync(host)) mkdirSync(host, { recursive: true });
   }
 
   #rootAround(host: string): string | undefined {
