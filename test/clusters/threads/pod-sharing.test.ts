@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createRequire, isBuiltin } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -44,6 +45,101 @@ test('a config file shares folders and a port, and nothing else', async () => {
   expect(await inHostPath(cluster, join(folder, 'private'), 'ls /host')).toBe('');
   const body = `return Promise.all(['localhost:${shared}', '127.0.0.1:${shared}', 'localhost:${other}'].map((at) => outcome(async () => (await fetch('http://' + at)).text())));`;
   expect(await resultOf(cluster, evaluating(body))).toEqual(['machine', 'machine', 'ECONNREFUSED']);
+});
+
+test('a built-in server that is configured for localhost refuses other clients', async () => {
+  await using cluster = await Cluster.start(options);
+  const line = `echo 'events {} http { server { listen 127.0.0.1:8001; listen [::1]:8001; listen 8002; } }' > /tmp/nginx.conf
+    nginx -c /tmp/nginx.conf > /dev/null 2>&1 &
+    httpd -p localhost:8003
+    redis-server --bind 127.0.0.1 -::1 --port 8004 > /dev/null &
+    for port in 8001 8002 8003 8004; do
+      until nc -z localhost $port; do sleep 0.05; done
+      nc -z $(hostname -i) $port && echo $port
+    done 2> /dev/null
+    echo done`;
+  expect(await logOf(cluster, { name: 'main', image: 'busybox', command: ['sh', '-c', line] })).toBe('8002\ndone\n');
+});
+
+test('the threads that a module starts have the files and the loopback of its pod', async () => {
+  const port = await machineServer({ port: 0, host: '127.0.0.1' });
+  const thread = `import { fork } from 'node:child_process';
+    import { once } from 'node:events';
+    import fs from 'node:fs';
+    import { createServer } from 'node:http';
+    import { parentPort, Worker, workerData } from 'node:worker_threads';
+    for (const file of workerData) fs.appendFileSync(file, 'x');
+    const machine = await fetch('http://localhost:${port}').then(() => 'reached', (error) => error.cause.code);
+    await once(fork('./first.cjs'), 'exit').then(([code]) => fs.appendFileSync('/host/codes', String(code)));
+    const nested = "require('fs').appendFileSync('/host/nested', process.env.NODE_OPTIONS)";
+    new Worker(nested, { eval: true }).on('exit', () =>
+      createServer((_, reply) => reply.end(machine)).listen(81, 'localhost', () => parentPort.postMessage('listens')));`;
+  const folder = temporaryProject({ ...app, 'app/thread.mjs': thread, 'app/mine': '', 'app/first.cjs': '' });
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = `const files = [__dirname + '/mine', 'new', '/host/file'];
+    const replies = [];
+    for (const file of ['./thread.mjs', url.pathToFileURL(__dirname + '/thread.mjs')]) {
+      const thread = new (require('node:worker_threads').Worker)(file, { workerData: files });
+      await events.once(thread, 'message');
+      replies.push(await (await fetch('http://localhost:81', { headers: { connection: 'close' } })).text());
+      await thread.terminate();
+    }
+    return [...replies, ...[...files, '/host/nested', '/host/codes'].map((file) => fs.readFileSync(file, 'utf8'))];`;
+  const value = '--require ./first.cjs';
+  const container = evaluating(body, { volumeMounts, workingDir: '/app' }, [{ name: 'NODE_OPTIONS', value }]);
+  const result = await resultOf(cluster, container, { volumes: [{ name: 'host', emptyDir: {} }] });
+  expect(result).toEqual(['ECONNREFUSED', 'ECONNREFUSED', 'xx', 'xx', 'xx', value + value, '00']);
+  expect(readFileSync(join(folder, 'app/mine'), 'utf8')).toBe('');
+  expect(existsSync(join(folder, 'app/new'))).toBe(false);
+});
+
+test.runIf(isBuiltin('node:sqlite'))('the databases of node:sqlite are files of the container', async () => {
+  const folder = temporaryProject(app);
+  const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
+  const seed = new DatabaseSync(join(folder, 'app/seed.db'));
+  seed.exec('PRAGMA journal_mode = WAL; CREATE TABLE t (k); INSERT INTO t VALUES (1)');
+  seed.close();
+  const before = readFileSync(join(folder, 'app/seed.db'));
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = `const { DatabaseSync } = await import('node:sqlite');
+    const rows = (at) => outcome(() => {
+      const db = new DatabaseSync(at);
+      db.exec('CREATE TABLE IF NOT EXISTS t (k); INSERT INTO t VALUES (2)');
+      return db.prepare('SELECT * FROM t').all().length;
+    });
+    const places = [__dirname + '/seed.db', 'new.db', '/host/a.db', 'file:/host/a.db?mode=rw', ':memory:', ${JSON.stringify(join(folder, 'out.db'))}];
+    const read = new DatabaseSync('seed.db').prepare('SELECT * FROM t').all().length;
+    return [read, ...(await Promise.all(places.map(rows))), fs.existsSync('/host/a.db')];`;
+  const run = (more: object) =>
+    resultOf(cluster, evaluating(body, { volumeMounts, ...more }), { volumes: [{ name: 'host', emptyDir: {} }] });
+  expect(await run({})).toEqual([1, 2, 1, 1, 2, 1, 1, true]);
+  const refused = 'ERR_SQLITE_ERROR';
+  const securityContext = { readOnlyRootFilesystem: true };
+  expect(await run({ securityContext })).toEqual([1, refused, refused, 1, 2, 1, refused, true]);
+  expect(readdirSync(folder, { recursive: true })).toEqual(
+    ['app', 'app/main.cjs', 'app/package.json', 'app/seed.db'].map((name) => join(name)),
+  );
+  expect(readFileSync(join(folder, 'app/seed.db'))).toEqual(before);
+});
+
+test('a container has the usual folders for logs and temporary files', async () => {
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(app)) });
+  const body = "return ['/var/log', '/var/tmp', '/dev/shm'].map((folder) => fs.readdirSync(folder));";
+  expect(await resultOf(cluster, evaluating(body))).toEqual([[], [], []]);
+});
+
+test('a heap snapshot is a file of the container', async () => {
+  const folder = temporaryProject(app);
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = "return fs.statSync(require('node:v8').writeHeapSnapshot(__dirname + '/heap')).size > 0;";
+  expect(await resultOf(cluster, evaluating(body))).toBe(true);
+  expect(existsSync(join(folder, 'app/heap'))).toBe(false);
+});
+
+test.runIf(existsSync('/etc/os-release'))('a package can tell for which system it must load an add-on', async () => {
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(app)) });
+  const release = await resultOf(cluster, evaluating("return fs.readFileSync('/etc/os-release', 'utf8');"));
+  expect(release).toBe(readFileSync('/etc/os-release', 'utf8'));
 });
 
 test('a path that does not exist cannot be shared', async () => {
