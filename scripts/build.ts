@@ -22,6 +22,8 @@ import { writeTypes } from './types.ts';
 const workerEntry = 'src/platform/threads/worker-entry.ts';
 const compilerLibraries = 'src/platform/io/user-modules/libraries-entry.ts';
 const containerEntry = 'src/additions/node-pods/container-thread.ts';
+/** This is a script, because threads get it with `--require`. */
+const furtherThread = 'src/additions/node-pods/further-thread.ts';
 const labActor = 'src/lab/stress/workloads/holding-actor.ts';
 /** The module that the workload `actors` spawns. */
 const scriptedActor = 'src/lab/stress/workloads/actors/scripted-actor.ts';
@@ -81,7 +83,11 @@ async function writeThreads(): Promise<void> {
     build({
       ...asScript,
       ...small,
-      entryPoints: { 'worker-entry': workerEntry, 'compiler-libraries': compilerLibraries },
+      entryPoints: {
+        'worker-entry': workerEntry,
+        'compiler-libraries': compilerLibraries,
+        'further-thread': furtherThread,
+      },
     }),
     writeThreadsOf(['actors/entries']),
     build({ ...asModule, ...small, entryPoints: [scriptedActor] }),
