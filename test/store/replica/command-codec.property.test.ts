@@ -63,7 +63,10 @@ const { transaction } = fc.letrec<{ transaction: Transaction; operation: Operati
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant('transaction' as const), transaction }),
   fc.record({ type: fc.constant('leaseGrant' as const), id: lease, ttlSeconds: number }),
-  fc.record({ type: fc.constant('transaction' as const), transaction, isVital: fc.constant(true) }),
+  fc.record(
+    { type: fc.constant('transaction' as const), transaction, isVital: fc.constant(true), replyBytesMax: number },
+    { requiredKeys: ['type', 'transaction'] },
+  ),
   fc.record({ type: fc.constant('leaseGrant' as const), id: lease, ttlSeconds: number, isVital: fc.constant(true) }),
   fc.record({ type: fc.constant('leaseRevoke' as const), id: lease }),
   fc.record({

@@ -25,9 +25,9 @@ function machineWith(megabytes: number): StateMachine {
   return machine;
 }
 
-function apply(machine: StateMachine, command: object): unknown {
-  const batch = { origin: { replica: 1, session: 1 }, firstNumber: 1, quotaBytes: 2 ** 31, commands: [command] };
-  const applied = machine.apply(encodeBatch(batch as never));
+function apply(machine: StateMachine, command: object, reserveBytes: number | null = 0): unknown {
+  const batch = { origin: { replica: 1, session: 1 }, firstNumber: 1, quotaBytes: 2 ** 31, reserveBytes };
+  const applied = machine.apply(encodeBatch({ ...batch, commands: [command] } as never));
   return applied.type === 'applied' && applied.outcomes[0].result.type;
 }
 
@@ -38,8 +38,16 @@ test('a write with too large a reply has no effect, except in the log of an earl
   expect(apply(machine, commandOf(request))).toBe('replyTooLarge');
   expect([machine.mvcc.revision, machine.mvcc.hash()]).toEqual([11, before]);
   const former = machineWith(10);
-  expect(apply(former, request)).toBe('transaction');
+  expect(apply(former, request, null)).toBe('transaction');
   expect(former.mvcc.keyspace.latest('written')).not.toBeNull();
+});
+
+test('a vital write passes the quota, but not the limit of its reply', () => {
+  const write = (command: object) => apply(machineWith(1), command, 2 ** 31);
+  const request = of([...puts(1, 'written'), all]);
+  expect(write(commandOf(request))).toBe('noSpace');
+  expect(write(commandOf({ ...request, isVital: true }))).toBe('transaction');
+  expect(write(commandOf({ ...request, isVital: true, replyBytesMax: 1_000 }))).toBe('replyTooLarge');
 });
 
 test('a read above the limit is refused with advice, and a backup of the same keys is complete', () => {
