@@ -25,14 +25,16 @@ class Queue extends Set<Entry> {
 export class RequestGate {
   readonly #activeMax: number;
   readonly #active = new Set<Entry>();
-  /** Small requests do not wait for large ones. */
+  readonly #keepsOrder: boolean;
   readonly #small = new Queue();
   readonly #large = new Queue();
   #bytes = 0;
   #isAdmitting = false;
 
-  constructor(activeMax: number) {
+  /** Unless it `keepsOrder`, small requests do not wait for large ones. */
+  constructor(activeMax: number, { keepsOrder = false } = {}) {
     this.#activeMax = activeMax;
+    this.#keepsOrder = keepsOrder;
   }
 
   get waiting(): number {
@@ -42,7 +44,7 @@ export class RequestGate {
   /** Calls `start` when the request has its turn, possibly at once. The returned function ends or cancels it. */
   enter(bodyBytes: number, start: () => void): () => void {
     const entry = { bytes: bodyBytes > smallReplyBytes ? bodyBytes : 0, start };
-    const queue = entry.bytes > 0 ? this.#large : this.#small;
+    const queue = entry.bytes > 0 || this.#keepsOrder ? this.#large : this.#small;
     if (this.waiting === 0 && entry.bytes === 0 && this.#active.size < this.#activeMax) {
       this.#active.add(entry);
       start();

@@ -5,6 +5,7 @@
 import { replyMargin, smallReplyBytes } from '../../runtime/actor/limits.ts';
 import { RequestGate } from '../../runtime/actor/request-gate.ts';
 import type { Deadline } from '../../waiting/deadline.ts';
+import { isReadOnly } from '../mvcc/transaction.ts';
 import { clientBacklogBytesMax, clientBacklogMax, clientWindowRequests } from '../replica/limits.ts';
 import type { StoreRequest } from '../replica/store-request.ts';
 import type { StoreClock } from './store-connection.ts';
@@ -15,7 +16,9 @@ const unpacedMax = 2;
 
 export class RequestWindow {
   readonly #clock: StoreClock;
-  readonly #gate = new RequestGate(clientWindowRequests);
+  /** A deletion must not overtake an earlier put of a large value. */
+  readonly #writes = new RequestGate(clientWindowRequests, { keepsOrder: true });
+  readonly #others = new RequestGate(clientWindowRequests);
   #open = 0;
   #openBytes = 0;
 
@@ -34,11 +37,12 @@ export class RequestWindow {
     const request = copyOf(given);
     const bytes = writtenBytes(request);
     const isPaced = this.#open >= unpacedMax && (request.type === 'range' || request.type === 'transaction');
+    const gate = makesEvents(request) ? this.#writes : this.#others;
     this.#open += 1;
     this.#openBytes += bytes;
     try {
       for (let replyBytesMax = smallReplyBytes; ; ) {
-        const { turn, leave } = this.#enter(Math.max(bytes, replyBytesMax), deadline);
+        const { turn, leave } = this.#enter(gate, Math.max(bytes, replyBytesMax), deadline);
         try {
           if (turn !== null) await turn;
           return await send(isPaced ? { ...request, replyBytesMax } : request);
@@ -56,9 +60,13 @@ export class RequestWindow {
   }
 
   /** `turn` is null if the request can be sent at once. */
-  #enter(bytes: number, deadline: Deadline): { readonly turn: Promise<void> | null; readonly leave: () => void } {
+  #enter(
+    gate: RequestGate,
+    bytes: number,
+    deadline: Deadline,
+  ): { readonly turn: Promise<void> | null; readonly leave: () => void } {
     const entry = { hasStarted: false, start: (): void => {} };
-    const leave = this.#gate.enter(bytes, () => {
+    const leave = gate.enter(bytes, () => {
       entry.hasStarted = true;
       entry.start();
     });
@@ -77,6 +85,11 @@ export class RequestWindow {
     const message = `the request was not executed, because this client has ${this.#open} open requests; await some of them before you send more`;
     return new StoreRequestError({ code: 'tooManyRequests', definite: true, message });
   }
+}
+
+/** Returns whether a request can change keys. */
+export function makesEvents(request: StoreRequest): boolean {
+  return request.type === 'leaseRevoke' || (request.type === 'transaction' && !isReadOnly(request.transaction));
 }
 
 /** Returns the bytes of the keys and values that a request writes. */

@@ -34,14 +34,14 @@ import { retry } from '../../waiting/retry.ts';
 import type { Event } from '../mvcc/event.ts';
 import { type KeyRange, prefixRange, singleKey } from '../mvcc/key-range.ts';
 import { type KeyValue, type LeaseId, noLease, noRevision, type Revision } from '../mvcc/key-value.ts';
-import { isReadOnly, putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
+import { putOperation, rangeQuery, type Transaction } from '../mvcc/transaction.ts';
 import type { StoreRef, WatchItem } from '../protocol/store.ts';
 import { type Fence, readWhileHeld, whileHeld } from '../replica/recipes/election.ts';
 import { requestProblem, watchProblem } from '../replica/request-shape.ts';
 import { definiteError } from '../replica/store-error.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import { KeyUpdates, type ValueChange } from './key-updates.ts';
-import { RequestWindow } from './request-window.ts';
+import { makesEvents, RequestWindow } from './request-window.ts';
 import { storeCalls } from './store-calls.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
 import { invalidRequest, isTransient, StoreRequestError, storeCancelled } from './store-request-error.ts';
@@ -415,10 +415,6 @@ function isRead(request: StoreRequest): boolean {
     request.type === 'status' ||
     request.type === 'leaseList'
   );
-}
-
-function makesEvents(request: StoreRequest): boolean {
-  return request.type === 'leaseRevoke' || (request.type === 'transaction' && !isReadOnly(request.transaction));
 }
 
 function eventsOf(item: WatchItem): Observable<Event> {

@@ -15,7 +15,7 @@ export const transactionDepthMax = 8;
 /** Requests of one replica that wait for a reply. */
 export const pendingRequestsMax = 10_000;
 
-/** The requests of one client of the library that are on their way. Further ones wait in the client. */
+/** The writes of one client of the library that are on their way, and likewise its other requests. */
 export const clientWindowRequests = 1_000;
 
 /** The open requests of such a client, and the bytes that they write. */

@@ -33,6 +33,15 @@ test('writes that nobody awaits all succeed, until their backlog is full', async
   expect(codes).toEqual([...Array(256).fill('leaseNotFound'), ...Array(4).fill('tooManyRequests')]);
 });
 
+test('writes that wait in the client are sent in the order of their calls', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, masters: 3, ...options });
+  const { store } = cluster;
+  const values = [...Array(8).fill(1_000_000), ...Array(1_100).fill(1), 100_000, 1];
+  const puts = values.map((bytes) => store.put('k', new Uint8Array(bytes), { timeoutMs: Infinity }));
+  const revisions = await Promise.all(puts);
+  expect(revisions).toEqual(revisions.toSorted((left, right) => left - right));
+});
+
 test('oversized input is refused with a short message that has the limit', async () => {
   await using cluster = await Cluster.start({ masters: 1, ...options });
   let transaction = { compares: [], success: [], failure: [] };
