@@ -66,8 +66,10 @@ export class StoreView {
   /** Carries out a call. `onReply` receives the bytes of the reply or an error. */
   carryOut(call: StoreCall, onReply: (response: Uint8Array | EtcdFailure) => readonly Effect[]): readonly Effect[] {
     return this.askInTurn(call.request, (reply) => {
-      if (reply.type === 'failure') return onReply(call.rescue?.(reply, this.header()) ?? reply);
-      const response = call.toResponse(reply, this.#store.identity);
+      const response =
+        reply.type === 'failure'
+          ? (call.rescue?.(reply, this.header()) ?? reply)
+          : call.toResponse(reply, this.#store.identity);
       return 'request' in response ? this.carryOut(response, onReply) : onReply(response);
     });
   }

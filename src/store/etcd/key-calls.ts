@@ -1,7 +1,10 @@
 /** The service KV. */
 import { must } from '../../base/assert.ts';
-import type { Operation, OperationResult } from '../mvcc/transaction.ts';
+import { singleKey } from '../mvcc/key-range.ts';
+import { type Operation, type OperationResult, rangeQuery } from '../mvcc/transaction.ts';
+import { operationsPerTransactionMax } from '../replica/limits.ts';
 import type { StoreRequest } from '../replica/store-request.ts';
+import { type EtcdFailure, failureOf } from './failure.ts';
 import { headerOf } from './header.ts';
 import {
   compactionRequest,
@@ -10,13 +13,14 @@ import {
   plainResponse,
   putRequest,
   putResponse,
+  type RangeRequest,
   rangeRequest,
   rangeResponse,
   transactionRequest,
   transactionResponse,
 } from './messages.ts';
 import { checkRange, queryOf, queueOption, rangeReply, revisionOf } from './range.ts';
-import { type CallReader, storeCall } from './store-call.ts';
+import { type CallReader, type ReplyOf, type StoreCall, storeCall } from './store-call.ts';
 import {
   checkDeleteRange,
   checkPut,
@@ -40,7 +44,9 @@ export const keyCalls: Readonly<Record<string, CallReader>> = {
       header: headerOf(identity, reply.revision),
       ...rangeReply(asked, reply),
     }));
-    return checkRange(asked) ?? call;
+    const rescue = (cause: EtcdFailure): StoreCall | null =>
+      cause === failureOf('replyTooLarge') ? keysFirst(asked) : null;
+    return checkRange(asked) ?? { rescue, ...call };
   },
   '/etcdserverpb.KV/Put': (bytes) => {
     const asked = putRequest.decode(bytes);
@@ -76,6 +82,34 @@ export const keyCalls: Readonly<Record<string, CallReader>> = {
     }));
   },
 };
+
+/**
+ * Reads a few keys of a range that has to be sorted or filtered as a whole: it chooses them without their values, and
+ * then reads those at the same revision. Returns null if that does not make the replies smaller.
+ */
+function keysFirst(asked: RangeRequest): StoreCall | null {
+  const withoutValues = { ...asked, keysOnly: true };
+  const query = queryOf(withoutValues);
+  const isFew = asked.limit > 0 && asked.limit <= operationsPerTransactionMax;
+  if (!isFew || asked.keysOnly || !query.keysOnly || query.limit > 0) return null;
+  const readValues = (keys: ReplyOf<'range'>): StoreCall => {
+    const chosen = rangeReply(withoutValues, keys);
+    const revision = query.revision || keys.revision;
+    const success = chosen.keyValues.map(
+      ({ key }): Operation => ({ type: 'range', query: rangeQuery(singleKey(key), { revision }) }),
+    );
+    const request: StoreRequest = { type: 'transaction', transaction: { compares: [], success, failure: [] } };
+    return storeCall(request, 'transaction', rangeResponse, ({ results }, identity) => ({
+      ...chosen,
+      header: headerOf(identity, keys.revision),
+      keyValues: results.flatMap((result) => (result.type === 'range' ? result.range.keyValues : [])),
+    }));
+  };
+  return {
+    request: { type: 'range', query, serializable: asked.serializable },
+    toResponse: (reply) => readValues(reply as ReplyOf<'range'>),
+  };
+}
 
 function only(operation: Operation): StoreRequest {
   return { type: 'transaction', transaction: { compares: [], success: [operation], failure: [] } };

@@ -7,9 +7,8 @@ import { type KeyRange, singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../mvcc/key-value.ts';
 import { type RangeQuery, type RangeResult, rangeQuery } from '../mvcc/transaction.ts';
 import { withoutBook } from './auth/auth-store.ts';
-import type { Draft } from './codec.ts';
 import { type EtcdFailure, failures } from './failure.ts';
-import { type RangeRequest, type RangeResponse, sortOrders, sortTargets } from './messages.ts';
+import { type RangeRequest, sortOrders, sortTargets } from './messages.ts';
 
 type Order = (left: KeyValue, right: KeyValue) => number;
 
@@ -62,7 +61,7 @@ export function queueOption(request: RangeRequest): { readonly queuedAt?: Revisi
 }
 
 /** Returns the reply without its header. `result` is the result of the query. */
-export function rangeReply(request: RangeRequest, { keyValues, count, more }: RangeResult): Draft<RangeResponse> {
+export function rangeReply(request: RangeRequest, { keyValues, count, more }: RangeResult): RangeResult {
   if (isStoresOrder(request) && !hasRevisionLimits(request)) return { keyValues, count, more };
   const kept = hasRevisionLimits(request) ? keyValues.filter((each) => isWithin(request, each)) : [...keyValues];
   const order = orders[request.sortTarget] as Order;

@@ -10,15 +10,16 @@ export interface StoreCall {
   /** Returns the bytes of the reply, or the next request to the store. `reply` is not `failed`. */
   readonly toResponse: (reply: StoreReply, identity: Identity) => Uint8Array | EtcdFailure | StoreCall;
   /**
-   * Returns a reply if etcd does not treat the failure as one; otherwise null. `header` has the last known revision.
+   * Returns a reply or another call if etcd does not fail in this case; otherwise null. `header` has the last known
+   * revision.
    */
-  readonly rescue?: (failure: EtcdFailure, header: ResponseHeader) => Uint8Array | null;
+  readonly rescue?: (failure: EtcdFailure, header: ResponseHeader) => Uint8Array | StoreCall | null;
 }
 
 /** Translates the request of a call. Throws if the bytes are not such a message. */
 export type CallReader = (bytes: Uint8Array) => StoreCall | EtcdFailure;
 
-type ReplyOf<Type extends StoreReply['type']> = Extract<StoreReply, { readonly type: Type }>;
+export type ReplyOf<Type extends StoreReply['type']> = Extract<StoreReply, { readonly type: Type }>;
 
 /** Creates a call that expects this type of reply. */
 export function storeCall<Type extends StoreReply['type'], Reply>(
