@@ -1,5 +1,6 @@
 /** A full store in simulation, with the default history. */
 import { expect, test } from 'vitest';
+import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { Cluster, type ClusterOptions, putKey } from '../../../../src/index.ts';
 import { fill, fillings, fits, mostBytes, quotaBytes, testFullStore } from '../../../support/cases/full-store.ts';
 
@@ -55,6 +56,36 @@ test('nodes and leaders stay alive although their heartbeats exceed the reserve'
   expect(await mostBytes(cluster)).toBeGreaterThan(quotaBytes);
   await cluster.waitFor('node/node-0', 'Ready', { timeoutMs: 100 });
   expect((await cluster.status()).leaders).toMatchObject({ controllers: 'master-0', scheduler: 'master-0' });
+});
+
+test('a client cannot repeat the steps of a deletion to write beyond the quota', async () => {
+  await using cluster = await start({ kubernetes: true, nodes: 0 });
+  const { api } = cluster;
+  const spec = { nodeName: 'absent', terminationGracePeriodSeconds: 1_000, containers: [{ name: 'a', image: 'web' }] };
+  const finalizers = Array.from({ length: 200 }, (_, index) => `a.io/f${index}`);
+  for (const name of ['grace', 'evicted'])
+    await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+  await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'held', finalizers } });
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000 - (await mostBytes(cluster))));
+  await api.delete('pod/grace');
+  await api.evict('pod/evicted');
+  await api.delete('configmap/held');
+  await api.evict('pod/grace');
+  const shorten = (gracePeriodSeconds: number) => api.delete('pod/grace', { body: { gracePeriodSeconds } });
+  const pods = { group: '', version: 'v1', resource: 'pods', isNamespaced: true } as never;
+  const evict = (deleteOptions: object) => {
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'evicted' }, deleteOptions };
+    return api.request(
+      buildRequest('create', pods, { namespace: 'default' }, { name: 'evicted', subresource: 'eviction', body }),
+    );
+  };
+  const keep = (count: number) => api.patch('configmap/held', { metadata: { finalizers: finalizers.slice(0, count) } });
+  const tinySteps = [shorten(999), evict({ gracePeriodSeconds: 999 }), keep(199)];
+  expect(await Promise.all(tinySteps.map(fits))).toEqual([false, false, false]);
+  for (const seconds of [30, 1, 0]) await shorten(seconds);
+  await evict({ gracePeriodSeconds: 0 });
+  for (const count of [3, 2, 1, 0]) await keep(count);
+  for (const object of ['pod/grace', 'pod/evicted', 'configmap/held']) await cluster.waitForDeleted(object);
 });
 
 const template = {

@@ -7,7 +7,9 @@
 import { assert } from '../../../../base/assert.ts';
 import { ownBytes, utf8 } from '../../../../base/bytes.ts';
 import { mark } from '../../../../base/marks.ts';
+import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';
+import { treeOf } from '../../../../kubernetes/api/object-tree.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { Fence } from '../../../../kubernetes/protocol/apiserver.ts';
 import { fenceLostReason } from '../../../../kubernetes/protocol/fence-refusal.ts';
@@ -40,6 +42,8 @@ const heartbeatResources: ReadonlySet<string> = new Set(['coordination.k8s.io/le
 const accountResources: ReadonlySet<string> = new Set(['batch/jobs', 'policy/poddisruptionbudgets']);
 /** The users of the controllers, the scheduler and the kubelets. */
 const componentUser = /^system:(kube-|node:)/;
+/** The number of finalizers that a client can remove one at a time in a full store. */
+const vitalFinalizersMax = 32;
 
 export interface Write {
   readonly stored: StoredResource;
@@ -122,22 +126,31 @@ function ipAddressOperations(
   });
 }
 
-/**
- * Returns whether the write must be possible in a full store, because it is a heartbeat or advances a deletion. The
- * quota does not limit such writes, so a client gets only the steps of a deletion, which it cannot repeat.
- */
+/** Returns whether the write must be possible in a full store, because it is a heartbeat or advances a deletion. */
 function isVital({ stored: { info }, previous, next, origin }: Write): boolean {
-  if (next === null || origin?.request.subresource === 'eviction') return true;
-  const { deletionTimestamp, finalizers = [] } = next.object.metadata;
+  if (next === null) return true;
+  const isDeleted = next.object.metadata.deletionTimestamp !== undefined;
   if (origin === undefined || componentUser.test(origin.user.name)) {
     const resource = `${info.group}/${info.resource}`;
-    const isAccount = previous !== null && accountResources.has(resource);
-    return deletionTimestamp !== undefined || isAccount || heartbeatResources.has(resource);
+    if (isDeleted || heartbeatResources.has(resource) || (previous !== null && accountResources.has(resource)))
+      return true;
   }
-  if (deletionTimestamp === undefined || previous === null) return false;
+  if (previous === null) return false;
+  // An eviction notes itself in the status of the pod and of its budget before it deletes the pod.
+  const isEviction = origin?.request.subresource === 'eviction';
+  if (isEviction && !equalJson(treeOf(previous.object)['status'], treeOf(next.object)['status'])) return true;
+  return isDeleted && isDeletionStep(previous, next);
+}
+
+/** The quota does not limit vital writes, so a client gets only steps of which a deletion can have few. */
+function isDeletionStep(previous: CacheEntry, next: NonNullable<Write['next']>): boolean {
   const before = previous.object.metadata;
-  if (deletionTimestamp !== before.deletionTimestamp) return true;
-  return finalizers.length < (before.finalizers?.length ?? 0) && next.bytes.length <= previous.bytes.length;
+  const { deletionGracePeriodSeconds: graceSeconds = 0, finalizers = [] } = next.object.metadata;
+  if (before.deletionTimestamp === undefined) return true;
+  const formerSeconds = before.deletionGracePeriodSeconds ?? 0;
+  if (graceSeconds < formerSeconds) return graceSeconds <= formerSeconds / 2;
+  const hasFewer = finalizers.length < Math.min(before.finalizers?.length ?? 0, vitalFinalizersMax);
+  return hasFewer && next.bytes.length <= previous.bytes.length;
 }
 
 /** Returns the lease for an object. Only Events have one; for other objects, returns `noLease`. */
