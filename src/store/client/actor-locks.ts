@@ -30,6 +30,7 @@ import { argumentProblem, options as optionsOf, wholeNumber } from '../../base/a
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { Contender } from '../coordination/contender.ts';
 import { type Contest, electionContest, lockContest } from '../coordination/contest.ts';
+import type { FailedRequest } from '../coordination/lease-holder.ts';
 import { leaseTtlSecondsMax, leaseTtlSecondsMin } from '../replica/limits.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import { type FencedWrites, fencedWrites } from './fenced-writes.ts';
@@ -60,6 +61,11 @@ const lockOptions = optionsOf({ ttlSeconds: wholeNumber(leaseTtlSecondsMin, leas
  */
 function defaultTtlSeconds(electionTimeoutMs: number): number {
   return Math.max(2, Math.ceil((5 * electionTimeoutMs) / 1_000));
+}
+
+/** An actor competes for as long as it lives, so it waits for room in a full store. An error would crash it. */
+function throwUnlessFull(failure: FailedRequest): void {
+  if (failure.code !== 'noSpace') throwIfPermanent(failure);
 }
 
 export interface ActorLocksArgs {
@@ -149,7 +155,7 @@ export class ActorLocks {
         ttlSeconds,
         isTtlFixed: fixedTtlSeconds !== undefined,
         replicas: this.#store.refreshReplicas(),
-        checkFailure: throwIfPermanent,
+        checkFailure: throwUnlessFull,
         stepDown$,
       };
       const contender = new Contender(contest, options, context);

@@ -1,8 +1,10 @@
 /** A full store in simulation, with the default history. */
+import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
 import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { Cluster, type ClusterOptions, putKey } from '../../../../src/index.ts';
 import { fill, fillings, fits, mostBytes, quotaBytes, testFullStore } from '../../../support/cases/full-store.ts';
+import leadingActor from '../../../support/cases/leading-actor.ts';
 
 const simulated = { seed: 1 };
 
@@ -56,6 +58,19 @@ test('nodes and leaders stay alive although their heartbeats exceed the reserve'
   expect(await mostBytes(cluster)).toBeGreaterThan(quotaBytes);
   await cluster.waitFor('node/node-0', 'Ready', { timeoutMs: 100 });
   expect((await cluster.status()).leaders).toMatchObject({ controllers: 'master-0', scheduler: 'master-0' });
+});
+
+test('an actor goes on competing in a full store, and wins when there is room', async () => {
+  await using cluster = await start();
+  const former = await cluster.winElection('chief', 'former');
+  await cluster.spawn('standby', leadingActor, { supervision: { restartsMax: 1 } });
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000));
+  await former.release();
+  await cluster.sleep(120_000);
+  expect(await firstValueFrom(cluster.leaderOf$('chief'))).toBeNull();
+  await cluster.store.delete('fill/all');
+  await cluster.sleep(22_000);
+  expect(await firstValueFrom(cluster.leaderOf$('chief'))).toMatch(/standby$/);
 });
 
 test('a client cannot repeat the steps of a deletion to write beyond the quota', async () => {
