@@ -13,6 +13,16 @@ export function builtInRequestProblem(to: string, { type, request }: Body): stri
     const problem = anyRequest(request);
     return problem === null ? null : describeProblem('the request', problem);
   }
-  if (to.endsWith('/store') && type === 'request') return requestProblem(request as StoreRequest);
+  if (to.endsWith('/store') && type === 'request') return storeRequestProblem(request as StoreRequest);
   return 'it is a built-in actor; use `api` for objects';
+}
+
+function storeRequestProblem(request: StoreRequest): string | null {
+  const problem = requestProblem(request);
+  if (problem !== null) return problem;
+  const skipsQuota =
+    request.type === 'transaction' ? request.isVital : request.type === 'leaseGrant' && request.isReserved;
+  return skipsQuota
+    ? "only the cluster's own components can write beyond the quota; remove isVital or isReserved"
+    : null;
 }

@@ -73,6 +73,19 @@ test('an actor goes on competing in a full store, and wins when there is room', 
   expect(await firstValueFrom(cluster.leaderOf$('chief'))).toMatch(/standby$/);
 });
 
+test('an actor cannot mark its own requests to a replica as those of the cluster', async () => {
+  await using cluster = await start();
+  const actor = await cluster.spawn('direct', leadingActor);
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000));
+  const put = { type: 'transaction', transaction: { compares: [], success: [putKey('a', '')], failure: [] } };
+  const grant = { type: 'leaseGrant', id: 0, ttlSeconds: 60 };
+  for (const request of [put, grant]) {
+    expect(await actor.ask('pass', request)).toMatchObject({ error: { code: 'noSpace' } });
+    const marked = { ...request, [request === put ? 'isVital' : 'isReserved']: true };
+    await expect(actor.ask('pass', marked)).rejects.toThrow("only the cluster's own components");
+  }
+});
+
 test('a client cannot repeat the steps of a deletion to write beyond the quota', async () => {
   await using cluster = await start({ kubernetes: true, nodes: 0 });
   const { api } = cluster;
