@@ -14,6 +14,12 @@ import { StoreRequestError } from './store-request-error.ts';
 /** With more open requests than this, the size of a large reply is learned first, and counts towards the window. */
 const unpacedMax = 2;
 
+/**
+ * The part of its time that a request can wait here. One that is sent just before its deadline would leave the window
+ * at once, while the store still works on it, so a slow store would get the whole backlog.
+ */
+const waitShare = 0.8;
+
 export class RequestWindow {
   readonly #clock: StoreClock;
   /** A deletion must not overtake an earlier put of a large value. */
@@ -72,7 +78,7 @@ export class RequestWindow {
     });
     if (entry.hasStarted) return { turn: null, leave };
     const turn = new Promise<void>((resolve, reject) => {
-      const cancel = this.#clock.after(deadline.remainingMs, () => reject(this.#refusal()));
+      const cancel = this.#clock.after(deadline.remainingMs * waitShare, () => reject(this.#refusal()));
       entry.start = (): void => {
         cancel();
         resolve();

@@ -42,6 +42,17 @@ test('writes that wait in the client are sent in the order of their calls', asyn
   expect(revisions).toEqual(revisions.toSorted((left, right) => left - right));
 });
 
+test('writes are not sent to a slow store when their time is almost over', async () => {
+  await using cluster = await Cluster.start({ kubernetes: false, masters: 1, ...options });
+  await cluster.pause('master-0');
+  const puts = [];
+  for (let index = 0; index < 30; index += 1) {
+    puts.push(cluster.store.put('k', new Uint8Array(1_100_000)).catch(({ code }) => code));
+    await cluster.sleep(10);
+  }
+  expect(await Promise.all(puts)).toEqual([...Array(4).fill('deadlineExceeded'), ...Array(26).fill('tooManyRequests')]);
+});
+
 test('oversized input is refused with a short message that has the limit', async () => {
   await using cluster = await Cluster.start({ masters: 1, ...options });
   let transaction = { compares: [], success: [], failure: [] };
