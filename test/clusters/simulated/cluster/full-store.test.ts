@@ -1,7 +1,10 @@
 /** A full store in simulation, with the default history. */
+import { firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
+import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { Cluster, type ClusterOptions, putKey } from '../../../../src/index.ts';
 import { fill, fillings, fits, mostBytes, quotaBytes, testFullStore } from '../../../support/cases/full-store.ts';
+import leadingActor from '../../../support/cases/leading-actor.ts';
 
 const simulated = { seed: 1 };
 
@@ -55,6 +58,62 @@ test('nodes and leaders stay alive although their heartbeats exceed the reserve'
   expect(await mostBytes(cluster)).toBeGreaterThan(quotaBytes);
   await cluster.waitFor('node/node-0', 'Ready', { timeoutMs: 100 });
   expect((await cluster.status()).leaders).toMatchObject({ controllers: 'master-0', scheduler: 'master-0' });
+});
+
+test('an actor goes on competing in a full store, and wins when there is room', async () => {
+  await using cluster = await start();
+  const former = await cluster.winElection('chief', 'former');
+  await cluster.spawn('standby', leadingActor, { supervision: { restartsMax: 1 } });
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000));
+  await former.release();
+  await cluster.sleep(120_000);
+  expect(await firstValueFrom(cluster.leaderOf$('chief'))).toBeNull();
+  await cluster.store.delete('fill/all');
+  await cluster.sleep(22_000);
+  expect(await firstValueFrom(cluster.leaderOf$('chief'))).toMatch(/standby$/);
+});
+
+test('an actor cannot mark its own requests to a replica as those of the cluster', async () => {
+  await using cluster = await start();
+  const actor = await cluster.spawn('direct', leadingActor);
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000));
+  const put = { type: 'transaction', transaction: { compares: [], success: [putKey('a', '')], failure: [] } };
+  const grant = { type: 'leaseGrant', id: 0, ttlSeconds: 60 };
+  for (const request of [put, grant]) {
+    expect(await actor.ask('pass', request)).toMatchObject({ error: { code: 'noSpace' } });
+    const marked = { ...request, [request === put ? 'isVital' : 'isReserved']: true };
+    await expect(actor.ask('pass', marked)).rejects.toThrow("only the cluster's own components");
+  }
+});
+
+test('a client cannot repeat the steps of a deletion to write beyond the quota', async () => {
+  await using cluster = await start({ kubernetes: true, nodes: 0 });
+  const { api } = cluster;
+  const spec = { nodeName: 'absent', terminationGracePeriodSeconds: 1_000, containers: [{ name: 'a', image: 'web' }] };
+  const finalizers = Array.from({ length: 200 }, (_, index) => `a.io/f${index}`);
+  for (const name of ['grace', 'evicted'])
+    await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+  await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'held', finalizers } });
+  await cluster.store.put('fill/all', 'x'.repeat(quotaBytes - 5_000 - (await mostBytes(cluster))));
+  await api.delete('pod/grace');
+  await api.evict('pod/evicted');
+  await api.delete('configmap/held');
+  await api.evict('pod/grace');
+  const shorten = (gracePeriodSeconds: number) => api.delete('pod/grace', { body: { gracePeriodSeconds } });
+  const pods = { group: '', version: 'v1', resource: 'pods', isNamespaced: true } as never;
+  const evict = (deleteOptions: object) => {
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'evicted' }, deleteOptions };
+    return api.request(
+      buildRequest('create', pods, { namespace: 'default' }, { name: 'evicted', subresource: 'eviction', body }),
+    );
+  };
+  const keep = (count: number) => api.patch('configmap/held', { metadata: { finalizers: finalizers.slice(0, count) } });
+  const tinySteps = [shorten(999), evict({ gracePeriodSeconds: 999 }), keep(199)];
+  expect(await Promise.all(tinySteps.map(fits))).toEqual([false, false, false]);
+  for (const seconds of [30, 1, 0]) await shorten(seconds);
+  await evict({ gracePeriodSeconds: 0 });
+  for (const count of [3, 2, 1, 0]) await keep(count);
+  for (const object of ['pod/grace', 'pod/evicted', 'configmap/held']) await cluster.waitForDeleted(object);
 });
 
 const template = {
