@@ -1,6 +1,6 @@
 /**
  * Converts a request to slow down members or actors into the faults that hosts carry out. A member is a machine of the
- * cluster, such as a master. A thread is throttled as a whole if the request covers all its actors.
+ * cluster. A thread is throttled as a whole if the request covers all its actors.
  */
 import { Random } from '../../base/random.ts';
 import { isWithin, memberOf } from '../actor/address.ts';

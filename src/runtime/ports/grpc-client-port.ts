@@ -1,5 +1,5 @@
 /**
- * The commands and events of the port through which an actor makes gRPC calls, as to an external etcd. Messages are
+ * The commands and events of the port through which an actor makes gRPC calls to an external server. Messages are
  * bytes. The arguments of the actor contain the credentials for all endpoints.
  */
 

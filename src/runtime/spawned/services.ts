@@ -1,5 +1,5 @@
 /**
- * The extension point through which higher layers add services, such as access to the store, to the context of a user's
+ * The extension point through which higher layers add services, such as clients and locks, to the context of a user's
  * actor. It exists because the runtime must not import those layers.
  */
 import type { Observable } from 'rxjs';
