@@ -140,7 +140,7 @@ export const usageRoundsApartMs = 250;
 /** A real program has to run for this long before its usage is reported. */
 export const measurableAfterMs = 250;
 
-/** How long a deleted pod stays visible in the API after its containers have ended; see pod/pod-removal.ts. */
+/** How long a deleted pod stays visible in the API after its containers have ended; see context/pod-removal.ts. */
 export const endedPodVisibleMs = 500;
 
 /** How many events can wait to be recorded; beyond this the oldest is dropped. */

@@ -1,7 +1,7 @@
 /**
  * The state that all code for objects shares: how they are stored, found and shown. Each floor above adds what it needs
  * itself (`access`, `admission`, `requests`), and knows the floors below. There is one such state for each API server;
- * upkeep/make-environment.ts creates it.
+ * ../background/make-environment.ts creates it.
  */
 import type { Random } from '../../../base/random.ts';
 import type { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
