@@ -19,8 +19,6 @@ export interface Export {
   readonly name: string;
   /** The file that declares it. */
   readonly file: string;
-  /** The comment of the `export` statement, which can deprecate just this name. */
-  readonly comment: string;
   /** Several for overloads, and for a type and a value of one name. */
   readonly declarations: readonly Documented[];
 }
@@ -54,17 +52,13 @@ class DeclarationFile {
 
   exports(): readonly Export[] {
     const all = this.#statements.flatMap((statement) => {
-      if (statement.type === 'ExportAllDeclaration') {
-        const exported = this.#imported(statement.source.value).exports();
-        return exported.map((each) => ({ ...each, comment: each.comment || this.#commentBefore(statement) }));
-      }
+      if (statement.type === 'ExportAllDeclaration') return this.#imported(statement.source.value).exports();
       if (statement.type !== 'ExportNamedDeclaration') return [];
       const own = this.#declared(statement).map(({ name }) => this.#resolve(name));
       const from = statement.source === null ? this : this.#imported(statement.source.value);
       const passedOn = statement.specifiers.map((specifier) => ({
         ...from.#resolve(this.#source(specifier.local)),
         name: this.#source(specifier.exported),
-        comment: this.#commentBefore(specifier),
       }));
       return [...own, ...passedOn];
     });
@@ -81,7 +75,7 @@ class DeclarationFile {
   /** Returns undefined for a global, a type parameter, and a name from another package. */
   #find(name: string): Export | undefined {
     const declarations = this.#statements.flatMap((each) => this.#declared(each)).filter((each) => each.name === name);
-    if (declarations.length > 0) return { name, file: this.#file, comment: '', declarations };
+    if (declarations.length > 0) return { name, file: this.#file, declarations };
     for (const statement of this.#statements) {
       if (statement.type !== 'ImportDeclaration' && statement.type !== 'ExportNamedDeclaration') continue;
       for (const specifier of statement.specifiers) {
