@@ -1,7 +1,7 @@
 /**
  * Back-pressure for the large replies of a server. A reply takes memory from the time it is made until its client has
  * read it, so the server learns its size first, reserves that much room in this budget, and only then builds the reply.
- * The HTTPS gateway and the etcd server use it.
+ * The HTTPS gateway and the gRPC server use it.
  *
  * One connection can take a quarter of the room, and waiting connections take turns. A client with many connections can
  * still take everything, so replies that nobody reads are aborted while others wait. That room goes to the newest

@@ -16,7 +16,7 @@ export class StoreRequestError extends Error {
     definite,
     message,
     replyBytes,
-  }: Pick<StoreError, 'definite' | 'message' | 'replyBytes'> & { readonly code: string }) {
+  }: Pick<StoreError, 'definite' | 'message'> & { readonly code: string; readonly replyBytes?: number }) {
     super(message);
     this.name = 'StoreRequestError';
     this.code = code;
