@@ -1,4 +1,7 @@
-/** The state with which users are identified and their permissions are checked. */
+/**
+ * The part of an API server's state that authentication and authorization need. The functions in this folder take it as
+ * their first argument.
+ */
 import type { ObjectEnvironment } from '../objects/environment.ts';
 import type { RbacAuthorizer } from './rbac/rbac-authorizer.ts';
 import type { Signatures } from './tokens/signatures.ts';

@@ -1,8 +1,8 @@
 import type { ApiRequest } from '../../../kubernetes/protocol/apiserver.ts';
 
 /**
- * Returns whether a part of the cluster has sent the request. These clients know all API servers and choose one
- * themselves. The balancer does this for the others.
+ * Returns whether one of the cluster's own actors has sent the request. These clients know all API servers and fail
+ * over between them on their own, whereas external clients rely on the load balancer.
  */
 export function isInternal({ credentials }: ApiRequest): boolean {
   return credentials.type === 'component';

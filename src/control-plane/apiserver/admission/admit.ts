@@ -54,7 +54,8 @@ export function* admitNew(
       if (isAdmissionOn(environment, 'StorageObjectInUseProtection')) admitAttributesClass(environment, object);
       return;
     case '/nodes':
-      // The cluster's own kubelets register nodes that are ready, and a cluster need not run controllers.
+      // Nodes of the cluster's own kubelets get no not-ready taint: they are ready when they register, and a cluster
+      // without controllers would never remove the taint.
       if (call !== undefined && isSystemComponent(call.request)) return;
       if (isAdmissionOn(environment, 'TaintNodesByCondition')) taintNewNode(object as Node);
       return;
@@ -108,8 +109,8 @@ export function completeChange(
 }
 
 /**
- * Keeps the status of a pod that has ended, if a part of the cluster itself reports another phase. Kubelets patch
- * without a condition, so a late write of a killed one can meet a write of its successor.
+ * Keeps the status of a pod in a terminal phase if a system component reports another phase. Kubelets patch without a
+ * precondition, so a delayed write of a killed kubelet can arrive after the restarted kubelet has ended the pod.
  */
 export function keepFinalStatus(
   { stored }: ServedResource,

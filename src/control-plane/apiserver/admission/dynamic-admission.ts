@@ -96,7 +96,10 @@ export function* mutated<Asked extends AnyObject | null>(
   return object;
 }
 
-/** Returns the same with its managedFields, which may have been changed or removed. Warns of malformed ones. */
+/**
+ * Like `mutated`, but also returns the managedFields, which a policy or webhook may have changed or removed. If it left
+ * them malformed, the original entries are kept and the client gets a warning.
+ */
 export function* mutatedWithEntries(
   environment: AdmissionEnvironment,
   call: Call | undefined,

@@ -1,4 +1,4 @@
-/** The state with which changes are admitted. */
+/** The part of an API server's state that admission plugins need. They take it as their first argument. */
 
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import type { AccessEnvironment } from '../access/environment.ts';

@@ -75,7 +75,8 @@ export function* admitSecurity(environment: AdmissionEnvironment, attributes: Ad
   const { runtimeClassName: name = '' } = pod.spec;
   const runtime = name === '' ? undefined : yield* readThrough(environment, classes, '', name);
   const handler = outerHandlerOf(runtime);
-  // Without Linux containers, the standards leave the runtime to the pod.
+  // A RuntimeClass that runs programs outside of containers is a violation only if the cluster has Linux containers as
+  // an alternative. Otherwise the handler is not checked.
   judge(environment, attributes, labels, pod, handler !== '' && hasLinuxContainers(environment) ? handler : '');
 }
 
@@ -85,7 +86,10 @@ function outerHandlerOf(runtimeClass: AnyObject | undefined): string {
   return outerHandlers.has(handler) ? handler : '';
 }
 
-/** The nodes of other machines can run Linux containers although this one does not. They say so in a condition. */
+/**
+ * Returns whether any node can run Linux containers. Nodes on other machines may be able to even if this machine is
+ * not, and report it in the node condition `LinuxContainers`.
+ */
 function hasLinuxContainers({ settings, cache, catalog }: AdmissionEnvironment): boolean {
   if (settings.hasLinuxContainers === true) return true;
   return cache

@@ -7,10 +7,13 @@ import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import type { AdmissionWebhook } from '../../../kubernetes/kinds/webhookconfiguration/types.ts';
 
-/** Tracks either the policies or the webhooks of one request over both rounds. `Asked` identifies one of them. */
+/**
+ * Tracks either the policies or the webhooks of one request over both rounds. `Asked` identifies a single policy or
+ * webhook.
+ */
 export class Round<Asked> {
   readonly #rounds: Rounds;
-  /** Those with `IfNeeded` that were called, and after which nothing has changed yet. */
+  /** The policies or webhooks with `IfNeeded` that have been called, and have seen the latest change of the object. */
   #waiting = new Set<Asked>();
   readonly #due = new Set<Asked>();
   #left: AnyObject | null = null;

@@ -1,6 +1,7 @@
 /**
- * Checks extension API servers when their APIService, their Service or its endpoints change, and periodically. Runs one
- * flow at a time for each server.
+ * Keeps the `Available` condition of APIServices up to date. It probes an extension API server when its APIService, its
+ * Service or its endpoints change, and periodically. Every API server runs this controller, with at most one check (a
+ * flow) at a time for each APIService.
  */
 
 import { backoffMs } from '../../../base/backoff.ts';
@@ -72,7 +73,10 @@ export class AvailabilityController {
       .map(({ name }) => name);
   }
 
-  /** Returns whether another API server has found the server available, while this one does not know its resources. */
+  /**
+   * Returns whether another API server has marked the APIService available, while this API server has no current
+   * discovery information for it.
+   */
   #isNew(entry: CacheEntry | null): boolean {
     const extension = entry === null ? undefined : extensionOf(entry.object as ApiService);
     return extension?.isAvailable === true && this.#environment.extensions.discovered.of(extension).isStale;

@@ -1,6 +1,8 @@
 /**
- * Keeps the cache up to date with the store. After each change, watchers are served first, then the flows that wait for
- * a revision.
+ * Keeps an API server's watch cache up to date: it reads the whole store, then follows a watch on one store replica.
+ * Each change goes first to clients' watches, then to the request handlers (flows) that wait for a revision. It also
+ * drives the background work that depends on the cache: bootstrap, CRD and APIService status, the identity Lease and
+ * the endpoints of the Service `kubernetes`.
  */
 
 import { alignedDelayMs } from '../../../base/aligned-timers.ts';
@@ -118,7 +120,10 @@ export class Cacher {
     return [...searched, { type: 'timer', key: 'follow', afterMs: followRetryMs }];
   }
 
-  /** Until a replica serves another watch, the store may be lost. */
+  /**
+   * Notes that the cache has no watch, and sets a timer after which the store counts as unreachable unless a replica
+   * has accepted a new watch.
+   */
   #search(): readonly Effect[] {
     const { contact, stamp } = this.#environment;
     if (!contact.noteUnwatched(stamp.monotonicMs)) return [];
@@ -140,8 +145,8 @@ export class Cacher {
   }
 
   /**
-   * Checks the store, and sets the timer for the next check. All API servers check it at the same time, so that it
-   * needs only one round of messages.
+   * Probes the store's replicas, and sets the timer for the next probe. The timers of all API servers are aligned, so
+   * that the store can serve their probes with one round of Raft messages.
    */
   probe(): readonly Effect[] {
     const { roundRobin, stamp } = this.#environment;
@@ -223,7 +228,8 @@ export class Cacher {
 function* fillCache(environment: RequestEnvironment): Flow<number> {
   const { cache } = environment;
   const { keyValues, revision, current } = yield* readStore(environment);
-  // Requests that are under way must not see a part of the objects. Before the first time, there are none.
+  // Requests in flight must never see a partly filled cache, so only the first fill, which has no readers yet, is
+  // spread over several turns.
   if (cache.revision === 0) yield* inSlices(cache.replaceInSlices(keyValues, revision));
   else cache.replace(keyValues, revision);
   return current;

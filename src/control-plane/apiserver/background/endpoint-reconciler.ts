@@ -1,8 +1,8 @@
 /**
- * Keeps the endpoints of the Service `kubernetes`. Each API server adds its own address, and removes those of the API
- * servers whose lease has not been renewed for 15 s. Models kubernetes pkg/controlplane/reconcilers/lease.go. The
- * identity Leases have the same period as the keys of that reconciler, so they serve as both, and an idle cluster
- * writes nothing more.
+ * Maintains the Endpoints and the EndpointSlice of the Service `kubernetes`. Each API server adds its own address, and
+ * removes those of API servers whose identity Lease has not been renewed for 15 s. Models kubernetes
+ * pkg/controlplane/reconcilers/lease.go. That reconciler renews separate etcd keys, but the identity Leases are renewed
+ * just as often, so reusing them saves writes in an idle cluster.
  */
 
 import { equalJson, type Json } from '../../../kubernetes/api/json/json.ts';
@@ -54,7 +54,10 @@ const holders = [
 
 type Holder = (typeof holders)[number];
 
-/** Without `hosts`, nothing listens, so several masters can always have their own addresses. */
+/**
+ * Where the API is served. `hosts` maps each master to its own address. It is absent if the cluster has no balancer; no
+ * socket is bound then, so each master can be given an address of its own.
+ */
 type Endpoint = GatewayAddress & Partial<Pick<BalancerAddress, 'hosts'>>;
 
 export class EndpointReconciler {
@@ -62,7 +65,10 @@ export class EndpointReconciler {
   readonly #leases: StoredResource;
   /** When each address last had its lease renewed. The time is our own, because clocks can differ. */
   readonly #renewedAtMs = new Map<string, number>();
-  /** Since this time, this API server has renewed its own lease without a gap. Others may have had the same gap. */
+  /**
+   * Since when this API server has renewed its own Lease without interruption. Other Leases only age from this time on,
+   * because the outage that interrupted our renewals may have interrupted theirs, too.
+   */
   #judgesSinceMs = Infinity;
   #ownRenewalMs = -Infinity;
   /** Null until it is known where the cluster listens. */
@@ -129,7 +135,7 @@ export class EndpointReconciler {
     }
   }
 
-  /** Returns the addresses that follow from those that are listed. */
+  /** Returns the addresses that the endpoints should have, given those that they list now. */
   #wanted(endpoint: Endpoint, listed: readonly string[]): readonly string[] {
     const { settings, isShuttingDown, stamp, peers } = this.#environment;
     const { flags, hostname = '' } = settings;
@@ -137,11 +143,11 @@ export class EndpointReconciler {
     const hostOf = (master: string): string | undefined =>
       hosts === undefined && peers.length > 0 && host === endpointHost ? addressOfMaster(master) : hosts?.[master];
     const own = hostOf(hostname) ?? host;
-    // All API servers have this address.
+    // All API servers share one address, so it is the only endpoint.
     if (flags?.advertiseAddress !== undefined || own === host) return [flags?.advertiseAddress ?? host];
     const isAlive = (address: string): boolean =>
       stamp.monotonicMs - Math.max(this.#renewedAtMs.get(address) ?? -Infinity, this.#judgesSinceMs) < leaseMs;
-    // The common address has stood for all masters.
+    // If the shared address is still listed, it stood for all masters, so each of them gets its own entry now.
     const known = listed.includes(host) ? peers.flatMap((path) => hostOf(memberOf(path)) ?? []) : listed;
     const others = known.filter((address) => address !== own && isAddressOfMaster(address) && isAlive(address));
     return (isShuttingDown ? others : [own, ...others]).sort();

@@ -66,7 +66,9 @@ export class IdentityLease {
     return key === renewTimer ? this.#renew() : null;
   }
 
-  /** If a renewal fails, the next one is soon enough. */
+  /**
+   * Schedules the next renewal and starts this one. A failed renewal is not retried, because the next is due in 10 s.
+   */
   #renew(): readonly Effect[] {
     return [this.#nextRenewal(), ...this.#runner.start(this.#upkeep(), renewMs, () => []).effects];
   }

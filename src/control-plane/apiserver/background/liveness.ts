@@ -1,6 +1,7 @@
 /**
- * Decides when an API server without the store exits. kube-apiserver gives up if it finds no etcd at its start. Later,
- * the kubelet of a kubeadm master restarts it when eight probes of /livez, ten seconds apart, have failed.
+ * Makes an API server exit when it cannot reach the store, with the timing of a kubeadm cluster. There, kube-apiserver
+ * gives up if it finds no etcd at startup, and the kubelet restarts a running one when eight probes of /livez, ten
+ * seconds apart, have failed.
  */
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Effect } from '../../../runtime/actor/effect.ts';
@@ -8,7 +9,7 @@ import { storeProbeMs, storeSilenceMs } from '../objects/limits.ts';
 import type { StoreContact } from '../objects/storage/store-contact.ts';
 
 const startTimeoutMs = 20_000;
-/** The first failed probe comes five seconds after the fault on average. */
+/** Seven intervals of 10 s between eight probes, plus an average of 5 s from the outage to the first failed probe. */
 const livenessTimeoutMs = 75_000;
 
 export class Liveness {

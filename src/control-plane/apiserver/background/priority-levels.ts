@@ -1,8 +1,9 @@
 /**
- * Limits how many requests of nodes an API server works on at once. Thousands of kubelets can ask at the same moment,
- * and would hold up elections, controllers and users until all requests time out. Each level has seats and a queue of
- * its own, so a heartbeat never waits for a status, nor a status for an Event. A request that has waited too long is
- * refused before it causes any work. Models the levels `node-high` and `system` of API Priority and Fairness.
+ * Limits how many requests from nodes an API server works on at once. Without a limit, thousands of kubelets would hold
+ * up leader elections, controllers and users until all requests time out. Lease renewals, Events and all other node
+ * requests each have a priority level with its own seats (concurrent requests) and queue, so a heartbeat never waits
+ * behind a status update. A request that has waited too long gets a 429 before it causes any work. Models the levels
+ * `node-high` and `system` of API Priority and Fairness.
  */
 import { assert } from '../../../base/assert.ts';
 import { tooManyRequests } from '../../../kubernetes/api/status-errors.ts';

@@ -1,4 +1,8 @@
-/** Runs a flow for each request and each stream, and translates its response into effects. */
+/**
+ * The request loop of the API server actor. It runs the handler of each incoming request or stream (a watch, a log) as
+ * a flow, which is a generator that can wait for the store. When the flow ends, its result becomes the actor's effects:
+ * a reply, or the messages of a stream.
+ */
 
 import { hasShortcut } from '../../../base/shortcuts.ts';
 import { StatusError } from '../../../kubernetes/api/status.ts';
@@ -112,7 +116,7 @@ export class Requests {
     return limitMs > timeoutMs ? [...effects, this.#slowCalls.add(request, timeoutMs, limitMs)] : effects;
   }
 
-  /** Lets an ask wait for a request that has got an interim response. */
+  /** Handles a `collect` ask, with which a client keeps waiting for a slow request; see slow-calls.ts. */
   collect(ask: RequestId, ticket: string, timeoutMs: number): readonly Effect[] {
     return this.#slowCalls.collect(ask, String(ticket), timeoutMs);
   }
@@ -186,9 +190,7 @@ export class Requests {
     return this.#extensions.take(event);
   }
 
-  /**
-   * Sends a sign to each cache that watches an extension API server, so that the cache knows that its watch is alive.
-   */
+  /** Sends a keep-alive to each client cache that watches an extension API server through this API server. */
   giveSigns(): readonly Effect[] {
     return this.#extensions.giveSigns();
   }
@@ -199,7 +201,7 @@ export class Requests {
     return this.#hub.end(Number(key.slice(watchTimeoutPrefix.length)));
   }
 
-  /** Resumes the requests whose turns have come. */
+  /** Resumes the requests that have reached the front of the write queue or of their priority level's queue. */
   passTurns(): readonly Effect[] {
     const effects: Effect[] = [];
     for (;;) {
@@ -210,7 +212,7 @@ export class Requests {
     }
   }
 
-  /** Starts the barrier for all reads of this turn. */
+  /** Starts one read barrier (a request for the store's current revision) for all reads that arrived in this turn. */
   passBarrier(): readonly Effect[] {
     const batch = this.#environment.barrier.takeBatch();
     if (batch === null) return [];
@@ -224,7 +226,8 @@ export class Requests {
   #replied(request: RequestId, api: ApiRequest, sinceMs: number, end: FlowEnd<HandlerResult>): readonly Effect[] {
     this.#calls.delete(request);
     const made = responseOf(this.#environment, api, end);
-    // Another server has seen a forwarded request, so it is not repeated.
+    // A response that is too large for the client is normally deferred, and the client repeats the request. A forwarded
+    // request has already reached another server, so it must not be repeated.
     const response = made === null || made.isForwarded === true ? made : (deferral(api, made.bytes.length) ?? made);
     const code = response === null || response.deferredBytes !== undefined ? null : response.status;
     this.#environment.requestMetrics.ended(api, sinceMs, code);
@@ -258,7 +261,10 @@ export class Requests {
   }
 }
 
-/** The fences of users' own locks and elections always count, and so do those that require an absent key. */
+/**
+ * Drops the fence (the check that the sender is still the leader) from requests of system components if
+ * `ignoresLeaderFences` is set. Fences of users' own locks and elections stay, as do those that require an absent key.
+ */
 function withEffectiveFence({ settings }: RequestEnvironment, api: ResourceRequest): ResourceRequest {
   const isOfLeader = isSystemComponent(api) && api.fence?.createRevision !== 0;
   return settings.ignoresLeaderFences === true && isOfLeader ? { ...api, fence: null } : api;

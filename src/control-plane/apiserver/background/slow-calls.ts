@@ -1,7 +1,8 @@
 /**
- * Keeps the requests that may take longer than their senders wait for one reply (`patienceMs`). When half of that time
- * has passed, the sender gets an interim response with a ticket, and asks again with `collect`. So it can tell a slow
- * request from one that was lost, and from a server that hangs. src/kubernetes/client/exchange.ts is the other side.
+ * Lets a request take longer than the timeout of a single `ask`, up to the `patienceMs` that the client has set. After
+ * half of the ask's timeout, the client gets an interim response (status 102) with a ticket, and asks again with
+ * `collect`. In this way, it can tell a slow request from a lost one or from a server that hangs. The client's side is
+ * src/kubernetes/client/exchange.ts.
  */
 import { timeout } from '../../../kubernetes/api/status-errors.ts';
 import type { ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
@@ -110,7 +111,7 @@ export class SlowCalls {
 
 const interim: ApiResponse = { status: 102, contentType: '', bytes: new Uint8Array(), warnings: [], headers: {} };
 
-/** The time makes a ticket worthless after a restart, when the ids are used again. */
+/** Returns a ticket such as `17@5230`. The timestamp invalidates it after a restart, when request ids are reused. */
 function ticketOf({ id, waiter }: SlowCall): string {
   return `${id}@${waiter.sinceMs}`;
 }

@@ -1,7 +1,7 @@
 /**
- * The state that all code for objects shares: how they are stored, found and shown. Each floor above adds what it needs
- * itself (`access`, `admission`, `requests`), and knows the floors below. There is one such state for each API server;
- * upkeep/make-environment.ts creates it.
+ * The part of an API server's state that is needed to store, read and render objects. The higher layers (`access`,
+ * `admission`, `requests`) each extend this interface with what they need. Each API server has one such object, which
+ * background/make-environment.ts creates.
  */
 import type { Random } from '../../../base/random.ts';
 import type { ColumnTable } from '../../../kubernetes/kinds/columns/table.ts';
@@ -39,7 +39,7 @@ export interface ObjectEnvironment {
   readonly contact: StoreContact;
   readonly eventLease: EventLease;
   readonly writeTurns: WriteQueue;
-  /** The last writes, for `why`. */
+  /** The history of recent writes, from which `why` explains the state of an object. */
   readonly memory: WriteHistory;
   /** Calls the webhooks that convert objects, and those for admission. */
   readonly webhookClient: WebhookClient;

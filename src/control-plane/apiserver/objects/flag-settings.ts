@@ -1,6 +1,6 @@
 /**
- * Settings that kube-apiserver takes as flags, for clusters that stand in for it. Clusters of this project use the
- * defaults.
+ * Settings that correspond to flags of kube-apiserver. They are set when a cluster stands in for a kube-apiserver
+ * binary; ordinary clusters use the defaults.
  */
 import type { FeatureSettings, Features } from '../../../kubernetes/kinds/features/features.ts';
 import type { AuditSettings } from './audit/audit-log.ts';
@@ -27,7 +27,7 @@ export const admissionPlugins = [
   'ValidatingAdmissionWebhook',
 ] as const;
 
-/** Those that run only if they are enabled. */
+/** The admission plugins that are off by default. */
 export const optionalPlugins = ['OwnerReferencesPermissionEnforcement'] as const;
 
 export type AdmissionPlugin = (typeof admissionPlugins)[number];

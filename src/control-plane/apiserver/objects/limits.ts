@@ -1,4 +1,7 @@
-/** Bounds of an API server. */
+/**
+ * The timeouts, intervals and size limits of an API server. "The store" is the replicated key-value store that has the
+ * role of etcd, and "the cache" is the API server's watch cache.
+ */
 
 /** The time limit of requests other than watches, as in kube-apiserver. A client may set a shorter limit. */
 export const requestTimeoutMs = 34_000;
@@ -108,7 +111,7 @@ export const futureRevisionWaitMs = 3_000;
 /** The number of names that are tried for an object with a generated name. */
 export const generateNameAttemptsMax = 8;
 
-/** The number of times that a configuration is applied because another client has just created the object. */
+/** The number of attempts of a server-side apply that keeps losing the race to create its object. */
 export const changeAttemptsMax = 32;
 
 /**
@@ -116,7 +119,7 @@ export const changeAttemptsMax = 32;
  */
 export const allocationAttemptsMax = 16;
 
-/** Changes of one object whose transactions are on their way at the same time. */
+/** The number of transactions for one object that may be in flight at the same time. */
 export const openWritesMax = 32;
 
 /** A change builds on one that is not committed yet only if the object has at most this size. */
@@ -179,22 +182,22 @@ export const writesRememberedMax = 10_000;
 /** The number of refused writes that an API server remembers. */
 export const refusalsRememberedMax = 1_000;
 
-/** An API server remembers the time of this number of batches of changes. */
+/** The number of batches of changes whose arrival time an API server remembers, to turn revisions into times. */
 export const momentsRememberedMax = 10_000;
 
 /** The number of changed fields that are remembered of an update. */
 export const fieldChangesMax = 6;
 
-/** The number of different changes that remembered writes share. */
+/** The number of distinct field changes that the write history deduplicates to save memory. */
 export const sharedChangesMax = 2_000;
 
 /** The time that an API server waits until another one has looked up writes in its memory. */
 export const recallTimeoutMs = 1_000;
 
-/** The number of times that the causes of causes are looked up. */
+/** The depth to which `why` follows the chain of writes that caused a write. */
 export const recallRoundsMax = 30;
 
-/** The requests of nodes that are handled at once, and the number that can wait at each of these levels. */
+/** The concurrency limit of each priority level for requests from nodes, and the length of each level's queue. */
 export const levelSeats = { leases: 64, others: 48, events: 24 } as const;
 export const levelQueueMax = 10_000;
 

@@ -18,11 +18,11 @@ export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   readonly hostname?: string;
   /** The other API servers, which remember writes of their own. */
   readonly peers?: readonly ApiServerRef[];
-  /** The elections of those who do the work of the cluster; null if nobody does that work. */
+  /** The leader elections of the controllers and the scheduler. */
   readonly elections?: ElectionSettings;
   /** The names of the controllers that the cluster runs. */
   readonly controllers?: readonly string[];
-  /** An etcd has the data. Objects then have the keys of kube-apiserver, so that it can replace this API server. */
+  /** The store is a real etcd. Objects then have the keys of kube-apiserver, so that it can replace this API server. */
   readonly usesEtcd?: boolean;
   /** Accepts the writes of controllers and schedulers that have lost their leadership. */
   readonly ignoresLeaderFences?: boolean;
@@ -39,7 +39,7 @@ export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   readonly tolerationSeconds: number;
   /** The key that signs the tokens of service accounts. */
   readonly tokenKey: TokenKey;
-  /** The first two numbers of the addresses of new Services. Absent: 10.96. */
+  /** The first two octets of the cluster IPs of new Services. Default: `10.96`. */
   readonly serviceNetwork?: string;
   /** The root certificate of the cluster in PEM; empty without TLS. */
   readonly rootCertificate: string;
@@ -55,7 +55,7 @@ export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   readonly machine?: MachineSettings;
 }
 
-/** The keys in the store that a leader has. */
+/** The store key of each leader election; null if the cluster does not run that component. */
 interface ElectionSettings {
   readonly controllers: string | null;
   readonly scheduler: string | null;

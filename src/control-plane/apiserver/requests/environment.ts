@@ -1,4 +1,7 @@
-/** The state with which requests are handled. It has all that the floors below need. */
+/**
+ * The complete state of an API server, as request handlers receive it. It extends the state for storage, access control
+ * and admission with what only the handlers need.
+ */
 import type { ApiServerRef } from '../../../kubernetes/protocol/apiserver.ts';
 import type { AdmissionEnvironment } from '../admission/environment.ts';
 import type { Extensions } from './extensions/extensions.ts';

@@ -1,6 +1,7 @@
 /**
- * Sends the warnings about the flags of an API server to its clients, because tests hide what the server prints. Only
- * the first replies for each program and verb have them, so that they do not fill its log.
+ * Adds the startup warnings about an API server's flags to its responses as `Warning` headers, because test frameworks
+ * hide the server's own output. Only the first responses for each user agent and verb get them, so that they do not
+ * fill the client's log.
  */
 import type { ApiRequest, ApiResponse } from '../../../kubernetes/protocol/apiserver.ts';
 import { isOpenPath } from '../access/authorization.ts';

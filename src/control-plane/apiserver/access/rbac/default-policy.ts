@@ -29,8 +29,8 @@ const controllerPrefix = 'system:controller:';
 const metricsReader = 'system:aggregated-metrics-reader';
 const aggregateLabel = (name: string): string => `${rbacGroup}/aggregate-to-${name}`;
 /**
- * Aggregation of roles: the rules of each role in the keys are added to the roles in its value. A label on the first
- * role causes this.
+ * ClusterRole aggregation. Each key is a role that gets an `aggregate-to-NAME` label for every name in its value, so
+ * that its rules are added to those roles.
  */
 const aggregates: Readonly<Record<string, readonly string[]>> = {
   'system:aggregate-to-admin': ['admin'],

@@ -1,9 +1,11 @@
 /**
- * The default roles of every cluster, one on each line: `NAME: RULE; RULE`. A rule is `GROUPS RESOURCES VERBS`, or `-
- * PATHS VERBS` for paths. Lists are separated by commas. `core` is the group without a name. Resource names follow
- * after `=`, separated by vertical bars. Verbs are one letter each, as in the table of resources (c create, d delete, x
- * deletecollection, g get, l list, p patch, u update, w watch). Other verbs follow after `+`. Facts of kubernetes
- * plugin/pkg/auth/authorizer/rbac/bootstrappolicy @ v1.36, with the additions of its stable features.
+ * The default RBAC roles and bindings of every cluster, as compact tables that default-policy.ts parses. Each line is
+ * `NAME: RULE; RULE`, and a rule is `GROUPS RESOURCES VERBS`, or `- PATHS VERBS` for non-resource URLs. For example,
+ * `core pods,services glw` allows get, list and watch on pods and Services. `core` is the API group "". Resource names
+ * follow after `=`, separated by vertical bars. Verbs are one letter each (c create, d delete, x deletecollection, g
+ * get, l list, p patch, u update, w watch), and other verbs follow after `+`, as in `glw+escalate`. The contents are
+ * those of kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy @ v1.36, with the additions of its stable
+ * features.
  */
 
 const events = 'core,events.k8s.io events cpu';

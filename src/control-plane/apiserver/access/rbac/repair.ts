@@ -1,7 +1,7 @@
 /**
- * Restores missing parts of the default roles and bindings when an API server starts. If a user has removed a right
- * from a default role, the role gets it back. Additional permissions stay. Objects with the annotation `autoupdate:
- * "false"` are not changed. Models kubernetes pkg/registry/rbac/reconciliation.
+ * Reconciles the default RBAC roles and bindings when an API server starts. If a user has removed a permission from a
+ * default role, the role gets it back. Additional permissions stay. Objects with the annotation `autoupdate: "false"`
+ * are not changed. Models kubernetes pkg/registry/rbac/reconciliation.
  */
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { Binding, ClusterRole, Role } from '../../../../kubernetes/kinds/role/strategy.ts';

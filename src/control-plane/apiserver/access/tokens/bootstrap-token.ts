@@ -20,7 +20,7 @@ interface TokenSecret {
 const form = /^(?<id>[a-z0-9]{6})\.(?<secret>[a-z0-9]{16})$/;
 const groupForm = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
 
-/** Returns the user of a bootstrap token; undefined if the text is none, or if it is not valid. */
+/** Returns the user of a bootstrap token; undefined if `token` has another format, or is unknown, wrong or expired. */
 export function* authenticateBootstrapToken(environment: AccessEnvironment, token: string): Flow<User | undefined> {
   const { id = '', secret = '' } = form.exec(token)?.groups ?? {};
   if (id === '') return undefined;

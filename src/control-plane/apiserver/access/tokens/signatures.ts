@@ -1,4 +1,8 @@
-/** Creates and verifies signatures for flows, with the Crypto port. */
+/**
+ * Signs and verifies service account tokens. Request handlers are flows (generators that the API server's actor
+ * resumes) and do no I/O themselves, so each operation is queued as a command for the actor's Crypto port, and the flow
+ * waits for the result.
+ */
 
 import { assert } from '../../../../base/assert.ts';
 import type { CryptoCommand, CryptoEvent, SignatureAlgorithm } from '../../../../kubernetes/ports/crypto-port.ts';
@@ -21,7 +25,7 @@ export class Signatures {
     return event.type === 'verified' && event.isValid;
   }
 
-  /** Returns the commands to the port from the flows of this turn. */
+  /** Returns the commands for the Crypto port that flows have queued since the last call. */
   takeCommands(): readonly Effect[] {
     return this.#requests.takeCommands();
   }

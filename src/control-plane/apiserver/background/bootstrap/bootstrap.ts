@@ -87,7 +87,7 @@ export function* bootstrapPermissions(environment: RequestEnvironment): Flow<voi
   if (trust !== null) yield* renewTrust(environment, trust);
 }
 
-/** Replaces the ConfigMap if the cluster has new certificates. */
+/** Replaces the ConfigMap with the CA certificates for extension API servers if these certificates have changed. */
 function* renewTrust(environment: RequestEnvironment, trust: Original): Flow<void> {
   const { stored } = environment.catalog.mustServe({ group: '', version: 'v1', resource: 'configmaps' });
   const known = environment.cache.get(stored, 'kube-system', trustName)?.object as ConfigMap | undefined;
@@ -97,8 +97,8 @@ function* renewTrust(environment: RequestEnvironment, trust: Original): Flow<voi
 }
 
 /**
- * Gives the API server beside the store's leader a short time to create the roles of a new cluster. The roles are most
- * of the data of a new cluster. Otherwise each master would write them to the log.
+ * Gives the API server on the same master as the store's leader a short time to create the roles of a new cluster. The
+ * roles are most of the initial data, and without this wait every master would write them to the Raft log.
  */
 function* letLeaderBegin(environment: RequestEnvironment): Flow<void> {
   if (!environment.replicas.isPreferredLeading) yield* waitUntil(() => hasRoles(environment), permissionsTimeoutMs);

@@ -1,7 +1,7 @@
 /**
- * Allocates the addresses of Services that kube-apiserver has written to the same etcd. It keeps its allocations under
- * other keys, so without this step, new Services could get the same addresses. Models
- * pkg/registry/core/service/ipallocator/controller/repairip.go.
+ * Reserves the cluster IPs and node ports of Services that a real kube-apiserver has written to the same etcd.
+ * kube-apiserver records its allocations under other keys, so without this step, new Services could get the same
+ * addresses. Models pkg/registry/core/service/ipallocator/controller/repairip.go.
  */
 import { utf8 } from '../../../../base/bytes.ts';
 import type { Flow } from '../../../../runtime/actor/flow.ts';

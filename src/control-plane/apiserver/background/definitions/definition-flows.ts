@@ -59,7 +59,7 @@ export function dueWork(
   return statusOf(environment, definition) === definition.status ? 'none' : 'status';
 }
 
-/** Writes the status of a definition. Always returns true, because no work is left. */
+/** Writes the status of a definition. Always returns true, which tells the controller that no work is left. */
 export function* establish(environment: RequestEnvironment, name: string): Flow<boolean> {
   const { prefix } = environment.catalog.definitions;
   const guards = (): readonly Compare[] => [

@@ -10,7 +10,9 @@ import type { User } from '../calls/user.ts';
 
 const balancerIp = '127.0.0.1';
 
-/** Returns path and query. Most requests do not keep them, and those of the cluster's own actors never had them. */
+/**
+ * Returns the request's path and query. They are rebuilt from the parsed request unless it has kept the original URL.
+ */
 export function requestUri(request: ApiRequest): string {
   if (request.sent !== undefined) return request.sent.target;
   const query = Object.keys(request.parameters).flatMap((name) =>

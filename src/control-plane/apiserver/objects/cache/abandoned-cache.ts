@@ -1,4 +1,7 @@
-/** kube-apiserver stops serving from its cache when etcd has had no leader for long. Models cacher.go startCaching. */
+/**
+ * Returns whether the store has had no leader for so long that reads must no longer be served from the watch cache.
+ * kube-apiserver reinitializes its cache in this case; see cacher.go startCaching.
+ */
 import { hasShortcut } from '../../../../base/shortcuts.ts';
 import { tooManyRequests } from '../../../../kubernetes/api/status-errors.ts';
 import type { ObjectEnvironment } from '../environment.ts';

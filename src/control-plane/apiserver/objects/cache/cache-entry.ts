@@ -23,7 +23,10 @@ export interface EntryFacts {
   readonly deletionTimestamp: string | undefined;
 }
 
-/** A large cluster makes thousands of these from a few templates. Others stay whole, because a delta slows reads. */
+/**
+ * Resources that are kept delta-compressed, because a large cluster makes thousands of them from a few templates. All
+ * others are kept uncompressed, because decompression slows reads.
+ */
 const numerousResources: ReadonlySet<string> = new Set(['pods', 'events', 'nodes', 'leases']);
 
 const nodeNamePath = fieldPath('spec.nodeName');
@@ -48,7 +51,9 @@ export class CacheEntry {
    */
   #object: WeakRef<AnyObject> | undefined;
 
-  /** `encoder` is for an entry that stays in memory. */
+  /**
+   * Pass `encoder` for an entry that stays in memory. Without it, the entry may refer to a short-lived shared buffer.
+   */
   constructor(owner: KeyOwner, keyValue: KeyValue, encoder?: DeltaEncoder) {
     this.stored = owner.stored;
     this.namespace = owner.namespace;

@@ -1,6 +1,6 @@
 /**
- * Finds objects and their changes by the value of one field. Each kubelet lists and watches its Node and its pods, and
- * must not pay for all others.
+ * An index of the watch cache: pods by `spec.nodeName` and Nodes by name, with their recent changes. Each kubelet lists
+ * and watches only its own Node and pods, and the index saves it a scan of all others.
  */
 
 import { RingBuffer } from '../../../../base/ring-buffer.ts';

@@ -1,4 +1,7 @@
-/** Selects the objects of a resource for a list or a watch: by namespace, name, labels and fields. */
+/**
+ * The filter of a list or watch request, and its evaluation against entries of the watch cache. A selection combines
+ * the namespace and name from the request's path with its label and field selectors.
+ */
 import {
   everyField,
   type FieldSelector,

@@ -1,11 +1,9 @@
 /**
  * Reads and changes stored JSON without parsing it, above all to insert the resourceVersion. Stored objects have none,
- * because it is the revision of the transaction that writes them. It becomes the first field of metadata:
- *
- *   stored   {"kind":"Pod","apiVersion":"v1","metadata":{"name":"web",…
- *   spliced  {"kind":"Pod","apiVersion":"v1","metadata":{"resourceVersion":"42","name":"web",…
- *
- * metadata always has a name, so a comma always follows. Results are transient bytes.
+ * because it is the revision of the transaction that writes them. It becomes the first field of metadata, so
+ * `"metadata":{"name":"web"}` turns into `"metadata":{"resourceVersion":"42","name":"web"}`. metadata always has a
+ * name, so a comma always follows. Results are transient bytes: views into a shared buffer, to be copied by callers
+ * that keep them.
  */
 
 import { assert } from '../../../../base/assert.ts';

@@ -93,8 +93,8 @@ export class StoreFeed {
   }
 
   /**
-   * Takes the current revision of the store, and returns whether the watch should long have delivered something. A
-   * partition can have lost its request, its last events or its end.
+   * Given the store's current revision, returns whether the watch has been silent for too long although an item is due.
+   * A network partition can have dropped the watch request, its last events or the notice of its end.
    */
   isStalled(revision: Revision): boolean {
     const { cache, stamp } = this.#environment;
@@ -146,8 +146,7 @@ export class StoreFeed {
   }
 
   /**
-   * Returns credit to the store when enough items have been taken to be worth a message. Must be called once in each
-   * turn.
+   * Grants the store flow-control credit for the items consumed so far, in batches. Must be called once in each turn.
    */
   credit(): readonly Effect[] {
     if (this.#followed === null || this.#consumed < storeWatchCreditBatch) return [];

@@ -1,5 +1,7 @@
 /**
- * Renders objects for clients: the whole object, a table for kubectl, or only the metadata, in the requested version.
+ * Renders stored objects as the bytes of a response, for the get, list and watch handlers. A `Form` says how a client
+ * wants them: in which API version, and as a whole object, a Table for kubectl, or only metadata. The `lean` outputs
+ * omit managedFields.
  */
 
 import { utf8 } from '../../../../base/bytes.ts';

@@ -1,4 +1,8 @@
-/** The results of handlers, and the translation of errors into responses. */
+/**
+ * The results that request handlers return to the API server actor (a complete response, a watch, a log relay or a
+ * session), and the translation of errors into responses. A `WatchPlan` has everything needed to start a watch, and a
+ * frame is one encoded watch event.
+ */
 
 import { concatBytes, utf8 } from '../../../../base/bytes.ts';
 import type { Json, JsonObject } from '../../../../kubernetes/api/json/json.ts';
@@ -33,9 +37,9 @@ export interface WatchPlan {
   readonly timeoutSeconds: number | undefined;
   /** The stream ends after `frames`, which contain an error. */
   readonly isRefused: boolean;
-  /** Larger chunks are announced first. Undefined: none are. */
+  /** The size of a larger chunk is sent ahead of it, so that the client can make room. Undefined: no limit. */
   readonly chunkBytesMax?: number | undefined;
-  /** See access/internal.ts. */
+  /** Whether the client is one of the cluster's own actors. */
   readonly isInternal: boolean;
 }
 
@@ -46,8 +50,8 @@ export interface ExtensionResponse {
   /** The server sends lines, which must not be split. */
   readonly isWatch: boolean;
   /**
-   * For a cache: its initial frames, and the part of an object that it gets. It also receives periodic signs that the
-   * watch is alive. Null for external clients.
+   * Set if the client is one of the cluster's own informers: the frames of its initial list, and a function that
+   * reduces each object to the fields it gets. It also receives periodic keep-alives. Null for external clients.
    */
   readonly cache: {
     readonly initial: Uint8Array;

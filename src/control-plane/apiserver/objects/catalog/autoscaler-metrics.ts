@@ -1,6 +1,7 @@
 /**
- * The metrics of HorizontalPodAutoscalers as annotations of autoscaling/v1 have them: without the structs `metric`,
- * `target` and `current`. Models kubernetes pkg/apis/autoscaling/v1/conversion.go.
+ * Converts the metric specs and statuses of HorizontalPodAutoscalers between autoscaling/v2 and the flat form in the
+ * annotations of autoscaling/v1. For example, `{metric: {name}, target: {averageValue}}` in v2 is
+ * `{metricName, targetAverageValue}` in v1. Models kubernetes pkg/apis/autoscaling/v1/conversion.go.
  */
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { parseQuantity } from '../../../../kubernetes/api/quantity.ts';

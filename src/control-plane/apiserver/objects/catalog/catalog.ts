@@ -257,7 +257,10 @@ export class Catalog {
     return new KindStrategy(info, restStrategyOf(info), this.#features);
   }
 
-  /** Objects are stored in the best version that exists, whichever are served. So the settings can change. */
+  /**
+   * Returns the stored resource. Objects are stored in the preferred version even if it is not served, so that the
+   * served versions can change between restarts.
+   */
   #storedOf(info: ResourceInfo): StoredResource {
     const name = storedElsewhere.get(`${info.group}/${info.resource}`) ?? info;
     const best = must(builtInRegistry({ includesUnstable: true }).preferredResource(name), `resource ${name.resource}`);

@@ -1,4 +1,7 @@
-/** The stored and served resources of a CustomResourceDefinition. */
+/**
+ * The catalog's entry for one CustomResourceDefinition: the resource under which its objects are stored, and a served
+ * resource for each served version. The catalog updates the entry whenever the definition changes.
+ */
 
 import { must } from '../../../../base/assert.ts';
 import { compareVersions, type GroupVersion } from '../../../../kubernetes/api/group-version.ts';

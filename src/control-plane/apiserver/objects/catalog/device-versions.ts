@@ -1,6 +1,7 @@
 /**
- * Converts claims and slices between resource.k8s.io/v1beta1 and v1. In v1beta1, the fields of `exactly` are part of
- * the request, and those of a device are in `basic`. Models kubernetes pkg/apis/resource/v1beta1/conversion.go.
+ * Converts ResourceClaims, their templates and ResourceSlices between resource.k8s.io/v1beta1 and v1. In v1beta1, the
+ * fields of `exactly` are part of the request, and those of a device are in `basic`. Models kubernetes
+ * pkg/apis/resource/v1beta1/conversion.go.
  */
 import { isJsonObject, type Json, type JsonObject } from '../../../../kubernetes/api/json/json.ts';
 

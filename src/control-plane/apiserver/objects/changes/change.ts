@@ -29,7 +29,10 @@ import { type ServedResource, storageKey } from '../storage/stored-resource.ts';
 import { commit } from '../storage/write.ts';
 import type { WriteTurn } from '../storage/write-queue.ts';
 
-/** The revision of a version whose transaction is not answered yet: it is newer than every known one. */
+/**
+ * The placeholder revision of a draft, which is a version whose transaction is still in flight. It sorts after every
+ * known revision.
+ */
 const draftRevision = Number.MAX_SAFE_INTEGER;
 
 export interface ChangeTarget {
@@ -162,8 +165,9 @@ function* changeInTurn(
 }
 
 /**
- * The client receives the last state of an object that was removed. As in Kubernetes, it has the former revision. The
- * parts of the cluster get that of the removal, for which their caches can wait.
+ * Returns the last state of a removed object. For external clients, it has its previous resourceVersion, as in
+ * Kubernetes. The cluster's own actors get the revision of the removal, so that they can wait for their caches to see
+ * it.
  */
 function finished(object: AnyObject, origin: Call | undefined, former: number, removal: number): Changed {
   const revision = (origin?.request.credentials.type ?? 'component') === 'component' ? removal : former;
@@ -199,8 +203,8 @@ function* conclude(entry: CacheEntry | null, decide: Decide, isFresh: boolean, t
 }
 
 /**
- * Returns the decision, after its flow has finished if it is a flow. If the flow has to wait, the turn ends: policies
- * and webhooks may take long, and a webhook may change the same object.
+ * Returns the decision, after its flow has finished if it is a flow. If the flow has to wait, this change gives up its
+ * place in the object's write queue, because webhooks may take long and may change the same object.
  */
 function* decidedInTurn(decision: Decision | Flow<Decision>, turn: WriteTurn): Flow<Decision> {
   if ('type' in decision) return decision;

@@ -1,5 +1,6 @@
 /**
- * The versions of a custom kind, in which managers own fields. Models apimachinery
+ * Version conversion for the managed fields of custom resources. Each entry of managedFields names an API version, so
+ * server-side apply must convert the object to that version before it can compare fields. Models apimachinery
  * pkg/util/managedfields/internal/versionconverter.go and apiextensions-apiserver pkg/apiserver/conversion.
  */
 import { cloneJson } from '../../../../kubernetes/api/json/json.ts';
@@ -27,7 +28,8 @@ export function customVersions(shapes: ServedShapes, stored: StoredCustom): Vers
     throw new UnusableVersion(`request to convert CR to an invalid group/version: ${apiVersion}`);
   };
   return {
-    // Kubernetes knows only for the version of the request which part a write ignores.
+    // Kubernetes ignores fields (such as the status in a write to the object) only in the version of the request. In
+    // all other versions, it tracks the whole object.
     trackedElsewhere: wholeObject,
     shape: (apiVersion) => shapes.custom(find(apiVersion)),
     empty: (apiVersion) => shapes.empty(find(apiVersion).info),

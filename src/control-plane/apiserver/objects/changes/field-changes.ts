@@ -1,6 +1,7 @@
 /**
- * Finds the fields that an update has changed, for the memory of writes. Values are only recorded for a few fields that
- * say what happened and are no secret, such as images and conditions.
+ * Finds the fields that an update has changed, for the write history from which `why` explains an object's state. An
+ * example is `{path: 'spec.replicas', from: '2', to: '3'}`. Values are recorded only for a few fields that are
+ * informative and never secret, such as images and conditions.
  */
 import { equalJson } from '../../../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../../../kubernetes/api/object-meta.ts';

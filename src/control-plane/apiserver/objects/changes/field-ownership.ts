@@ -1,9 +1,7 @@
 /**
- * Determines the owners of the fields of an object after a write, and sets `metadata.managedFields`.
- *
- * The owners are determined after defaults have been set, but before the kind's strategy and admission change the
- * object. So fields that the server adds have no owner. Models apimachinery pkg/util/managedfields/fieldmanager.go and
- * apiserver pkg/endpoints/handlers/{create,update,patch}.go.
+ * Computes `metadata.managedFields` after a write. The managers are determined after defaults have been set, but before
+ * the kind's strategy and admission change the object, so fields that the server adds have no manager. Models
+ * apimachinery pkg/util/managedfields/fieldmanager.go and apiserver pkg/endpoints/handlers/{create,update,patch}.go.
  */
 
 import { timestampSeconds } from '../../../../base/time.ts';
@@ -231,8 +229,9 @@ export function updateManagedFields(next: AnyObject, old: AnyObject, entries: En
 }
 
 /**
- * Returns whether a write with a selfLink gives a manager its first time. Kubernetes drops the link only after it has
- * taken it for a change. Here that counts once for a manager, so it cannot keep a controller busy.
+ * Returns whether the sent object has a selfLink, and the write adds a timestamp to a managedFields entry that had
+ * none. Kubernetes drops the selfLink only after counting it as a change, so such a write is not a no-op. Here this
+ * happens at most once for each manager, so that it cannot keep a controller writing forever.
  */
 export function givesFirstTime(sent: AnyObject, old: AnyObject, entries: Entries): boolean {
   const former = old.metadata.managedFields ?? [];

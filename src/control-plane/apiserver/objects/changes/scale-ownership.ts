@@ -1,7 +1,7 @@
 /**
- * The owners of the replicas of an object, as the subresource scale sees them. A Scale has no managedFields. It borrows
- * the owners of the object's replicas for a write, and gives them back afterwards. Models apimachinery
- * pkg/util/managedfields/scalehandler.go.
+ * Managed fields for writes to the `scale` subresource. A Scale is not stored, so it has no managedFields of its own.
+ * For a write, the managers of the parent object's replicas are mapped onto the Scale, and the result is mapped back to
+ * the parent afterwards. Models apimachinery pkg/util/managedfields/scalehandler.go.
  */
 
 import { must } from '../../../../base/assert.ts';

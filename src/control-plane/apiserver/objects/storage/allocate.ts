@@ -126,7 +126,7 @@ function checkAsked(environment: ObjectEnvironment, object: AnyObject, text: str
   const address = parseSloppyAddress(text);
   const isInRange = address !== undefined && allRanges(environment).some((range) => contains(range, address));
   if (!isInRange && !isUsual && !isOfCluster) {
-    // Kubernetes gives a dry run to the allocator of one range, which has its own words.
+    // In Kubernetes, a dry run goes to the allocator of a single range, whose error message differs.
     const range = configuredRanges(environment.settings).find((each) => each.address.bits === address?.bits);
     const reason =
       isDryRun && range !== undefined
@@ -163,15 +163,15 @@ function allocatePorts(environment: ObjectEnvironment, request: AllocationReques
   const take = (asked: number | undefined, refused: (reason: string) => Error): number => {
     const reason = asked ? portProblem(environment, asked, added, isDryRun) : undefined;
     if (reason !== undefined) throw refused(reason);
-    // A dry run counts on from its highest port, or from the end of the usual range, as in Kubernetes.
+    // As in Kubernetes, a dry run allocates nothing: it gets its highest port so far plus one, or 32768 at first.
     const nodePort = asked || (isDryRun ? 1 + (added.size === 0 ? 32_767 : highest) : freePort(environment, own));
     added.add(nodePort);
     own.add(nodePort);
     highest = Math.max(highest, nodePort);
-    // The count of a dry run can leave the range of the field.
+    // Counting up in a dry run can overflow the int32 field, so wrap around.
     return nodePort | 0;
   };
-  // By their numbers: the first ports that ask for a node port, and the first ones that have got one.
+  // By port number: the first Service port that requests a nodePort, and the first one that has been given one.
   const asking = new Map(
     ports
       .filter(({ nodePort }) => nodePort)

@@ -1,7 +1,8 @@
 /**
- * The keys of the addresses and node ports of Services. Each has a key in the store. The transaction that writes the
- * Service creates the key, and fails if it exists. The transaction that removes the Service deletes the key. So two API
- * servers never allocate the same address.
+ * Records which cluster IPs and node ports are allocated, with one store key for each, such as
+ * `/threemaster/allocations/clusterips/10.96.0.10` or `/threemaster/allocations/nodeports/30080`. The transaction that
+ * writes a Service creates its keys and fails if one exists, and the transaction that removes the Service deletes them.
+ * So two API servers never allocate the same address.
  */
 
 import { formatIpAddress, parseSloppyAddress } from '../../../../base/ip-address.ts';

@@ -1,6 +1,7 @@
 /**
- * Writes objects that must exist, whichever API server starts first. They are not validated, because no client has sent
- * them.
+ * Creates built-in objects that must exist, such as the system namespaces and default roles. Each is created only if it
+ * is absent, so several API servers can do this concurrently. An `Original` is the template of such an object. These
+ * objects are not validated, because no client has sent them.
  */
 
 import type { WallMs } from '../../../../base/brand.ts';
@@ -21,7 +22,7 @@ import { type ServedResource, storageKey } from './stored-resource.ts';
 const groupPutsMax = 100;
 const ownWrite: Ownership = { type: 'update', manager: 'kube-apiserver', subresource: '', isReset: false };
 
-/** A thread that simulates many clusters determines the fields of each default role only once. */
+/** Caches the managedFields of each template, so that a thread that simulates many clusters computes them only once. */
 const entriesByObject = new WeakMap<object, readonly ManagedFieldsEntry[]>();
 
 export interface Original {

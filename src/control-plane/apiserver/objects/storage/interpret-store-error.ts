@@ -60,8 +60,9 @@ export function interpretSendFailure(failure: SendFailure, isRead: boolean): Sto
 }
 
 /**
- * Returns the error of kube-apiserver for a failed write, or null if the rules above apply. With etcd 3.6, a write that
- * no leader has taken waits for one until the request times out. etcd 3.4 fails it like a lost one.
+ * Returns the error that kube-apiserver gives for a failed write, or null if `interpretStoreError` or
+ * `interpretSendFailure` should decide. With etcd 3.6, a write that no leader has accepted waits for a leader until the
+ * request times out, whereas etcd 3.4 fails it like a lost write.
  */
 export function interpretSingleWrite(failure: StoreError | SendFailure): StoreVerdict | null {
   switch (failure.code) {

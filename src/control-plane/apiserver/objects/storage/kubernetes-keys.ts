@@ -1,4 +1,8 @@
-/** Translates the keys of objects from the store of the masters to those of kube-apiserver. */
+/**
+ * Translates object keys between the layout of Threemaster's store and the one that kube-apiserver uses in etcd. For
+ * example, `/registry/nodes/node-1` here is `/registry/minions/node-1` there, and
+ * `/registry/apps/deployments/default/web` is `/registry/deployments/default/web`.
+ */
 import { builtInRegistry } from '../../../../kubernetes/kinds/registry.ts';
 import { kubernetesPrefix, storagePrefix } from './storage-prefix.ts';
 
@@ -7,17 +11,17 @@ type Translate = (key: string) => string;
 /** Events of this group are stored as those of the core group. */
 const shownElsewhere = 'events.k8s.io';
 
-/** Returns a function that translates a key of the store. Keys of custom resources are the same in both. */
+/** Returns a function that translates a Threemaster key to kube-apiserver's. Keys of custom resources stay the same. */
 export function kubernetesKeys(): Translate {
   return translated(pairs());
 }
 
-/** Returns a function that translates a key of kube-apiserver. */
+/** Returns a function that translates a key of kube-apiserver to Threemaster's. */
 export function ownKeys(): Translate {
   return translated(pairs().map(([own, kubernetes]) => [kubernetes, own]));
 }
 
-/** Returns the prefixes of each built-in resource: the own one, and that of Kubernetes. */
+/** Returns the key prefixes of each built-in resource as a pair: Threemaster's, then kube-apiserver's. */
 function pairs(): (readonly [string, string])[] {
   const stored = builtInRegistry({ includesUnstable: true }).resources.filter(({ group }) => group !== shownElsewhere);
   return stored.map((info) => [storagePrefix(info), kubernetesPrefix(info)]);

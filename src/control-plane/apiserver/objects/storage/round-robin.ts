@@ -1,6 +1,7 @@
 /**
- * Sends requests as the client of etcd does in kube-apiserver: to each connected replica in turn. A replica that has
- * stopped responding gets its share until the keepalive of its connection fails.
+ * Balances an API server's requests over the store's replicas in the same way as the etcd client of kube-apiserver:
+ * round-robin over all connected replicas. A replica that has stopped responding keeps getting its share until the
+ * keepalive of its connection fails. Connections are only modelled here, because the requests are actor messages.
  */
 
 import type { MonotonicMs } from '../../../../base/brand.ts';
@@ -16,9 +17,12 @@ export class ReplicaRoundRobin {
   readonly #replicas: ReplicaChoice;
   readonly #nowMs: () => MonotonicMs;
   readonly #random: Random;
-  /** When the connection ends, for each replica that owes a response. */
+  /** For each replica with an unanswered request, the time at which its connection counts as closed. */
   readonly #closesAtMs = new Map<StoreRef, number>();
-  /** Longer than a replica without a leader takes to refuse a read, which then goes to the next one. */
+  /**
+   * The time after which a read is sent again. It exceeds the time that a leaderless replica takes to refuse a read, so
+   * that the refusal arrives first and the read moves on to the next replica.
+   */
   readonly #resendMs: number;
   readonly #turns = new Map<string, number>();
 
@@ -44,7 +48,10 @@ export class ReplicaRoundRobin {
     return connected[turn % connected.length] ?? this.#replicas.current(this.#nowMs());
   }
 
-  /** Waits as long as the connection lasts. A read is sent again meanwhile, because TCP would not lose it. */
+  /**
+   * Sends a request and waits until it is answered or the connection closes. Reads are resent in the meantime, because
+   * an actor message can be lost where TCP would retransmit it.
+   */
   *ask(replica: StoreRef, request: StoreRequest, isRead: boolean): Flow<AskOutcome<StoreReply>> {
     for (;;) {
       const openMs = this.#openForMs(replica);
@@ -58,7 +65,7 @@ export class ReplicaRoundRobin {
     }
   }
 
-  /** Keeps or opens the connections to the replicas that run, whether they have a leader or not. */
+  /** Pings the replicas with unanswered requests. Any reply, even without a leader, marks the connection as healthy. */
   *ping(): Flow<void> {
     const silent = this.#replicas.paths.filter((replica) => this.#closesAtMs.has(replica));
     const outcomes = yield* askAll(silent.map((each) => askRequest(each, 'request', { type: 'status' }, storeProbeMs)));

@@ -7,7 +7,10 @@ import { type Cidr, formatIpAddress, networkOf, parseCidr } from '../../../../ba
 import { balancerOffsetMin, defaultServiceNetwork } from '../../../../base/service-network.ts';
 import type { ApiServerSettings } from '../settings.ts';
 
-/** Numbers from `min` to `max`. Those below `preferredMin` are left to clients, as long as others are free. */
+/**
+ * A range of address offsets or ports, from `min` to `max`. Values below `preferredMin` are kept for Services that
+ * request them, and are only assigned automatically when the rest is full.
+ */
 export interface Band {
   readonly min: number;
   readonly preferredMin: number;
@@ -16,7 +19,7 @@ export interface Band {
 
 type RangeSettings = Pick<ApiServerSettings, 'serviceNetwork' | 'flags'>;
 
-/** New addresses come from the beginning of a larger range. */
+/** Of a larger CIDR, only this many addresses at its beginning are allocated. */
 const offsetMax = 2 ** 24;
 const addressesMin = 8;
 const reservedAddressesMax = 256;

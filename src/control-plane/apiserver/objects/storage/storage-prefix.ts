@@ -1,4 +1,7 @@
-/** The keys of objects in the store. */
+/**
+ * The key prefixes under which resources are stored, such as `/registry/pods/` or `/registry/apps/deployments/`.
+ * `storagePrefix` is Threemaster's layout, and `kubernetesPrefix` is kube-apiserver's, for clusters on a real etcd.
+ */
 import type { GroupResource } from '../../../../kubernetes/api/group-version.ts';
 
 export type StoragePrefix = (info: GroupResource) => string;

@@ -1,6 +1,7 @@
 /**
- * Sends requests of flows to the store. They go to a replica that responds. If a request had no effect, it is retried
- * until the deadline of the flow.
+ * The API server's client of the store. Its functions are flows (generators that request handlers call with `yield*`).
+ * Each request goes to a replica that responds, and a request that certainly had no effect is retried until the
+ * deadline of the calling flow.
  */
 
 import { must } from '../../../../base/assert.ts';
@@ -61,7 +62,7 @@ export function* askStore<Type extends StoreReply['type']>(
   }
 }
 
-/** Carries out a transaction. A vital one is accepted even if there is hardly any space. */
+/** Executes a transaction. With `isVital`, the store accepts it even if its space quota is exceeded. */
 export function* transact(
   environment: ObjectEnvironment,
   transaction: Transaction,

@@ -55,7 +55,7 @@ export class StoreContact {
     return nowMs - (this.#refusedSinceMs ?? nowMs);
   }
 
-  /** Returns whether clients should use another API server. The only one never loses the store. */
+  /** Returns whether clients should switch to another API server. Always false if there is no other one. */
   isLost(nowMs: MonotonicMs): boolean {
     return this.#hasPeers() && this.isSilent(nowMs);
   }

@@ -1,7 +1,7 @@
 /**
- * The last writes of one API server: who made them, because of which revisions, and which were refused. `why` builds
- * the chain of causes of an object from the memories of all API servers. Nothing of this is in the objects or the
- * store, so it is lost with the API server.
+ * An in-memory history of one API server's recent writes: who made each one, which earlier revisions caused it, and
+ * which writes were refused. `why`, which explains the state of an object, builds its chain of causes from the
+ * histories of all API servers. None of this is stored, so it is lost when the API server restarts.
  */
 
 import { must } from '../../../../base/assert.ts';
@@ -57,9 +57,9 @@ export class WriteHistory {
   }
 
   /**
-   * Returns when a revision arrived; null if that was before the first moment that is remembered. `writtenMs` is when
-   * it existed according to another API server. That time counts if it lies in a silence before the arrival, as when
-   * this master was cut off. Otherwise it is ignored, because the other clock can be wrong.
+   * Returns when a revision arrived at this API server; null if that is not remembered. `writtenMs` is the time of the
+   * write according to another API server. It is used instead if it falls into a gap without any arrivals, as when this
+   * master was cut off. Otherwise it is ignored, because the other clock can be wrong.
    */
   timeOf(revision: number, writtenMs: number = Number.POSITIVE_INFINITY): number | null {
     const first = this.#moments.at(0);
@@ -137,14 +137,14 @@ export class WriteHistory {
   }
 }
 
-/** Describes a write for the memory. Returns null if it is not worth remembering, such as the heartbeat of a node. */
+/** Describes a write for the history. Returns null if it is not worth remembering, such as the heartbeat of a node. */
 export function draftOf({ info, previous, next, origin }: WriteAttempt): WriteDraft | null {
   if (isFrequent(info)) return null;
   const changes = next === null || previous === null ? [] : fieldChanges(previous.object, next);
   if (info.resource === 'nodes' && next !== null && previous !== null && changes.length === 0) return null;
   const { metadata } = must(next ?? previous?.object, 'a write has an object');
   const { userAgent = '', subresource = '', because } = origin?.request ?? {};
-  // A single literal: this happens with each write.
+  // One object literal without spreads, because this code runs for every write.
   return {
     revision: 0,
     wallMs: 0,

@@ -22,8 +22,8 @@ export function assertNew(stored: StoredResource, key: string, next: AnyObject):
 }
 
 /**
- * Checks an object that replaces `old`. Other programs can write to the store, so `old` may have any content, but no
- * change of ours makes another object of it.
+ * Checks an object that replaces `old`. Other programs can write to the store, so nothing is assumed about `old`,
+ * except that an update by this API server must preserve its identity.
  */
 export function assertSuccessor(key: string, old: AnyObject, next: AnyObject): void {
   const before = old.metadata;

@@ -1,12 +1,10 @@
 /**
- * Lets changes of one object take turns in an API server. Without turns, all of them start from the same version, and
- * all but one have to be repeated: the work grows with the square of the number of clients. With turns, a change starts
- * from the version that the change before it has written.
- *
- * A change can pass its turn on as soon as its transaction is on the way. The next one then builds on a draft: its
- * transaction succeeds only if the draft was written. So the store gets several changes at once.
- *
- * Other API servers may write between two turns. The transaction finds that out, and the change is repeated.
+ * Serializes the updates of each object within one API server. Otherwise concurrent updates would all start from the
+ * same version and all but one would be retried, so the work would grow with the square of the number of clients. The
+ * update at the head of an object's queue "has the turn", and starts from its predecessor's result. Updates are
+ * pipelined: one can pass on the turn as soon as it has sent its transaction. The next one then builds on this
+ * uncommitted version (a draft), and its transaction succeeds only if the draft was written. If another API server
+ * writes in between, the transaction fails and the update is retried.
  */
 import { assert } from '../../../../base/assert.ts';
 import { type Flow, waitFor } from '../../../../runtime/actor/flow.ts';

@@ -1,7 +1,7 @@
 /**
  * Writes one object in one transaction of the store. The transaction succeeds only if the object has not changed since
- * it was read, every new address is free, and the fence of the request holds. Otherwise the same transaction reads the
- * reason.
+ * it was read, every new Service address is free, and the request's fence holds (its sender still has the lock or
+ * leadership that it names). Otherwise the transaction's failure branch reads the keys that show the reason.
  */
 
 import { assert } from '../../../../base/assert.ts';
@@ -36,9 +36,9 @@ import type { StoredResource } from './stored-resource.ts';
 import { draftOf } from './write-history.ts';
 import { assertNew, assertSuccessor } from './write-invariants.ts';
 
-/** Without these writes, the cluster would take its nodes or leaders for dead. */
+/** Without writes to these resources, the cluster would consider its nodes or leaders dead. */
 const heartbeatResources: ReadonlySet<string> = new Set(['coordination.k8s.io/leases', '/nodes']);
-/** The status of these objects records a pod before it can go. */
+/** Jobs and PodDisruptionBudgets must record a pod in their status before that pod can be deleted. */
 const accountResources: ReadonlySet<string> = new Set(['batch/jobs', 'policy/poddisruptionbudgets']);
 /** The users of the controllers, the scheduler and the kubelets. */
 const componentUser = /^system:(kube-|node:)/;
@@ -142,7 +142,10 @@ function isVital({ stored: { info }, previous, next, origin }: Write): boolean {
   return isDeleted && isDeletionStep(previous, next);
 }
 
-/** The quota does not limit vital writes, so a client gets only steps of which a deletion can have few. */
+/**
+ * Returns whether a client's write advances a deletion: it sets the deletionTimestamp, at least halves the grace
+ * period, or removes a finalizer. Such writes bypass the store's space quota, so each object must allow only a few.
+ */
 function isDeletionStep(previous: CacheEntry, next: NonNullable<Write['next']>): boolean {
   const before = previous.object.metadata;
   const { deletionGracePeriodSeconds: graceSeconds = 0, finalizers = [] } = next.object.metadata;

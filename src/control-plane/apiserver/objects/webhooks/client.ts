@@ -1,4 +1,8 @@
-/** The connection to the port that calls webhooks, and what is known of their configurations. */
+/**
+ * The API server's client for admission and conversion webhooks. Request handlers are flows (generators) that do no I/O
+ * themselves, so each call is queued as a command for the actor's `webhooks` port, which sends the HTTPS request. The
+ * client also caches the decoded CA bundles of webhook configurations.
+ */
 import { decodeBase64 } from '../../../../base/base64.ts';
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { WebhookClientConfig } from '../../../../kubernetes/kinds/webhookconfiguration/types.ts';

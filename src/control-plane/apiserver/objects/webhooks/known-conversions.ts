@@ -1,4 +1,7 @@
-/** The conversions that a webhook has already made. */
+/**
+ * The results that a conversion webhook has already returned for a request. Conversion code is synchronous, so it looks
+ * objects up here, by target apiVersion and content, instead of calling the webhook.
+ */
 import type { JsonObject } from '../../../../kubernetes/api/json/json.ts';
 import { jsonText } from '../../../../kubernetes/api/json/json-text.ts';
 

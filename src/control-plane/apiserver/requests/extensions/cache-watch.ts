@@ -21,7 +21,7 @@ export interface InitialEvents {
   readonly resourceVersion: string;
 }
 
-/** A bookmark without a revision, which shows that the watch is alive. */
+/** A bookmark without a resourceVersion, which serves as a keep-alive. */
 export const heartbeat = frame('BOOKMARK', { metadata: {} });
 
 /** Returns whether a request fills a cache: one of the cluster's own actors, or of a program that uses the library. */

@@ -1,5 +1,7 @@
 /**
- * Sends requests to extension API servers. Failures are return values, so that each caller can decide what they mean.
+ * Sends HTTP requests to extension (aggregated) API servers. Request handlers are flows (generators) that do no I/O
+ * themselves, so each request is queued as a command for the actor's `extensions` port. Failures are return values, so
+ * that each caller can decide what they mean.
  */
 
 import type {

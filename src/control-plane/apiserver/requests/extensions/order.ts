@@ -1,4 +1,7 @@
-/** Prepares a request to an extension API server: finds its address, and decides how to trust it. */
+/**
+ * Builds the command for one HTTP request to an extension API server: it resolves the APIService's Service to
+ * endpoints, and adds the CA bundle to verify the server with and the front proxy's client certificate.
+ */
 import type { ProxyRequest } from '../../../../kubernetes/ports/extensions-port.ts';
 import { destinationOf } from '../../objects/webhooks/destination.ts';
 import type { RequestEnvironment } from '../environment.ts';
@@ -6,7 +9,7 @@ import type { ForwardedRequest } from './forwarded-request.ts';
 import { extensionResponseBytesMax } from './limits.ts';
 import type { Extension } from './registered-extensions.ts';
 
-/** Returns the request for the port, or the reason why the Service leads to no server. */
+/** Returns the command for the actor's `extensions` port, or an error message if the server cannot be reached. */
 export function orderOf(
   environment: RequestEnvironment,
   { service, authorities, isUnverified }: Extension,

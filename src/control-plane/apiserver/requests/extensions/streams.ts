@@ -1,6 +1,7 @@
 /**
- * Passes on the streamed responses of extension API servers: watches and logs. The client's credit is passed on to the
- * port, except for one item for the head of the response. Watches are passed on in complete lines, as all watches are.
+ * Relays the streamed responses of extension API servers (watches and logs) to clients. Flow control uses credit, which
+ * is the number of items that the client is ready to receive. It is passed on to the I/O port that reads from the
+ * server, except for one item for the head of the response. Watches are relayed in complete lines.
  */
 
 import { concatBytes, emptyBytes, ownBytes } from '../../../../base/bytes.ts';
@@ -17,13 +18,13 @@ import { refusalOf, unreachable } from './refused-response.ts';
 
 interface Stream {
   readonly isWatch: boolean;
-  /** Null for external clients, which receive only what the server sends. */
+  /** Set if the client is one of the cluster's own informers. External clients receive only what the server sends. */
   readonly cache: ExtensionResponse['cache'];
   /** Credit for items that the API server adds itself, and its initial amount. */
   spare: number;
   readonly spareMax: number;
   hasBegun: boolean;
-  /** The number of signs since the stream began; see `giveSigns`. */
+  /** The number of keep-alive rounds since the stream began; see `giveSigns`. */
   signs: number;
   /** The server has ended the stream, but the client does not know yet. */
   isOver: boolean;
@@ -55,8 +56,8 @@ export class ExtensionStreams {
   }
 
   /**
-   * Sends caches a bookmark, because a server may have no events for hours. Also ends the streams whose end was
-   * delayed.
+   * Sends a keep-alive bookmark to the cluster's own informers, because a server may have no events for hours. Also
+   * ends the streams whose end was delayed.
    */
   giveSigns(): readonly Effect[] {
     return [...this.#streams].flatMap(([id, stream]) => {
@@ -124,9 +125,9 @@ export class ExtensionStreams {
   }
 
   /**
-   * Ends a stream. A cache starts a new watch immediately when its watch ends. So if a server ends a watch early, the
-   * cache is told only with the next sign. Otherwise, a server that does not support watches would receive requests
-   * continuously.
+   * Ends a stream. An informer starts a new watch as soon as its watch ends, so if a server ends a watch early, the
+   * informer is told only in the next keep-alive round. Otherwise, a server that does not support watches would receive
+   * requests in a tight loop.
    */
   #end(id: StreamId, stream: Stream): readonly Effect[] {
     stream.isOver = stream.cache !== null && stream.hasBegun && stream.signs === 0;

@@ -1,4 +1,7 @@
-/** How the client of a watch or a log sees the end of its stream. */
+/**
+ * Decides whether an HTTP client sees the end of a watch or log stream as a normal end or as a broken response. Streams
+ * can end early, for example when the API server or the kubelet behind the gateway dies.
+ */
 import { flagOf } from '../../../../kubernetes/http/query.ts';
 import type { ResourceRequest } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { StreamEndReason } from '../../../../runtime/actor/failure.ts';

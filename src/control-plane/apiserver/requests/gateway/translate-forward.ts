@@ -1,6 +1,6 @@
 /**
- * Translates an HTTP request for pods/proxy or services/proxy into a session with the port, and the request to send
- * through it.
+ * Translates an HTTP request for pods/proxy or services/proxy into two parts: an API request that opens a session (a
+ * byte stream) to the target port of a pod, and the handshake with which the gateway forwards the HTTP request over it.
  */
 
 import { emptyBytes } from '../../../../base/bytes.ts';

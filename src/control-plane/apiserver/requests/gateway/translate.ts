@@ -1,4 +1,7 @@
-/** Translates HTTP requests into requests to the API server, or into refusals. */
+/**
+ * Translates HTTP requests into the messages that the API server actor takes, or into an immediate error response. It
+ * is called by the gateway, which is the actor that serves HTTPS in front of each API server.
+ */
 
 import type { RequestInfo, ResourceRequestInfo } from '../../../../kubernetes/api/request.ts';
 import { type Status, StatusError } from '../../../../kubernetes/api/status.ts';

@@ -97,7 +97,8 @@ export function* deleteObject(
   admitNamespaceDeletion(target.served, target.name);
   keepSystemPriority(target.served, target.name);
   const { request } = target.call ?? target.origin ?? {};
-  // The parts of the cluster need neither of the further writes below.
+  // The cluster's own actors skip the two extra writes below: marking a pod before its removal, and deleting the
+  // Endpoints of a Service.
   const isForClient = request !== undefined && !isInternal(request) && !target.isDryRun;
   let isMarkedOnly = false;
   const changed = yield* change(environment, target, function* (current) {
@@ -215,7 +216,7 @@ export function checkPreconditions(
   }
 }
 
-/** The same check has other words for namespaces. */
+/** Checks the preconditions of a namespace deletion, for which Kubernetes has a different error message. */
 function checkNamespacePreconditions({ info }: ServedResource, { metadata }: AnyObject, options: DeleteOptions): void {
   for (const [name, title] of [
     ['uid', 'UID'],

@@ -1,6 +1,6 @@
 /**
- * Finds the handler of a resource request and runs it. Handlers refuse a request by throwing a StatusError, which
- * respond.ts converts into a response.
+ * The entry point for resource requests: authenticates and authorizes a request, then finds and runs its handler.
+ * Handlers refuse a request by throwing a StatusError, which the request loop converts into a response.
  */
 
 import { hasConfidentialValues, withoutPatchedObject } from '../../../../kubernetes/api/redaction.ts';

@@ -103,8 +103,8 @@ export function* healthMetrics(environment: RequestEnvironment): Flow<ApiRespons
 }
 
 /**
- * The checks of one request. In kube-apiserver, their clients of the store take turns in step, so they ask the same
- * replica.
+ * Runs the health checks of one request. They all ask the same store replica, because in kube-apiserver each check has
+ * its own round-robin etcd client, and these clients advance in lockstep.
  */
 class Round {
   readonly #environment: RequestEnvironment;

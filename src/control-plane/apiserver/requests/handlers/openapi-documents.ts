@@ -1,4 +1,8 @@
-/** Makes the OpenAPI documents of an API server, in slices. Nothing is kept but the hashes of built-in groups. */
+/**
+ * Builds the OpenAPI v2 and v3 documents of an API server, for built-in kinds, custom kinds and extension API servers.
+ * The documents are large, so the methods are generators (`Sliced`) that pause now and then to let other requests run.
+ * Only the hashes of the built-in groups are cached here.
+ */
 
 import { RunningHash } from '../../../../base/hash.ts';
 import type { Sliced } from '../../../../base/slices.ts';

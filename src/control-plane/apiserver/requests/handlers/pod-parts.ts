@@ -1,3 +1,6 @@
+// Handlers for pods/ephemeralcontainers and pods/resize. Each of these subresources takes a whole pod, but changes only
+// one part of its spec. A `Part` says how to copy and validate that part.
+
 import { type FieldError, forbiddenField } from '../../../../kubernetes/api/field-error.ts';
 import { cloneJson, type Mutable } from '../../../../kubernetes/api/json/json.ts';
 import { type AnyObject, uidOf } from '../../../../kubernetes/api/object-meta.ts';
@@ -30,7 +33,7 @@ import { checkUid, checkVersion } from './sent-version.ts';
 import { changedResponse, checkName, targetOf } from './update.ts';
 
 interface Part {
-  /** Returns whether `wanted` is so wrong that all of it is taken, so that the validation reports its other faults. */
+  /** Returns whether `wanted` differs so much that its whole spec is taken, so that validation reports all problems. */
   readonly takesAll?: (spec: PodSpec, wanted: PodSpec) => boolean;
   /** Copies the part from `wanted` to `spec`, which is changed. */
   readonly take: (spec: Mutable<PodSpec>, wanted: PodSpec) => void;

@@ -1,7 +1,7 @@
 /**
- * The heartbeat of a kubelet: a merge patch that repeats its Lease with a new renewTime. A large cluster has a hundred
- * of these in each second. Nothing of such a patch needs defaults, validation or new owners of fields. Any other patch
- * takes the path of all kinds in update.ts. Both store the same bytes.
+ * A fast path for kubelet heartbeats, which are merge patches that repeat the node's Lease with a new renewTime. A
+ * large cluster sends a hundred of them each second, and they need no defaulting, validation or change of managed
+ * fields. Any other patch takes the general path in update.ts. Both paths store the same bytes.
  */
 import { must } from '../../../../base/assert.ts';
 import { isPlainTimestamp, timestampSeconds } from '../../../../base/time.ts';

@@ -1,4 +1,4 @@
-/** Decides whether a resource has the path of a request, which gives 404 if not, and its verb, which gives 405. */
+/** Checks that a resource serves the path of a request (404 if not) and its verb (405 if not). */
 
 import { methodNotAllowed, methodNotServed, notServed } from '../../../../kubernetes/api/status-errors.ts';
 import { subresourceOf } from '../../../../kubernetes/kinds/registry.ts';
@@ -36,7 +36,7 @@ export function checkVerb({ namespace, subresource, verb }: ResourceRequest, { i
   }
   const found = subresourceOf(info, subresource);
   if (found === undefined) throw notServed();
-  // Discovery does not list it.
+  // Proxies accept OPTIONS, although discovery does not list this verb.
   if (verb === 'options' && subresource === 'proxy') return;
   if (!found.verbs.includes(verb)) throw custom === null ? methodNotServed() : methodNotAllowed(info, verb);
 }

@@ -1,4 +1,7 @@
-/** The document at `/version`. As in kube-apiserver, emulation changes only the fields that are named after it. */
+/**
+ * The document at `/version`. As in kube-apiserver, an emulated version changes only the `emulation*` and
+ * `minCompatibility*` fields.
+ */
 import type { Features } from '../../../../kubernetes/kinds/features/features.ts';
 
 export function versionDocument({ minor, binaryMinor }: Features): object {

@@ -1,4 +1,7 @@
-/** Requests to the API servers of other machines. */
+/**
+ * Builds HTTPS requests to the API server of another machine, in a cluster that spans several machines. They are needed
+ * to reach the kubelet of a node on that machine, for logs, sessions and metrics.
+ */
 import { emptyBytes } from '../../../../base/bytes.ts';
 import { machineLabel } from '../../../../kubernetes/kinds/node/machine-label.ts';
 import type { ProxyRequest } from '../../../../kubernetes/ports/extensions-port.ts';

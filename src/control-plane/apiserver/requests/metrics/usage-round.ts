@@ -1,4 +1,7 @@
-/** What kubelets have measured of their nodes and pods. */
+/**
+ * The types for the CPU and memory usage that metrics.k8s.io serves. A round is one poll of all kubelets, each of which
+ * reports the usage of its node and pods.
+ */
 import type { MonotonicMs } from '../../../../base/brand.ts';
 import type { PodUsage, UsageSummary } from '../../../../kubernetes/protocol/kubelet.ts';
 

@@ -1,9 +1,9 @@
 /**
- * Passes on logs from kubelets to clients, item by item. The kubelet receives the client's credit, except for one item
- * for the head of the response.
- *
- * The head is sent with the first item, because the kubelet may refuse the request. If a container writes nothing, the
- * head is sent after a short time, so that the client sees that it is connected.
+ * Relays container logs from kubelets to the clients of pods/log, item by item. Flow control uses credit, which is the
+ * number of items that the client is ready to receive. It is passed on to the kubelet, except for one item for the head
+ * of the response (status and headers). The head is sent with the first item, because the kubelet may refuse the
+ * request. If a container writes nothing, the head is sent after a short time, so that the client sees that it is
+ * connected.
  */
 
 import { utf8Text } from '../../../../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * Passes on sessions from the gateway to kubelets. Credit and input are passed on directly, so nothing is buffered
- * here. If one side ends, the session ends on the other side, too.
+ * Relays sessions (exec, attach, port-forward and proxy streams) between the gateway, which has the client's
+ * connection, and the kubelet. Input and flow-control credit are passed on directly, so nothing is buffered here. If
+ * one side ends, the session ends on the other side, too.
  */
 
 import type { KubeletProtocol } from '../../../../kubernetes/protocol/kubelet.ts';

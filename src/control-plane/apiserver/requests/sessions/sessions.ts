@@ -1,7 +1,7 @@
 /**
- * Sessions of clients with containers. The request for a session is authorized like any other. Then the session is
- * passed on to the kubelet. Input is accepted from every sender that knows the id of the session. Only the session's
- * client knows this id.
+ * The API server's side of sessions, which are the two-way streams of exec, attach, port-forward and proxy requests.
+ * The opening request is authorized like any other, and then the session is relayed to the kubelet. Later input is not
+ * authorized again: it must name the session's id, which only the session's client knows.
  */
 
 import { StatusError, type StatusReason } from '../../../../kubernetes/api/status.ts';

@@ -1,6 +1,7 @@
 /**
- * The stream items of one flush. Many caches watch the same resource, so the same frames wait in the queues of many
- * watchers. These watchers get the same item, and the host sends its body only once to each thread.
+ * Deduplicates the stream items that one flush sends to watchers. Many informers watch the same resource, so the same
+ * frames (encoded watch events) wait in many queues. These watchers get the same item object, which lets the actor
+ * runtime send its bytes only once to each thread.
  */
 import { must } from '../../../../base/assert.ts';
 import { transientConcat } from '../../../../base/transient-bytes.ts';

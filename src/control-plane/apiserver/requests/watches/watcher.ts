@@ -1,6 +1,8 @@
 /**
- * The queue of one watch. The initial state may have any size, and is sent as fast as the client reads. The number of
- * events that wait behind it is limited: a client that falls too far behind is disconnected, and can resume its watch.
+ * The send queue of one watch. It holds frames (encoded watch events), and sends them as the client grants credit,
+ * which is the number of stream items that it is ready to receive. The initial state may have any size, but the number
+ * of events that wait behind it is limited: a client that falls too far behind is disconnected, and can resume its
+ * watch.
  */
 
 import { assert } from '../../../../base/assert.ts';
@@ -17,7 +19,10 @@ import { SharedChunks } from './shared-chunks.ts';
 
 /** The maximum number of sent frames in the queue; see `#forgetSent`. */
 const sentFramesMax = 256;
-/** The chunks of the initial state in one turn. A new leader of the controllers lists everything many times at once. */
+/**
+ * The number of chunks of initial state that a watch sends in one turn of the actor. Without this limit, a newly
+ * elected controller manager, which opens many watches at once, would hold up all other requests.
+ */
 const initialChunksMax = 2;
 
 export class Watcher {
@@ -28,7 +33,7 @@ export class Watcher {
   /** The form of the next event. */
   #form: Form;
   #credit: number;
-  /** The first credit. */
+  /** The credit that the client granted when it opened the watch. */
   readonly #window: number;
   /** True if the next frame is large and was announced. It is sent when all credit is back. */
   #isAnnounced = false;

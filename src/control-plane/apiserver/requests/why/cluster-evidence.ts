@@ -1,4 +1,7 @@
-/** Shows the cache of an API server as the evidence from which `why` draws its conclusions. */
+/**
+ * Adapts an API server's watch cache and write history to the `Evidence` interface. From that evidence, `why`
+ * (src/control-plane/why) explains why an object is in its current state.
+ */
 import { parseTimestamp } from '../../../../base/time.ts';
 import type { Event } from '../../../../kubernetes/kinds/event/types.ts';
 import type { ResourceInfo } from '../../../../kubernetes/kinds/registry.ts';
@@ -15,7 +18,10 @@ export type Gathered = Pick<
   'asker' | 'controllers' | 'scheduler' | 'controllerNames' | 'hasStore' | 'writes' | 'silent'
 >;
 
-/** What the controllers create for built-in kinds. So that not all objects of the namespace have to be read. */
+/**
+ * The resources that controllers create for each built-in kind, so that a search for an object's children need not read
+ * the whole namespace.
+ */
 const childrenOf: Readonly<Record<string, readonly string[]>> = {
   deployments: ['replicasets'],
   replicasets: ['pods'],

@@ -1,4 +1,7 @@
-/** Collects what only others know for `why`: the writes that all API servers remember, and who leads. */
+/**
+ * Collects the evidence for `why` (which explains an object's state) that is not in this API server's cache: the write
+ * histories of all API servers, and the current leaders of the controllers and the scheduler.
+ */
 import { utf8Text } from '../../../../base/bytes.ts';
 import type { RecallRequest, RememberedWrite } from '../../../../kubernetes/protocol/apiserver.ts';
 import { askAll, type Flow } from '../../../../runtime/actor/flow.ts';

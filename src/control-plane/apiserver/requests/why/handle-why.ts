@@ -1,6 +1,7 @@
 /**
- * GET of `why` below any object: why it is in its current state. It is a string for people, or JSON with `output=json`.
- * Users need the permissions to read the object and to list the events of its namespace.
+ * Handles `GET .../NAME/why`, a subresource that Threemaster adds to every object to explain why it is in its current
+ * state. The response is plain text, or JSON with `output=json`. Users need the permissions to read the object and to
+ * list the events of its namespace.
  */
 import { utf8 } from '../../../../base/bytes.ts';
 import { invalid, notSupported } from '../../../../kubernetes/api/field-error.ts';
