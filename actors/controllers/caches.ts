@@ -1,7 +1,9 @@
 /**
- * The caches of one controller. Each is kept up to date by a watch. Some exist always, but the watch of some of these
- * begins only when another cache has an object. Others depend on the objects in one of the caches: the quota controller
- * and the garbage collector watch custom kinds, and the namespace controller the contents of terminating namespaces.
+ * Manages the informer caches of one controller actor, according to the watches that the controller declares. Most
+ * watches run from the start. A watch with `neededBy` is lazy, and starts when the named cache gets its first object:
+ * for example, the attach/detach controller watches pods only once a claim exists. Dynamic watches come and go with the
+ * objects in other caches: the quota controller and the garbage collector watch the kinds that CRDs define, and the
+ * namespace controller watches the contents of terminating namespaces.
  */
 
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
@@ -53,9 +55,11 @@ export class ControllerCaches {
   readonly #unneeded = new Map<string, Unneeded>();
   readonly #byResource = new Map<string, Informer>();
   readonly #byCache = new Map<string, Informer>();
-  /** The exception for each object that `keep` could not trim, or that is missing from an index. */
+  /**
+   * For each object on which the controller's `keep` (trim) function or an index function has thrown, that exception.
+   */
   readonly #unindexed = new WeakMap<KubeObject, unknown>();
-  /** By group, and then by name. */
+  /** The running dynamic watches, by the group that the controller has put them in, and then by cache name. */
   readonly #dynamic = new Map<string, Map<string, Dynamic>>();
   readonly #begun$ = new Subject<Observable<NamedChanges>>();
 
@@ -88,7 +92,7 @@ export class ControllerCaches {
     return this.#byResource.get(resource);
   }
 
-  /** Begins the watches that need `cache` to have an object. */
+  /** Starts the lazy watches whose `neededBy` names `cache`, if that cache has an object now. */
   beginNeededBy(cache: string): void {
     for (const [name, { informer, neededBy }] of this.#unneeded) {
       if (neededBy !== cache || this.byName[cache]?.size === 0) continue;
@@ -113,8 +117,9 @@ export class ControllerCaches {
   }
 
   /**
-   * Returns the object that a key stands for. A key is the key of an object, or has its cache in front: `volume data`.
-   * For any other key, it is the object of one of the changes at `revisions`, if that is still cached.
+   * Returns the cached object that a work queue key refers to, for error reports. A key is `namespace/name` or `name`,
+   * optionally after a cache name, as in `volume pv-1`. For any other key, returns the object that one of `revisions`
+   * has changed, if it is still cached.
    */
   subjectOf(key: string, revisions: readonly number[]): CachedObject | undefined {
     const [, prefix, rest = ''] = /^(\S+) (.*)$/.exec(key) ?? [];
@@ -164,7 +169,10 @@ export class ControllerCaches {
     if (running.size === 0) this.#dynamic.delete(group);
   }
 
-  /** If a cache lacks wanted objects, it gets all objects of its resource. So it is listed again at most once. */
+  /**
+   * If a running informer does not select all wanted objects, drops its namespace and owner filters altogether, so that
+   * it needs to relist at most once.
+   */
   #widen(informer: Informer, wanted: Watched): void {
     const { namespace, isOwnedOrDeleting, ...wide } = informer.requested;
     const coversPlace = namespace === undefined || namespace === wanted.namespace;

@@ -1,7 +1,7 @@
 /**
  * The controller manager of one master. It takes part in the leader election, and while it leads, it runs each
  * controller as a child actor. If the leadership is lost, all of them end at once, together with their caches. Their
- * writes carry a fence, which is a fencing token that the store checks.
+ * writes carry a fencing token (the `fence`), so the store refuses them after another master has been elected.
  */
 
 import { combineLatest, concatMap, delay, from, map, merge, mergeMap, type Observable, of } from 'rxjs';
@@ -42,7 +42,8 @@ export const controllersActor: Actor<ControllersArgs, ControllersProtocol> = (in
     client: api.client,
     inputs$,
   };
-  // The children use the connection of this actor, so they do not keep one of their own.
+  // The children follow this actor's choice of an API server, so they keep the shortcut `nextServer` and do not pin a
+  // server themselves.
   const inherited = { withoutShortcuts: withoutShortcuts.filter((name) => name !== 'nextServer') };
   const controllers$ = whileLeading$(candidacy, led, context, (fence) => {
     const parent = actorAt<ControllersProtocol>(self.path);

@@ -1,5 +1,7 @@
 /**
- * Has a certificate signed by the cluster's certificate authority, for a controller that has returned an order for one.
+ * Gets a certificate signed by the cluster's certificate authority, for the controllers that approve and sign
+ * CertificateSigningRequests. Controllers are pure functions, so they return a `CertificateOrder`, and the controller
+ * actor passes it to its `certificates` port here.
  */
 import { map, mergeMap, type Observable, of } from 'rxjs';
 import { decodeBase64 } from '../../src/base/base64.ts';
@@ -18,8 +20,8 @@ import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 const secret = { verb: 'get', resource: secretResource, namespace: 'kube-system', name: authoritySecret.name } as const;
 
 /**
- * Emits the outcome of one order. A machine that has joined does not keep the key. It reads the key, which the API has
- * in encrypted form, when it has something to sign.
+ * Emits the outcome of one order. A machine that has joined the cluster has no copy of the CA's key, so it first reads
+ * the encrypted key from a Secret.
  */
 export function issue$(
   order: CertificateOrder,

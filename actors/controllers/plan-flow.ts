@@ -1,8 +1,8 @@
 /**
  * Performs the writes of one plan, which is the list of API calls that a controller's pure `reconcile` function
- * returns. The groups of a plan follow each other, and the writes of a group are sent together. It stops after the
- * first group with a failure. A write is retried only if it was certainly not handled, or if it is a creation with an
- * unknown outcome. The next reconcile handles all other failures, and creations that are outdated.
+ * returns. A plan consists of groups: the writes within a group are sent concurrently, the groups one after another,
+ * and the plan stops after the first group with a failure. A write is retried here only if it was certainly not
+ * handled, or if it is a create with an unknown outcome. All other failures are left to the next reconcile.
  */
 
 import { must } from '../../src/base/assert.ts';

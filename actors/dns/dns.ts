@@ -1,7 +1,7 @@
 /**
- * The name server of the cluster. It listens at the address of the Service `kube-dns`. If the system permits it, it
- * uses port 53. It always uses another port, too, which pods with real programs know. Its watches start with the first
- * question. From then on, it answers from its caches, even if no API server is available.
+ * The cluster's DNS server, the counterpart of CoreDNS. It listens at the address of the Service `kube-dns`, on port 53
+ * if the operating system permits it, and always on a second port, which pods with real programs are configured to use.
+ * Its watches start with the first query. From then on, it answers from its caches, even if no API server is available.
  */
 
 import { delay, EMPTY, filter, map, merge, type Observable, of, share, take } from 'rxjs';
@@ -25,8 +25,8 @@ const credentials = { type: 'component', user: 'system:kube-dns', groups: ['syst
 export const dnsActor: Actor<DnsArgs, AnyProtocol, { readonly names: NameServerEvent }> = (inputs$, context) => {
   const { args, args$, scheduler } = context;
   const { address: host, port, serviceAddress, etcdAddress } = args;
-  // If the cluster has its own address, port 53 of this address also belongs to the cluster. Then the API can contain
-  // it.
+  // If the server listens directly at the cluster IP of `kube-dns`, no other program uses that address, so it can also
+  // try port 53 and publish that port in the Service's endpoints.
   const hasOwnAddress = host === serviceAddress;
   const servers$ = args$.pipe(map(({ apiServers }) => apiServers));
   const api = new ApiConnection({ servers$, credentials, userAgent: 'threemaster-dns' }, context);

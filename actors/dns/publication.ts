@@ -1,4 +1,7 @@
-/** Writes the address of the name server to the API, because the Service `kube-dns` selects no pods. */
+/**
+ * Publishes the DNS server's address and port as the endpoints of the Service `kube-dns`. The server is an actor and
+ * not a pod, so the endpoint controllers cannot find it.
+ */
 
 import { concatMap, ignoreElements, map, mergeMap, type Observable, of, retry, take, throwError, timer } from 'rxjs';
 import { StatusError, statusErrorOf } from '../../src/kubernetes/api/status.ts';

@@ -6,7 +6,7 @@ import { makeConnectionsSafe } from '../../src/platform/nodejs/sockets/safe-conn
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { role } from '../spawned/main.ts';
 
-// The module of the actor may have servers and connections.
+// Users' actors may open servers and connections of their own.
 makeConnectionsSafe();
 provideExports(threadExports);
 runWorker([role]);

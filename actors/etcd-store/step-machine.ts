@@ -46,7 +46,7 @@ interface EtcdStoreState {
   leadership: StoreLeadership;
   /** Subscribers to leadership, with their credit. */
   readonly followers: Map<number, number>;
-  /** What the watches of the whole store had reached when they were found to be behind; null if they are not. */
+  /** The revision that the watches of all keys had reached when they were found to lag; null if they do not lag. */
   behindAt: number | null;
   /** Keys whose values could not be read since the last log entry about them. */
   readonly unreadable: string[];
@@ -71,7 +71,7 @@ const catchUpMs = 50;
 const catchUpKey = '/threemaster/revision';
 const pollTimer = 'look';
 const statusIntervalMs = 1_000;
-/** A reply must arrive before the asking actor gives up. */
+/** The fraction of an ask's timeout that the etcd call may use, so that the reply arrives before the asker gives up. */
 const replyShare = 0.9;
 const leaseMax = Number.MAX_SAFE_INTEGER - 1;
 

@@ -44,7 +44,7 @@ export const authMethods: readonly string[] = [
 export class AccessControl {
   readonly authStore: SharedAuthStore;
   readonly #store: StoreAccess;
-  /** Signs tokens. All masters have the same one. */
+  /** The key that signs auth tokens. All masters have the same one. */
   readonly #secret: string;
   readonly #passwords = new Map<number, (event: PasswordEvent) => readonly Effect[]>();
   #lastPassword = 0;
@@ -110,7 +110,9 @@ export class AccessControl {
     });
   }
 
-  /** Asks for the keys of the leases, one after the other. A lease that does not exist has none. */
+  /**
+   * Reads the keys that are attached to each lease, one lease after the other. A lease that does not exist has none.
+   */
   #withKeys(
     view: StoreView,
     [lease, ...others]: readonly LeaseId[],

@@ -15,7 +15,7 @@ import type { StoreStatus } from '../../src/store/replica/store-request.ts';
 import { finish } from './grpc-effects.ts';
 import type { StoreAccess } from './store-access.ts';
 
-/** Longer than the cluster needs to add a master, or to give up. */
+/** Longer than the cluster needs to add a master, or to give up on adding it. */
 const changeTimeoutMs = 60_000;
 
 interface WaitingChange {
@@ -51,7 +51,8 @@ export class MemberCalls {
   }
 
   /**
-   * Responds to all calls, because this member stops. It does so when it is removed, so its own removal has succeeded.
+   * Responds to all waiting calls, because this member is stopping. A member stops when it is removed, so a call for
+   * its own removal is reported as successful.
    */
   endAll(): readonly Effect[] {
     const { memberId } = this.#store.identity;

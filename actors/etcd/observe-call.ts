@@ -51,7 +51,7 @@ export class ObserveCall implements StreamCall {
     return [subscribe];
   }
 
-  /** Follows the election again, after the client has taken the last leader or if there was nothing to send. */
+  /** Allows the next watch item, after the client has read the last response or if there was nothing to send. */
   written(): readonly Effect[] {
     if (this.#subscription === null) return [];
     this.#store.budget.progressed(this.#call);

@@ -76,7 +76,7 @@ export class SharedAuthStore {
       return [
         this.#store.ask({ type: 'transaction', transaction }, (reply) => {
           if (reply.type !== 'transaction') return then(reply.type === 'failure' ? reply : failures.stopped);
-          // Another master was faster.
+          // Another master has changed the auth store in the meantime, so apply the edit again.
           if (!reply.succeeded) return [this.change(edit, then)];
           return [this.useLatest((written) => then('code' in written ? written : null))];
         }),

@@ -77,7 +77,7 @@ export const etcdMachine: StepMachine<EtcdArgs, EtcdState, EtcdProtocol, EtcdEve
 
 function init(args: EtcdArgs): EtcdState {
   const store = new StoreAccess(args, fnv1a(args.clusterId));
-  // All masters have the same key.
+  // Tokens are signed with the TLS key, which all masters share, so that a token is valid at every master.
   const access = new AccessControl(store, args.key);
   return {
     args,

@@ -1,6 +1,6 @@
 /**
- * The store as one call of etcd's API sees it. If the client is a pod, its requests are restricted here by the rules of
- * pod-view.ts.
+ * Gives one call of etcd's API access to the store. If the client is a pod, its requests are restricted by the rules of
+ * pod-view.ts. Large replies first reserve room in the reply budget, which limits the memory held for slow clients.
  */
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamReader, SubscribeEffect } from '../../src/runtime/actor/exchanges.ts';

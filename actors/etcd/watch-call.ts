@@ -38,7 +38,10 @@ interface Unwritten {
   readonly isReply: boolean;
 }
 
-/** Items of one watch that the client has not taken yet, and the size of those that need no room in the budget. */
+/**
+ * Flow control for each watch: how many items may wait for the client, and the size up to which an item needs no
+ * reservation in the reply budget.
+ */
 const itemsMax = 4;
 const itemBytesMax = 16 * 1024;
 const reply: Unwritten = { watch: null, isReply: true };

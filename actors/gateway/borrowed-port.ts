@@ -28,7 +28,10 @@ export class BorrowedPort {
     return this.#offers.splice(0).map((request) => ({ type: 'reply', request, body: isListening }));
   }
 
-  /** The lender stays watched, because some connections outlive the loan. */
+  /**
+   * Closes the port. The balancer is still watched afterwards, because connections that were accepted at its port stay
+   * open, and must end when it does.
+   */
   giveBack(request: number): readonly Effect[] {
     this.#recalls.push(request);
     return [http({ type: 'giveBack' })];

@@ -52,7 +52,7 @@ interface Connection {
   /** The unfinished writes of the listener. Each entry is the session whose output is written, or null. */
   readonly leaving: (number | null)[];
   heldBytes: number;
-  /** The number of received messages for which the listener has not yet received permission to read others. */
+  /** The number of messages from the client for which the listener has not yet got its read credit back. */
   owedMessages: number;
 }
 

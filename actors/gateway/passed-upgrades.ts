@@ -1,6 +1,6 @@
 /**
- * Handles requests for an upgrade that only an extension API server supports. The API server returns the address of
- * that server, and the listener connects to it.
+ * Handles HTTP upgrade requests (such as WebSocket or SPDY) for resources of extension API servers. The gateway actor
+ * asks its API server for the address of the extension server, and its HTTPS listener then connects the client to it.
  */
 
 import { errorResponse } from '../../src/control-plane/apiserver/objects/calls/handler-result.ts';

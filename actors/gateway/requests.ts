@@ -31,7 +31,10 @@ import { end, http, respond } from './listener-effects.ts';
 
 /** The number of chunks that may be sent to a client before it has read the first one. */
 export const streamCredit = 4;
-/** The number of reads at a time that can have a response of this size without a reservation. */
+/**
+ * Up to `unreservedReadsMax` concurrent reads may get a response of up to `unreservedBytes` without first reserving
+ * room in the reply budget, which limits the memory held for slow clients.
+ */
 const unreservedReadsMax = 32;
 const unreservedBytes = 512 * 1024;
 /** The time in which the API server can still respond that a request has reached its time limit. */
@@ -93,8 +96,8 @@ export class Requests {
   }
 
   /**
-   * Returns the size up to which the first attempt of a read gets its response. Repeating a list costs a third more, so
-   * lists of usual sizes get through at once while the budget has room.
+   * Returns the largest response that the first attempt of a read may get. A larger one makes the gateway reserve room
+   * and repeat the read, which costs about a third more, so the limit is generous while the reply budget has room.
    */
   #firstLimit(exchange: number): number {
     if (this.#unreserved.size >= unreservedReadsMax || !this.#budget.hasRoom(exchange)) return smallReplyBytes;
@@ -168,7 +171,10 @@ export function paced<Request extends ApiRequest>(request: Request, replyBytesMa
   return { replyBytesMax, ...request };
 }
 
-/** A subresource may lead to another program, which would see the request twice. */
+/**
+ * Returns whether a request may be repeated if its response is too large. Most subresources may not, because they can
+ * lead to another program, which would see the request twice.
+ */
 function isDeferrable(request: ApiRequest): boolean {
   if (request.type === 'nonResource') return request.verb === 'get';
   return isRead(request) && (request.subresource === '' || request.subresource === 'status');

@@ -102,7 +102,7 @@ function connect(context: StreamContext<KubeletArgs>, { leaseRenewMs }: KubeletL
   );
   const user = `system:node:${args.node.name}`;
   const credentials = { type: 'component', user, groups: ['system:nodes', 'system:masters'] } as const;
-  // A node needs no more bookmarks than it sends heartbeats.
+  // Large clusters renew node Leases less often. Bookmarks are slowed down by the same factor.
   const bookmarkFactor = Math.ceil(leaseRenewMs / kubeletLimits.leaseRenewMs);
   const { withoutShortcuts = [] } = args;
   const userAgent = 'kubelet/v1.36.0';

@@ -106,7 +106,10 @@ export class NodeRegistration {
     return this.#parts.node.limits.isStaggered === true ? periodMs * (0.5 + this.#context.random.fraction()) : periodMs;
   }
 
-  /** Pods that start together lead to one write, and pods with known images lead to none. */
+  /**
+   * Checks the node's image list after a delay, so that pods that start together cause one status write, and none if
+   * their images are already listed.
+   */
   #checkImagesLater(): void {
     const { node } = this.#parts;
     const { run$, scheduler } = this.#context;

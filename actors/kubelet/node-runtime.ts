@@ -35,7 +35,7 @@ export interface NodeRuntimeState {
   /** The subscribers to changes. */
   readonly listeners: Set<StreamId>;
   readonly routes: ProgramRoutes;
-  /** The uids of the pods that a fault keeps down. */
+  /** The uids of the pods that an injected fault keeps down: their containers cannot be created. */
   held: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Responds to requests about a node: the usage of the node and its pods, and the pages of the kubelet's port. */
+/**
+ * Serves the kubelet actor's requests about its node: the CPU and memory usage for metrics.k8s.io, and the pages of a
+ * kubelet's HTTP API, which clients reach through nodes/proxy.
+ */
 import { type Observable, of, timeout } from 'rxjs';
 import { utf8 } from '../../src/base/bytes.ts';
 import type { KubeletPage, KubeletPageRequest, UsageSummary } from '../../src/kubernetes/protocol/kubelet.ts';

@@ -1,7 +1,7 @@
 /**
- * The kubelet's connection to its container runtime. It has a stream of changes, and requests for the pods. A list
- * replaces the changes that were missed when the stream broke. If the runtime is gone, requests fail at once. When the
- * runtime is back, a new connection starts.
+ * The kubelet actor's connection to the actor of its container runtime. It subscribes to container changes, and sends
+ * the requests of the kubelet's pods. If the subscription breaks, the kubelet lists all containers again to catch up.
+ * While the runtime is down, requests fail at once, and the connection restarts when it is back.
  */
 
 import {
@@ -93,7 +93,7 @@ export class RuntimeConnection {
 
   #connected$(): Observable<unknown> {
     const { ask$, stream$, now, scheduler } = this.#context;
-    // The stream has no heartbeat, so nothing would reveal that its last change is lost.
+    // Subscribe with reliable delivery, because the stream has no heartbeat that would reveal a lost last change.
     const changes$ = stream$(reliably(subscription(this.path, 'events', null, changesCredit))).pipe(
       tap((container) => (container === null ? this.list() : this.#kubelet.containerChanged(container, now()))),
     );

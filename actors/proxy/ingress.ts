@@ -1,6 +1,7 @@
 /**
- * The ingress controller of the cluster. It has one address for HTTP. The host and the path of a request determine its
- * Service. While it has no Ingress to serve, it watches only Ingresses and their classes, and does not listen.
+ * The cluster's built-in ingress controller. It serves HTTP and HTTPS at one IP address, and routes each request to a
+ * Service by its host and path. While it has no Ingress to serve, it watches only Ingresses and IngressClasses, and
+ * does not listen.
  */
 
 import {

@@ -6,7 +6,7 @@ import type { Change, Informer } from '../../src/kubernetes/informers/informer.t
 import type { Node } from '../../src/kubernetes/kinds/node/strategy.ts';
 
 export interface KnownNodes<T extends KubeObject = KubeObject> {
-  /** An informer. */
+  /** The informer, reduced to what its users read. */
   readonly nodes: { readonly hasSynced: boolean; readonly indexer: { values(): Iterable<T> } };
   readonly changes$: Observable<readonly Change<T>[]>;
 }

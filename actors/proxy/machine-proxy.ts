@@ -1,8 +1,9 @@
 /**
- * The proxy for programs of the machine that do not run in a pod of the runtime `worker`. It listens at the addresses
- * of Services, and at the ports that the cluster has published. In a cluster of several machines, it also listens for
- * the pods of the others, and watches pods. It always watches Services, and tells the proxies of the nodes whether
- * there are node ports. All connections to fake pods pass through its dialer.
+ * The Service proxy (the counterpart of kube-proxy) for the machine that hosts the cluster. It serves all programs
+ * except those in pods of the runtime `worker`, by listening at the addresses of Services and at the ports that the
+ * cluster has published. In a cluster of several machines, it also listens on behalf of the other machines' pods. It
+ * always watches Services, and tells the nodes' proxies whether there are node ports, so that they can stay idle
+ * otherwise. All connections to fake pods, which run no process, pass through it; see dialer.ts.
  */
 
 import {

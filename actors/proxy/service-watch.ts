@@ -145,7 +145,7 @@ export class ServiceWatch {
   }
 }
 
-/** Emits the members of both. The first list contains all that both have emitted until then. */
+/** Merges two streams of lists. It emits nothing until both have emitted, and then begins with all items so far. */
 function together$<Left, Right>(
   left$: Observable<readonly Left[]>,
   right$: Observable<readonly Right[]>,

@@ -1,5 +1,6 @@
 /**
- * Responds to the requests of scheduler plugins for objects other than nodes and pods, from the caches of informers.
+ * Gives scheduler plugins access to objects other than nodes and pods, such as Services, claims and volumes. The
+ * scheduler actor keeps them in informer caches, like the listers of kube-scheduler, and calls them the "surroundings".
  */
 import { EMPTY, merge, mergeMap, type Observable, of } from 'rxjs';
 import type { ClusterEvent } from '../../src/control-plane/scheduler/cluster-event.ts';

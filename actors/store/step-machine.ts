@@ -69,9 +69,9 @@ interface Running {
   hasStartedFirstElection: boolean;
   leadership: StoreLeadership;
   isLearner: boolean;
-  /** The last tick that was counted. */
+  /** The time of the last Raft tick that the replica has processed. */
   lastTickMs: MonotonicMs;
-  /** The time of the next timer. There is no timer for ticks that would only be counted. */
+  /** When the tick timer fires next. No timer is set for quiet ticks, which only advance the replica's counters. */
   timerAtMs: number;
   nextDiskId: number;
   /** The time at which the length of the log was last recorded. */
@@ -308,9 +308,9 @@ function owned(message: PeerMessage): PeerMessage {
 }
 
 /**
- * Counts the passed ticks in which the replica has nothing to do except to count. This happens before the input is
- * handled, because the input may start a period that begins now. The other ticks wait for the timer, which comes after
- * the waiting messages.
+ * Catches up on elapsed quiet ticks, which only advance the replica's counters. This happens before an input is
+ * handled, because the input may reset a timeout, and earlier ticks must not count against it. Ticks with real work,
+ * such as an election, wait for the timer, so that queued messages are handled first.
  */
 function passQuietTicks({ tickMs }: StoreArgs, running: Running, nowMs: MonotonicMs): void {
   const passed = Math.floor((nowMs - running.lastTickMs) / tickMs);
@@ -320,7 +320,7 @@ function passQuietTicks({ tickMs }: StoreArgs, running: Running, nowMs: Monotoni
   running.replica.passQuietTicks(quiet);
 }
 
-/** Counts the passed ticks. There are several after the event loop was blocked. */
+/** Processes the elapsed Raft ticks. There are several after the event loop was blocked. */
 function tick(
   { args }: StoreState,
   running: Running,

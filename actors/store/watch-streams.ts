@@ -19,10 +19,10 @@ interface Stream {
   readonly watcher: WatcherId;
   readonly progressMs: number;
   readonly requiresLeader: boolean;
-  /** The first credit. */
+  /** The credit that the subscriber granted when it opened the watch. */
   readonly window: number;
   readonly itemBytesMax: number | undefined;
-  /** The item that was announced. */
+  /** A large item whose size was sent ahead. It is held until the subscriber has returned all credit. */
   held: WatchItem | null;
   credit: number;
   isReady: boolean;

@@ -1,4 +1,4 @@
-/** Finds the volumes and nodes that a change concerns. */
+/** Maps cache changes to the work queue keys of the attach/detach controller: `volume NAME` and `node NAME`. */
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { CSIDriver } from '../../../kubernetes/kinds/csidriver/strategy.ts';

@@ -1,6 +1,6 @@
 /**
- * The facts for the reconcile of a volume (the pods that use it, and where it is attached) or of a node (the volumes
- * attached to it).
+ * Collects from the attach/detach controller's caches what a reconcile needs: for a volume, the pods that use it and
+ * where it is attached, and for a node, the volumes that are attached to it.
  */
 
 import { nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';

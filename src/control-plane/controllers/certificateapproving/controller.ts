@@ -1,8 +1,8 @@
 /**
- * Approves requests of kubelets for client certificates if the sender has the permission to create
- * `certificatesigningrequests/selfnodeclient`, or `nodeclient` for another node. The same applies to `machine` and the
- * certificates of machines that join. Keys are names.
- * Models kubernetes pkg/controller/certificates/approver/sarapprove.go.
+ * Approves kubelets' CertificateSigningRequests for client certificates if the requester may create
+ * `certificatesigningrequests/selfnodeclient` (for its own name) or `nodeclient` (for any node). Requests of machines
+ * that join the cluster need the permission for the subresource `machine`. Work queue keys are request names. Models
+ * kubernetes pkg/controller/certificates/approver/sarapprove.go.
  */
 
 import type { WallMs } from '../../../base/brand.ts';
@@ -59,7 +59,7 @@ export const certificateApprovingController: Controller<ApprovingKinds, Certific
     return request !== undefined && isUndecided(request) ? request : null;
   },
   reads: ({ spec }) => permissionsTo(spec).map(({ subresource }) => reviewOf(spec, subresource)),
-  // The port reads the name in a request while it signs it. This certificate is not used.
+  // The only way to read the subject of a request is to have it signed. The resulting certificate is discarded.
   orders: (request, wallMs): CertificateOrder => orderFor(request, wallMs),
   reconcile: approve,
 };

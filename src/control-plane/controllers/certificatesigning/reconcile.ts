@@ -1,4 +1,8 @@
-/** Reconciles one request: when it is approved, it gets a certificate, or the reason why there is none. */
+/**
+ * Reconciles one CertificateSigningRequest. Once it is approved, it gets a certificate or the condition `Failed`. The
+ * signature needs I/O, so `orderOf` describes the certificate, the controller actor has it signed, and
+ * `reconcileSigning` writes the result.
+ */
 
 import { assert } from '../../../base/assert.ts';
 import { decodeBase64, encodeBase64 } from '../../../base/base64.ts';

@@ -1,7 +1,7 @@
 /**
- * Reconciles one disk. An attachment with this controller's finalizer holds the disk: it is attached, being attached,
- * or being detached. The finalizer is added before the disk is attached, and removed when the disk is detached. So at
- * most one attachment holds the disk.
+ * The reconcile of the simulated cloud's attacher, for one disk and its VolumeAttachments. An attachment with this
+ * controller's finalizer holds the disk: it is attached, being attached, or being detached. The finalizer is added
+ * before the disk is attached and removed after it is detached, so at most one attachment holds the disk.
  */
 
 import type { MonotonicMs } from '../../../base/brand.ts';
@@ -17,7 +17,7 @@ export interface CloudTiming {
   readonly diskDetachMs: number;
 }
 
-/** The time since which disks have been attaching or detaching, by the uid of the attachment. */
+/** When each simulated attach or detach began. The keys are `to UID` and `from UID`, with the uid of the attachment. */
 export type Journeys = Map<string, MonotonicMs>;
 
 const finalizer = 'external-attacher/cloud-threemaster-dev';
@@ -68,7 +68,10 @@ function takeBack(
   return plan([[...refusals, changed(attachment, { metadata: { finalizers } })]]);
 }
 
-/** If the beginning is not known, it is counted from now. To wait longer than necessary does no harm. */
+/**
+ * Returns the remaining time of an attach or detach. If its start is unknown, as after a leader change, it starts now,
+ * because waiting too long does no harm.
+ */
 function timeLeft(memory: Journeys, journey: string, takesMs: number, nowMs: MonotonicMs): number {
   const sinceMs = memory.get(journey) ?? nowMs;
   memory.set(journey, sinceMs);

@@ -70,7 +70,8 @@ export function reconcileCronJob({ cronJob, jobs }: CronJobObserved, context: Re
   const { dueMs, nextMs } = dueTimes(draft, calendar, wallMs);
   const waitMs = nextMs === undefined ? undefined : nextMs - wallMs + scheduleSlackMs;
   if (dueMs === undefined || !mayStart(draft, dueMs, wallMs)) return finish(draft, [], waitMs);
-  // An orphan can have the name, or an earlier Job of this minute. Further failures would keep the status back.
+  // The name can belong to an orphaned Job, or to an earlier Job of the same minute. Do not retry the creation, because
+  // its failure would also block the status write.
   if (context.failure?.status.reason === 'AlreadyExists') return finish(draft, [], waitMs);
   if (spec.concurrencyPolicy === 'Replace') replaceActive(draft, jobs);
   const job = jobFor(cronJob, dueMs, zone);
