@@ -1,6 +1,7 @@
 /**
- * The resources of extension API servers, found by discovery. The cluster's own API servers respond from what they
- * know. While an extension API server does not respond, its last known resources count.
+ * Helpers with which the garbage collector and the namespace controller discover the resources of extension
+ * (aggregated) API servers. They watch APIServices, and request the discovery document of each group version. The
+ * cluster's own API server answers that request from its last check of the extension server.
  */
 import { apiVersionOf, type GroupVersion } from '../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';

@@ -1,4 +1,4 @@
-/** Bounds of controllers. */
+/** The limits, batch sizes and intervals of the built-in controllers. "Upstream" is kube-controller-manager. */
 
 /** Pods that one reconcile of a ReplicaSet creates or deletes, or of a StatefulSet creates; the upstream default. */
 export const burstReplicas = 500;
@@ -75,14 +75,18 @@ export const scaleRetryMs = 5_000;
 /** The number of revisions that a write of a controller names as its cause. */
 export const causeRevisionsMax = 6;
 
-/** Keys that a controller reconciles at the same time, and nodes that get their ranges at once; the upstream values. */
+/**
+ * The number of keys that a controller reconciles at the same time: by default, in the garbage collector, and in the
+ * node controller, which also assigns pod CIDRs. These are the upstream values.
+ */
 export const usualWorkers = 5;
 export const garbageWorkers = 20;
 export const nodeWorkers = 30;
 
 /**
- * After a reconcile that read at least `pacedObjectsMin` objects, the next one of its key begins `paceMsPerObject`
- * later for each. Otherwise each change of one pod would cost a look at all pods of its owner.
+ * Rate limit for large reconciles: if one has read at least `pacedObjectsMin` objects, the next reconcile of its key is
+ * delayed by `paceMsPerObject` for each of them. Otherwise every change of one pod would cause a scan of all pods of
+ * its owner.
  */
 export const pacedObjectsMin = 300;
 export const paceMsPerObject = 0.2;

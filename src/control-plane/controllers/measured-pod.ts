@@ -1,6 +1,6 @@
 /**
- * The part of pods that caches keep for controllers that count and measure them: metadata, requested resources and
- * conditions.
+ * Trims pods for the caches of the quota controller and the pod autoscaler, to save memory. They need only metadata,
+ * resource requests and limits, a few scheduling fields, and the phase and conditions.
  */
 import type { Mutable } from '../../kubernetes/api/json/json.ts';
 import type { KubeObject, ObjectMeta } from '../../kubernetes/api/object-meta.ts';

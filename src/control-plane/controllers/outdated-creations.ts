@@ -1,7 +1,8 @@
 /**
- * A plan can take many seconds if responses are lost. An update that is sent so late fails by its resourceVersion. A
- * creation has no such precondition: it would give a Deployment a size that it no longer wants. So a creation is sent
- * only while the cache shows its owner in the generation for which the plan was made.
+ * Keeps a controller from sending a create that is no longer wanted. Carrying out a plan (the writes of one reconcile)
+ * can take many seconds if responses are lost. A late update fails because of its resourceVersion, but a create has no
+ * such precondition, and could add pods to a ReplicaSet that has since been scaled down. So a create is sent only while
+ * the cache shows its owner in the generation for which the plan was made.
  */
 
 import { controllerOf, type KubeObject, uidOf } from '../../kubernetes/api/object-meta.ts';

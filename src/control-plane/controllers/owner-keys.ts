@@ -45,8 +45,8 @@ export function ownerKeys<T extends KubeObject>(
 }
 
 /**
- * Returns the keys of the owners that may have waited for the name of a deleted object, whoever owned it. They name
- * their dependents `OWNER-SUFFIX`.
+ * Returns the keys of owners that may have waited for a deleted object to free its name. Such owners name their
+ * dependents `OWNER-SUFFIX`, so the deletion of the pod `db-0` concerns the StatefulSet `db`, whoever owned the pod.
  */
 export function freedNameKeys<T extends KubeObject>(change: ObjectChange, owners: Cache<T>): readonly string[] {
   if (change.object !== null || change.old === null) return [];

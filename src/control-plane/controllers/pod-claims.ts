@@ -1,4 +1,7 @@
-/** The PersistentVolumeClaims that pods use, and the part of pods that caches keep for them. */
+/**
+ * Helpers for the storage controllers: they find the PersistentVolumeClaims that a pod uses, and trim cached pods to
+ * the fields that these controllers need.
+ */
 import type { IndexFunction } from '../../kubernetes/api/object-index.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';

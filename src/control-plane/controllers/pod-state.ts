@@ -1,6 +1,6 @@
 /**
- * Requests about pods that several controllers ask. Models kubernetes pkg/controller/controller_utils.go and
- * pkg/api/v1/pod/util.go.
+ * Predicates about the state of a pod (active, ready, available) that several controllers share. Models kubernetes
+ * pkg/controller/controller_utils.go and pkg/api/v1/pod/util.go.
  */
 
 import type { WallMs } from '../../base/brand.ts';

@@ -58,7 +58,7 @@ export interface ControllerSettings {
   /** The back-off of a Job after its first failed pod. */
   readonly jobBackoffMs: number;
   readonly storage: StorageTiming;
-  /** The first two numbers of the addresses of Services. */
+  /** The first two octets of the Service network, such as `10.96`. */
   readonly serviceNetwork: string;
   /** The certificate of the cluster's authority, as PEM. */
   readonly rootCertificate: string;

@@ -1,14 +1,10 @@
 /**
- * Retries creations whose outcome is unknown, because an API server or the store's leader died before it answered.
- * Looking for the object would not do, because the write may still be on its way. It is sent again, under the name that
- * it had:
- *
- *   created                          it had not happened, and has now
- *   refused, but there, and ours     it had happened: the name is taken, or the room that a quota left
- *   withheld, because outdated       looking for the object is all that is left
- *
- * If it were left to the next reconcile, that would make another object under another name, and there would be one too
- * many for a while.
+ * Retries a controller's creates whose outcome is unknown, because an API server or the store's leader died before it
+ * answered. Looking for the object is not enough, because the write may still be in flight, so the create is sent again
+ * with the same name. If the retry succeeds, the first attempt had no effect. If it is refused (the name is taken, or
+ * the quota is used up) or is withheld as outdated, the object is read, and the create counts as successful if the
+ * object exists with the expected owner. Left to the next reconcile, the create would be repeated under a new name, and
+ * there could be one object too many for a while.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -24,7 +20,7 @@ import type { ApiCall } from './plan.ts';
 /** `withheld`: the write was not sent, because it is outdated. */
 export type Reply = ApiOutcome | { readonly type: 'withheld' };
 
-/** Sends writes at once, leaves a silent server soon, and returns a response for each. */
+/** Sends writes concurrently, with a short timeout for an unresponsive server, and returns a response for each. */
 export type Sender = (writes: readonly ApiCall[]) => Flow<readonly Reply[]>;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Notes which changes a key has to be reconciled for, so that the writes of the reconcile can name them. The changes
- * are kept while the key is waiting for another attempt or for a time.
+ * Records, for each key in a controller's work queue, the store revisions of the changes that caused it to be queued.
+ * The writes of the reconcile carry these revisions as their cause, from which `why` explains the state of an object.
+ * They are kept while the key waits for a retry or a timed requeue.
  */
 import type { WriteCause } from '../../kubernetes/protocol/apiserver.ts';
 import { causeRevisionsMax } from './limits.ts';
@@ -46,7 +47,7 @@ export class Triggers {
   }
 }
 
-/** The first changes and the last one say most. */
+/** Shortens a long list to the first revisions and the last one, which are the most informative. */
 function limited(revisions: readonly number[]): readonly number[] {
   if (revisions.length <= causeRevisionsMax) return revisions;
   return [...revisions.slice(0, causeRevisionsMax - 1), ...revisions.slice(-1)];

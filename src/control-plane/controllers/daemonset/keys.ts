@@ -1,6 +1,7 @@
 /**
- * Finds the DaemonSets that a change concerns: the DaemonSet itself, the owner of a pod or revision, those that could
- * adopt it, and all when a node changes.
+ * Maps cache changes to the work queue keys of the DaemonSet controller. A change concerns the DaemonSet itself, the
+ * owner of a pod or ControllerRevision, or the DaemonSets that could adopt it. A node change that affects scheduling
+ * concerns all DaemonSets.
  */
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
 import { labelsOf, objectKey } from '../../../kubernetes/api/object-meta.ts';

@@ -1,4 +1,7 @@
-/** The facts for the reconcile of a DaemonSet: its pods and revisions, and all nodes. */
+/**
+ * Collects from the controller's caches what the reconcile of one DaemonSet needs: its pods and ControllerRevisions,
+ * and all nodes. A `Claim` sorts objects into those that the DaemonSet owns, adopts and releases.
+ */
 
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';

@@ -69,7 +69,7 @@ export function placeChange(
   if (eligibility.shouldRun && pods.length === 0) return { ...asItIs, isMissing: true };
   const staying = pods.filter((pod) => !isBeingDeleted(pod));
   if (!eligibility.mayStay) return { ...asItIs, excess: staying };
-  // With maxSurge, a node does not wait without a pod until the former one has stopped.
+  // With maxSurge, the replacement is created at once, without waiting for the terminating pod to stop.
   if (surges && eligibility.shouldRun && staying.length === 0) return { ...asItIs, isMissing: true };
   const finished = staying.filter(({ status }) => isTerminalPhase(status?.phase));
   const running = staying.filter((pod) => !finished.includes(pod));

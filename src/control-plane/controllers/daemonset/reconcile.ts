@@ -170,7 +170,9 @@ function daemonPod(daemonSet: DaemonSet, nodeName: string, hash: string, { rando
   return { ...pod, metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [hashLabel]: hash } } };
 }
 
-/** Deletes old revisions beyond the history limit, except those that pods still have, which count too. */
+/**
+ * Deletes old revisions beyond the history limit. Revisions that pods still use are kept, but count toward the limit.
+ */
 function pruned({ daemonSet }: DaemonSetObserved, history: RevisionHistory, pods: readonly Pod[]): readonly ApiCall[] {
   const used = new Set(pods.map((pod) => labelsOf(pod)[hashLabel]));
   const limit = daemonSet.spec.revisionHistoryLimit ?? 10;

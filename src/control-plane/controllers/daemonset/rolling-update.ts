@@ -124,7 +124,10 @@ function isLeaving({ old, fresh, isCrowded, shouldRun }: Pair): boolean {
   return !isCrowded && !shouldRun && old !== undefined && fresh === undefined;
 }
 
-/** Returns the old pods to delete: all unavailable ones, and as many available ones as other nodes replace. */
+/**
+ * Returns the old pods to delete from nodes that get no new pod: all unavailable ones, and as many available ones as
+ * the DaemonSet has available pods beyond its desired number (`surplus`).
+ */
 function withdrawn(leaving: readonly Pair[], surplus: number, isAvailable: (pod: Pod) => boolean): readonly Pod[] {
   const pods = leaving.flatMap(({ old }) => old ?? []);
   const serving = pods.filter(isAvailable);

@@ -22,8 +22,8 @@ const notCopied = new Set([
 const historyLengthMax = 2000;
 
 /**
- * Returns the revision of a ReplicaSet or Deployment; 0 if it has none. It has 64 bits, so that counting can go on from
- * any value.
+ * Returns the rollout revision of a ReplicaSet or Deployment; 0 if it has none. It is a bigint, because the annotation
+ * can hold any 64-bit number.
  */
 export function rolloutRevision(object: KubeObject): bigint {
   return revisionIn(annotationsOf(object));

@@ -1,4 +1,7 @@
-/** The facts for the reconcile of a Deployment: its current and old ReplicaSets, and whether old pods still run. */
+/**
+ * Collects from the controller's caches what the reconcile of one Deployment needs: its current and old ReplicaSets,
+ * and whether old pods still run. A `Claim` sorts ReplicaSets into those that it owns, adopts and releases.
+ */
 
 import { isControlledBy, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';

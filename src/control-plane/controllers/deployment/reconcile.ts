@@ -256,7 +256,8 @@ function removeHistory(draft: Draft, old: readonly ReplicaSet[]): void {
   for (const set of sorted.slice(0, excess)) {
     const isIdle = (set.status?.replicas ?? 0) === 0 && replicasOf(set) === 0;
     const isObserved = (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
-    // A deletion that arrives late must spare a ReplicaSet to which the Deployment has returned.
+    // With the resourceVersion as a precondition, a delayed deletion cannot remove a ReplicaSet that a rollback has
+    // reused.
     const { resourceVersion } = set.metadata;
     if (isIdle && isObserved)
       draft.writes.push(remove(replicaSetResource, set, resourceVersion === undefined ? {} : { resourceVersion }));

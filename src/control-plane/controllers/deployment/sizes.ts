@@ -116,8 +116,8 @@ export function emptied(sets: readonly ReplicaSet[]): Sizes {
 }
 
 /**
- * Tells whether the Deployment was scaled after it last scaled its ReplicaSets, and they can follow. With the strategy
- * Recreate, several ReplicaSets with pods cannot: only the update ends that state.
+ * Tells whether `replicas` has changed since the Deployment last scaled its ReplicaSets. Returns false for the strategy
+ * Recreate while several ReplicaSets have pods, because only the rollout can resolve that state.
  */
 export function needsScaling(deployment: Deployment, sets: ReplicaSets): boolean {
   if (!isRolling(deployment) && activeOrLatest(sets) === null) return false;

@@ -1,4 +1,7 @@
-/** The facts for the reconcile of a PodDisruptionBudget: the selected pods, and the replicas of their owners. */
+/**
+ * Collects from the disruption controller's caches what the reconcile of one PodDisruptionBudget needs: the selected
+ * pods, and the replicas of their owners.
+ */
 import { formatGroupResource, type GroupResource, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { quoted } from '../../../kubernetes/api/json/json.ts';
 import {

@@ -1,7 +1,7 @@
 /**
- * Computes how many pods of an application may be evicted now. A granted eviction counts from the beginning, for two
- * minutes at most, even if the pod is not being deleted yet.
- * Models kubernetes pkg/controller/disruption/disruption.go.
+ * Computes the status of a PodDisruptionBudget, above all how many pods may be evicted now. A pod whose eviction has
+ * been granted counts as disrupted at once, even before its deletion is visible, for two minutes at most. Models
+ * kubernetes pkg/controller/disruption/disruption.go.
  */
 
 import { assert } from '../../../base/assert.ts';

@@ -1,7 +1,7 @@
 /**
- * Adds hints that say which clients should use an endpoint, if the Service has the field `trafficDistribution`. For the
- * older annotation see zones.ts.
- * Models kubernetes staging/src/k8s.io/endpointslice/trafficdist.
+ * Adds topology hints to an endpoint of an EndpointSlice, according to the Service's `trafficDistribution`. The hints
+ * tell proxies to prefer endpoints in their own zone or on their own node. zones.ts handles the older annotation
+ * `service.kubernetes.io/topology-mode`. Models kubernetes staging/src/k8s.io/endpointslice/trafficdist.
  */
 import type { Endpoint } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';

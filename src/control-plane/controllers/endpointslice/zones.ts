@@ -15,7 +15,7 @@ const overloadMax = 0.2;
 const zoneLabel = 'topology.kubernetes.io/zone';
 const excludedLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
-/** The CPU of each zone, in thousandths. */
+/** The allocatable CPU of each zone, in millicores. */
 export type ZoneProcessors = ReadonlyMap<string, number>;
 
 export type ZonedEndpoints =

@@ -1,4 +1,7 @@
-/** Creates one slice for each set of ports and address family. */
+/**
+ * The reconcile of the EndpointSlice mirroring controller. It copies the hand-written Endpoints of a Service without a
+ * selector into EndpointSlices, one for each set of ports and address family.
+ */
 
 import type { Random } from '../../../base/random.ts';
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';

@@ -1,7 +1,7 @@
 /**
- * The known kinds of extension API servers. A server that is unavailable keeps those that it had, as in kubernetes
- * pkg/controller/garbagecollector garbagecollector.go Sync. Only kinds that can be listed, watched and deleted are
- * collected; objects of the others can still be owners.
+ * Remembers the kinds of extension (aggregated) API servers for the garbage collector. A server that is unavailable
+ * keeps its last known kinds, as in kubernetes pkg/controller/garbagecollector garbagecollector.go Sync. Only kinds
+ * that can be listed, watched and deleted are collected, but objects of the others can still be owners.
  */
 import { compareVersions, type GroupVersion, type GroupVersionKind } from '../../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';

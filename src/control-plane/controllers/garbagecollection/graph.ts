@@ -1,6 +1,7 @@
 /**
- * The ownership graph in the caches of all resources: the objects that a change concerns, and the owners and dependents
- * of each object.
+ * The garbage collector's view of the ownership graph. The graph is not stored separately: it consists of the metadata
+ * caches of all resources, indexed by owner uid. This file finds the objects that a change concerns, and the owners and
+ * dependents of an object. Work queue keys have the form `replicasets.apps default/web-5d4f`.
  */
 
 import { hasBug } from '../../../base/bugs.ts';
@@ -201,7 +202,8 @@ export class Graph {
     const dependents = this.#dependents(uid, caches);
     for (const { info, object } of dependents) keys.add(`${cacheName(info)} ${objectKey(object)}`);
     if (deleted === undefined || this.watches[cacheName(deleted)] !== undefined) return;
-    // An object of another kind also leaves its cache when it loses its last owner.
+    // If no owner reference has named this kind yet, its cache holds only owned or terminating objects. An object can
+    // then leave the cache without having been deleted, so its deletion is not recorded.
     if (dependents.length > 0 && this.#isOwnerKind(deleted)) this.#deleted.set(uid, deleted);
   }
 

@@ -90,7 +90,7 @@ export function deadlineInMs({ spec, status }: Job, nowMs: WallMs): number {
   if (spec.activeDeadlineSeconds === undefined || startedMs === undefined || spec.suspend === true) {
     return Number.POSITIVE_INFINITY;
   }
-  // The Job has just been resumed. An earlier version has kept the start time of suspended Jobs.
+  // The Job has just been resumed, so the deadline starts now, even if its status still has an older startTime.
   const sinceMs = isConditionTrue(status?.conditions, 'Suspended') ? nowMs : startedMs;
   return sinceMs + spec.activeDeadlineSeconds * 1000 - nowMs;
 }

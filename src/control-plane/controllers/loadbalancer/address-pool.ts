@@ -1,6 +1,7 @@
 /**
- * The addresses for load balancers: the last 4,096 of the Service network, without the first and the last. An address
- * that was assigned a moment ago is in no cache yet. Until it is, the pool remembers its Service.
+ * Allocates the IP addresses of LoadBalancer Services from the last 4,096 addresses of the Service network, for example
+ * 10.96.240.1 to 10.96.255.254. A newly assigned address is not in the controller's cache yet, so the pool remembers
+ * its Service until it is.
  */
 import { assert } from '../../../base/assert.ts';
 import { addressAt, balancerOffsetMin } from '../../../base/service-network.ts';

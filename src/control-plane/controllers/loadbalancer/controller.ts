@@ -28,7 +28,10 @@ const waiting = 'waiting';
 const byAddress: IndexFunction<Service> = (service) => [...addressesOf(service), ...(service.spec.clusterIPs ?? [])];
 const byState: IndexFunction<Service> = (service) => (isWaiting(service) ? [waiting] : []);
 
-/** `network`: the first two numbers of the addresses of Services; the last 4,096 are for load balancers. */
+/**
+ * `network`: the first two octets of the Service network, such as `10.96`. Its last 4,096 addresses are for load
+ * balancers.
+ */
 export function serviceBalancerController(network: string): Controller<BalancedKinds, BalancedObserved, AddressPool> {
   return {
     name: 'service-lb-controller',

@@ -1,10 +1,10 @@
 /**
- * Deletes the contents of a namespace, and then the namespace. The pods are deleted first. Until they have ended, they
- * may need other objects, and other objects may protect against them (KEP-5080). Then all other resources are deleted
- * as collections, whatever the caches show. Nothing can be created in a namespace that is being deleted, so this leaves
- * only objects with finalizers. Later reconciles delete again where unmarked objects are left. When the namespace is
- * empty, its finalizer is removed through the finalize subresource. While an extension API server does not respond, the
- * namespace does not count as empty.
+ * Deletes the contents of a terminating namespace, and then lets the namespace go. Pods are deleted first, because
+ * running pods may depend on other objects, and because NetworkPolicies must keep restricting them (KEP-5080). Then
+ * every other resource is deleted as a collection, whatever the caches show. Nothing can be created in a terminating
+ * namespace, so this leaves only objects with finalizers, and later reconciles delete again if an object has no
+ * deletionTimestamp yet. When the namespace is empty, its finalizer is removed through the finalize subresource. While
+ * an extension API server does not respond, the namespace does not count as empty.
  */
 
 import type { WallMs } from '../../../base/brand.ts';
@@ -30,8 +30,8 @@ export interface NamespaceObserved {
 }
 
 /**
- * Namespaces whose pods have been deleted, by uid, with the resources that extension API servers had when everything
- * else was deleted; null while that waits for the pods.
+ * The progress of each terminating namespace, by uid. It is null after the pods have been deleted. After the deletion
+ * of everything else (the sweep), it lists the resources of extension API servers that were included.
  */
 export type Sweeps = Map<string, readonly ExtendedResource[] | null>;
 

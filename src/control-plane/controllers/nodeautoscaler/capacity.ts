@@ -1,6 +1,7 @@
 /**
- * Tells whether pods fit on nodes, for adding and removing nodes: by requests, node selection and taints. Other rules
- * of the scheduler, such as affinity among pods, spreading, ports and volumes, never add a node.
+ * A simplified scheduler for the node autoscaler, which uses it to decide whether to add or remove nodes. It checks
+ * only resource requests, node selection and taints. So a pod that is pending because of pod affinity, spreading, ports
+ * or volumes never causes a new node.
  */
 import { controllerOf, labelsOf, nameOf, type StringMap } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
@@ -39,7 +40,7 @@ export function capacityOf(node: Node, pods: readonly Pod[]): NodeCapacity {
   return { name: nameOf(node), labels: labelsOf(node), taints: [...taints, ...cordon], free };
 }
 
-/** Returns the free resources of a node that does not exist yet, without those that every node needs itself. */
+/** Returns the free resources of a node that could be added, minus the `overhead` that DaemonSet pods will take. */
 export function imaginedCapacity(
   name: string,
   capacity: ResourceList,
@@ -62,7 +63,7 @@ export function place(room: NodeCapacity, pod: Pod): boolean {
   return true;
 }
 
-/** Returns the larger requested share of the node's CPU and memory, without pods that are bound to the node. */
+/** Returns the requested share of the node's CPU or memory, whichever is larger, ignoring DaemonSet and static pods. */
 export function utilizationOf(node: Node, pods: readonly Pod[]): number {
   const capacity = nanoAmountsOf(node.status?.allocatable ?? {});
   const used = new Map<string, bigint>();

@@ -1,8 +1,8 @@
 /**
- * Detects how long nodes have been silent, and whether all of them are. If all are silent, the cause is probably the
- * control plane: it had no majority, or its threads were stalled.
- * Models kubernetes pkg/controller/nodelifecycle handleDisruption, for the case in which it stops evictions: every zone
- * fully disrupted.
+ * Measures for the node lifecycle controller how long a node has been silent (without a new Lease renewal or status
+ * heartbeat), and whether all nodes are. If all are silent, the cause is probably the control plane: it had no
+ * majority, or its threads were stalled. Models kubernetes pkg/controller/nodelifecycle handleDisruption, for the case
+ * in which it stops evictions because every zone is fully disrupted.
  */
 import { nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { findCondition } from '../../../kubernetes/kinds/condition.ts';

@@ -1,6 +1,7 @@
 /**
- * Reads the Lease of a silent node from the API before the node is marked as unreachable. Caches can be outdated: if
- * the API server behind them is paused or cut off, nodes renew their Leases at another one.
+ * Lets the node lifecycle controller confirm with a live read of a node's Lease that the node is really silent, before
+ * it marks the node as unreachable. Its cache can be outdated: if the API server that it watches is paused or cut off,
+ * kubelets keep renewing their Leases at another one.
  */
 import { nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { ApiOutcome, RequestSubject } from '../../../kubernetes/client/api-client.ts';

@@ -15,8 +15,8 @@ const rangesPerNetwork = 256;
 export const rangeIndex = 'range';
 
 /**
- * Returns the range for a node without one, and remembers it; null when none is free. `network` is the first two parts
- * of its addresses.
+ * Returns the pod CIDR for a node without one, and remembers it; null when none is free. `network` is the first two
+ * octets of pod addresses, such as `10.244`.
  */
 export function allocateRange(
   node: Node,

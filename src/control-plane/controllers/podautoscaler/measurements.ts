@@ -1,6 +1,6 @@
 /**
- * Reads the responses of the metrics APIs. They may come from a user's adapter, so fields of an unexpected type are
- * ignored.
+ * Parses the responses of the metrics APIs for the HorizontalPodAutoscaler controller. They may come from a user's
+ * metrics adapter, so fields of an unexpected type are ignored.
  */
 
 import { fieldOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../../kubernetes/api/json/json.ts';

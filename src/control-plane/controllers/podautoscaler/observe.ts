@@ -1,4 +1,7 @@
-/** The facts for the reconcile of an autoscaler, and its requests to the API. */
+/**
+ * Collects what the reconcile of one HorizontalPodAutoscaler needs: the pods of its namespace from the caches, and the
+ * API requests for its target's scale and its metrics, which the controller actor sends before the reconcile.
+ */
 import { apiVersionOf, type GroupVersionResource, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, formatLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';

@@ -1,4 +1,7 @@
-/** Finds the groups of pods that a change concerns, and the pods of each group. */
+/**
+ * The work queue keys of the pod garbage collector, and the pods that belong to each. `finished` stands for all
+ * terminated pods, `unscheduled` for terminating pods without a node, and `node NAME` for the pods of a missing node.
+ */
 import { isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';

@@ -1,4 +1,8 @@
-/** Deletes pods that are left over, without a grace period, because there is no kubelet to wait for. */
+/**
+ * The reconcile of the pod garbage collector. It deletes the oldest terminated pods beyond a limit, terminating pods
+ * that were never scheduled, and pods whose node is gone. It uses no grace period, because there is no kubelet to wait
+ * for.
+ */
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';

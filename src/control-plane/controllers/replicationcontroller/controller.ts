@@ -16,7 +16,7 @@ const controller = replicasController({
   countsTerminating: false,
 });
 
-/** Few clusters have ReplicationControllers. */
+/** Few clusters have ReplicationControllers, so pods are watched only once one exists (in the cache `replicaSets`). */
 export const replicationControllerController: typeof controller = {
   ...controller,
   watches: { ...controller.watches, pods: { ...controller.watches.pods, neededBy: 'replicaSets' } },

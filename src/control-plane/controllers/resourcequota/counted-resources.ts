@@ -1,4 +1,7 @@
-/** Finds the resources that a quota counts, from the names in its `hard`. */
+/**
+ * Finds the resources whose objects a ResourceQuota counts, so that the quota controller can watch them. For example,
+ * `count/deployments.apps` in `spec.hard` needs a watch of Deployments.
+ */
 import type { GroupResource } from '../../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { devicesSuffix } from '../../../kubernetes/kinds/resourcequota/device-usage.ts';

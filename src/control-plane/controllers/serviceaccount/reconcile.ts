@@ -1,4 +1,7 @@
-/** Creates the missing objects of a namespace, and corrects the certificate. */
+/**
+ * The reconcile of the ServiceAccount controller for one namespace. It creates the ServiceAccount `default` and the
+ * ConfigMap `kube-root-ca.crt` if they are missing, and restores the CA certificate in that ConfigMap.
+ */
 import { isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { ConfigMap } from '../../../kubernetes/kinds/configmap/strategy.ts';
 import type { Namespace } from '../../../kubernetes/kinds/namespace/strategy.ts';

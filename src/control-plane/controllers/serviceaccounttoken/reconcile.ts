@@ -1,4 +1,7 @@
-/** Completes or deletes one Secret. It requests a token in the same way as any client, bound to the Secret. */
+/**
+ * Reconciles one Secret of the type kubernetes.io/service-account-token. It deletes the Secret if its ServiceAccount is
+ * gone, and otherwise restores missing data. A missing token comes from a TokenRequest that is bound to the Secret.
+ */
 
 import { encodeBase64 } from '../../../base/base64.ts';
 import { utf8 } from '../../../base/bytes.ts';

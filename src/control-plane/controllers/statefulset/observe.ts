@@ -1,4 +1,8 @@
-/** The facts for the reconcile of a StatefulSet: its pods and revisions, and the claims of its namespace by name. */
+/**
+ * Collects from the controller's caches what the reconcile of one StatefulSet needs: its pods and ControllerRevisions,
+ * and a lookup of PersistentVolumeClaims. The type `Claim` has nothing to do with volumes: it sorts objects into those
+ * that the StatefulSet owns, adopts and releases.
+ */
 
 import { type KubeObject, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';

@@ -1,6 +1,6 @@
 /**
- * Reconciles one bound claim: the volume grows first, then the claim's status shows the new size. Nothing has to be
- * done on the node.
+ * The reconcile of the volume expander for one bound claim. If the claim requests more storage, the volume's capacity
+ * is raised first, and then the claim's status shows the new size. Nothing has to be done on the node.
  */
 import { annotationsOf, isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import { compareQuantities, parseQuantity } from '../../../kubernetes/api/quantity.ts';
