@@ -1,6 +1,6 @@
 /**
- * Checks the arguments of built-in plugins.
- * Models kubernetes pkg/scheduler/apis/config/validation/validation_pluginargs.go.
+ * Checks the `pluginConfig` arguments of the scheduler's built-in plugins. Models kubernetes
+ * pkg/scheduler/apis/config/validation/validation_pluginargs.go.
  */
 import type { PluginArguments } from './registry.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Carries out a binding as one flow: first the preparations, of volumes for example, then the binding by the first
- * plugin that accepts the pod.
- * Models kubernetes pkg/scheduler/schedule_one.go bindingCycle.
+ * The scheduler's binding cycle for a pod whose node has been chosen. It runs the preBind plugins (which bind volumes,
+ * for example), then the first bind plugin that accepts the pod. The result is a flow: a generator that the scheduler
+ * actor runs, and that can wait for the API. Models kubernetes pkg/scheduler/schedule_one.go bindingCycle.
  */
 import type { Flow } from '../../runtime/actor/flow.ts';
 import type { BindOutcome } from './plugin.ts';

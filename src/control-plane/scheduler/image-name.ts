@@ -1,6 +1,6 @@
 /**
- * Returns the images of a pod.
- * Models kubernetes plugins/imagelocality.
+ * Returns the normalized image names of a pod's containers, which the ImageLocality plugin compares with those on
+ * nodes. Models kubernetes plugins/imagelocality.
  */
 import { normalizeImageName } from '../../kubernetes/kinds/pod/image-name.ts';
 import type { PodSpec } from '../../kubernetes/kinds/pod/types.ts';

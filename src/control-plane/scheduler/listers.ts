@@ -1,4 +1,7 @@
-/** Other objects that plugins read. The actor that runs the scheduler responds from its caches; nothing is copied. */
+/**
+ * The interfaces through which scheduler plugins read objects other than nodes and pods, such as claims, volumes and
+ * namespaces. The scheduler actor implements them with its informer caches, so the objects are shared, not copied.
+ */
 
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import type { LabelSelector } from '../../kubernetes/api/selectors/label-selector.ts';

@@ -19,7 +19,7 @@ export class NodeInfo {
   readonly name: string;
   #node: Node;
   #labels: StringMap;
-  // A cycle reads these of hundreds of nodes, whose objects are spread over the heap.
+  // Copied out of the Node, because a cycle reads them for hundreds of nodes, and following pointers would be slower.
   #taints: readonly Taint[];
   #isCordoned: boolean;
   #allocatable: Amounts;
@@ -137,7 +137,10 @@ function imagesOf(node: Node): ReadonlyMap<string, number> {
   );
 }
 
-/** Nodes of one size have the same list, so a cycle finds their amounts in the processor's cache. */
+/**
+ * Nodes of the same size share one `allocatable` object, so they also share its parsed amounts, which then stay in the
+ * CPU cache during a cycle.
+ */
 const amountsByList = new WeakMap<object, Amounts>();
 
 function allocatableOf({ status }: Node): Amounts {

@@ -64,7 +64,7 @@ export class SchedulingQueue {
   readonly #limits: SchedulerLimits;
   readonly #pluginsOf: (pod: PodInfo) => QueuePlugins;
   readonly #entries = new Map<string, Entry>();
-  /** Also contains outdated turns. A turn counts only if its entry is active with the same order. */
+  /** Also contains stale items. An item counts only if its entry is still active and has the same `order`. */
   readonly #active: Heap<QueueEntry>;
   readonly #backoff = new TimerQueue<Entry>();
   readonly #unschedulable = new Set<Entry>();
@@ -269,10 +269,7 @@ function newEntry(pod: PodInfo, nowMs: MonotonicMs): Entry {
   };
 }
 
-/**
- * Tells whether a new version of a pod has changes that matter to plugins. Changes of the status and of annotations do
- * not.
- */
+/** Tells whether a new version of a pod has changes that matter to plugins. Changes of the status do not. */
 function isSchedulingChange(old: PodInfo, next: PodInfo): boolean {
   return (
     JSON.stringify([old.pod.spec, old.labels, old.pod.metadata.annotations, old.pod.metadata.deletionTimestamp]) !==

@@ -134,7 +134,10 @@ export class Scheduler {
     this.#retryNominated(name, nowMs);
   }
 
-  /** A pod waits for its victims only while their node can run it. On a node that is down, they never end. */
+  /**
+   * Retries the pods that are nominated to a changed or deleted node. They would otherwise keep waiting for their
+   * preemption victims, which never terminate on a node that is down.
+   */
   #retryNominated(nodeName: string, nowMs: MonotonicMs): void {
     for (const uid of this.snapshot.nominations.on(nodeName).keys()) this.#queue.release(uid, nowMs);
   }
@@ -294,7 +297,10 @@ export class Scheduler {
     return { type: 'set', nodeName, victims, displaced };
   }
 
-  /** Other pods can have the room that was kept for the pod, unless it goes on to that same node. */
+  /**
+   * Ends a pod's nomination. Waiting pods are told that its reserved room is free, unless the pod is about to be placed
+   * on or nominated to the same node (`nextNodeName`).
+   */
   #endNomination(uid: string, nowMs: MonotonicMs, nextNodeName = ''): void {
     const { nominations } = this.snapshot;
     const nodeName = nominations.nodeNameOf(uid);
@@ -375,7 +381,10 @@ function revisionOf({ metadata }: Node | Pod): number {
   return Number(metadata.resourceVersion) || 0;
 }
 
-/** The queue asks plugins about many pods in one loop. If one throws, that pod goes on to its own cycle. */
+/**
+ * Returns a profile's lane. The queue calls plugins for many pods in one loop, so an exception there is reported and
+ * the pod is let through to its own scheduling cycle, without affecting the others.
+ */
 function laneOf(profile: Profile, random: Random, onException: OnException): Lane {
   const { filter, reserve, permit } = profile;
   const contain = <Result>({ pod }: PodInfo, ask: () => Result, instead: Result): Result => {

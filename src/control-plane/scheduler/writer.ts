@@ -1,4 +1,7 @@
-/** The means by which a scheduler writes to the API. */
+/**
+ * What the scheduler and its plugins need to write to the API: a client, the fencing token of the current leadership,
+ * and a clock.
+ */
 
 import type { ApiServerClient } from '../../kubernetes/client/api-client.ts';
 import type { Fence, WriteCause } from '../../kubernetes/protocol/apiserver.ts';

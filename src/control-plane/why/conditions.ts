@@ -1,6 +1,7 @@
 /**
- * Decides which conditions report a problem. The API conventions leave the polarity of a condition open, so it is taken
- * from the name of its type. A condition with an unknown polarity is never given as a cause.
+ * Decides which status conditions report a problem, for `why`, which explains the state of an object. The API
+ * conventions leave open whether True is good (Ready) or bad (DiskPressure), so this polarity is guessed from the name
+ * of the condition's type. A condition with an unknown polarity is never given as a cause.
  */
 import { type Condition, findCondition } from '../../kubernetes/kinds/condition.ts';
 

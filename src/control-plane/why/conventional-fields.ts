@@ -1,4 +1,7 @@
-/** A custom resource can have any value in any field. `why` reads only fields that follow the API conventions. */
+/**
+ * Reduces an object to the fields that `why`, which explains the state of an object, can safely read. A custom resource
+ * can have any value in any field, so only fields that follow the API conventions are kept.
+ */
 import { isJsonObject, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 

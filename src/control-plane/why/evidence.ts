@@ -1,6 +1,7 @@
 /**
- * What is known about the causes of an object: the objects of the cluster, their events, the writes that API servers
- * remember, and who leads. All of it is from one moment. Nothing here concludes anything.
+ * The input of `why`, which explains the state of an object. `Evidence` is a read-only view of one moment: the
+ * cluster's objects, their Events, the recent writes that API servers remember, and the current leaders. The API server
+ * provides it, and the other files in this folder draw the conclusions.
  */
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import type { RememberedWrite } from '../../kubernetes/protocol/apiserver.ts';

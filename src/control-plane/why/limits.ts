@@ -1,4 +1,4 @@
-/** Bounds of `why`. */
+/** The limits of `why`, which explains the state of an object and lists the steps that led to it. */
 
 /** The number of steps that the text shows. The steps between the first and the last ones are only counted. */
 export const stepsMax = 40;

@@ -1,4 +1,7 @@
-/** Says what keeps a pod from being ready, from its status, its events, and the objects that it needs. */
+/**
+ * Finds what keeps a pod from being ready, for `why`, which explains the state of an object. It looks at the pod's
+ * status, its Events, its node and its claims. It also finds why a Service has no ready pod.
+ */
 import type { Condition } from '../../kubernetes/kinds/condition.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import { statusesOf } from '../../kubernetes/kinds/pod/references.ts';
@@ -48,7 +51,10 @@ function unscheduled(evidence: Evidence, known: KnownObject, scheduled: Conditio
   return end(isLate ? `the scheduler${where} has not reacted for ${duration(waitedMs)}` : 'it is being scheduled');
 }
 
-/** Returns the reasons of the scheduler, with the names of what they only count. */
+/**
+ * Returns the scheduler's reason for rejecting a pod. Its message only counts nodes, so the names of cordoned nodes and
+ * an unbound claim are added.
+ */
 function rejected(evidence: Evidence, pod: Pod, { reason = '', message = '' }: Condition): PodProblem {
   const said = trimmed(join(reason === 'Unschedulable' ? 'no node' : reason, withoutAsides(message)));
   const cordoned = message.includes('unschedulable') ? evidence.list('', 'nodes', '').filter(isCordoned) : [];

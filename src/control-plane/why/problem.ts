@@ -1,7 +1,7 @@
 /**
- * Finds what keeps an object from its desired state. The search begins at the object and continues at the objects that
- * it owns or needs, until one says itself what is wrong: with a condition, an event, or a write that was refused. So it
- * needs to know little about kinds.
+ * Finds the cause that `why` reports: what keeps an object from its desired state. The search begins at the object and
+ * follows the objects that it owns or needs (Deployment, ReplicaSet, pod, node), until one of them shows what is wrong
+ * in a condition, an Event or a refused write. So it needs to know little about kinds.
  */
 
 import { parseTimestamp } from '../../base/time.ts';
@@ -134,7 +134,7 @@ function missingVolume({ find }: Evidence, { resource, object }: KnownObject): s
   return `persistentvolume/${volumeName} does not exist`;
 }
 
-/** Returns what has gone wrong with an object that is as it should be again: restarts, or a change that was refused. */
+/** Returns a past problem of an object that is healthy now: container restarts, or a change that was refused. */
 function passedProblem(evidence: Inquiry, known: KnownObject): Problem | null {
   if (evidence.visited.has(uidOf(known.object))) return null;
   evidence.visited.add(uidOf(known.object));

@@ -1,4 +1,7 @@
-/** Divides the time until an object was ready into the parts that it was spent on. The parts add up to the whole. */
+/**
+ * Computes the last line of the output of `why`: how the time until an object was ready divides into phases, such as
+ * waiting for a node or pulling images. The phases add up to the whole.
+ */
 import { parseTimestamp } from '../../base/time.ts';
 import { findCondition } from '../../kubernetes/kinds/condition.ts';
 import type { Evidence, KnownObject, ObjectEvent } from './evidence.ts';
@@ -30,7 +33,7 @@ const partTexts: ReadonlyMap<string, string> = new Map([
   ['not ready after its start', 'waiting for readiness'],
 ]);
 
-/** `objects`: the object in question, and those that have the cause. The others wait for the last one. */
+/** `objects` is the chain from the object in question to the one with the cause, whose timeline is used. */
 export function spentTime(
   evidence: Evidence,
   objects: readonly KnownObject[],
@@ -47,8 +50,8 @@ export function spentTime(
 }
 
 /**
- * Returns the last edit before the newest object was created, because it asked for this object. An older one, such as
- * the node of a pod, can have a long past.
+ * Returns the step from which time is measured: the last uncaused edit before the newest object was created, because
+ * that edit requested it. Older objects in the chain, such as a pod's node, can have a long unrelated history.
  */
 function beginning({ timeOf }: Evidence, objects: readonly KnownObject[], steps: readonly Step[]): Step | undefined {
   const createdMs = timeOf(Math.max(...objects.map(({ createRevision }) => createRevision)));

@@ -1,6 +1,6 @@
 /**
- * Collects the steps that led to the current state of an object: the writes of the object, the writes that they were
- * reactions to, back to the edit of a user, and the events about the object.
+ * Builds the timeline that `why` prints for an object. Its steps are the writes of the object, the writes that caused
+ * them, back to a user's edit, and the Events about the object.
  */
 import { parseTimestamp } from '../../base/time.ts';
 import { ownerReferencesOf } from '../../kubernetes/api/object-meta.ts';

@@ -1,4 +1,8 @@
-/** Explains the current state of an object: the cause, the steps that led to it, and where the time went. */
+/**
+ * The entry point of `why`, which explains the current state of an object: the cause, the steps that led to it, and
+ * where the time went. The API server calls `explain` for the subresource `why`, with the evidence that it has
+ * collected.
+ */
 import type { WallMs } from '../../base/brand.ts';
 import { timestampMicros } from '../../base/time.ts';
 import { isBeingDeleted } from '../../kubernetes/api/object-meta.ts';

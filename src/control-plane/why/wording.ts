@@ -1,4 +1,7 @@
-/** How the chain of causes names times, people and changes. */
+/**
+ * The wording of the output of `why`, which explains the state of an object: how it formats durations, names the writer
+ * of a change (`you`, `scheduler`), and describes a write (`changed replicas from 2 to 3 of deployment/web`).
+ */
 
 import { trimRight } from '../../base/trim-right.ts';
 import { isTerminalPhase } from '../../kubernetes/kinds/pod/phase.ts';

@@ -1,4 +1,7 @@
-/** Decides whether a volume is created for a claim, and whether a volume is deleted. */
+/**
+ * The reconcile of the cluster's built-in volume provisioner. It creates a PersistentVolume for a claim that names one
+ * of its provisioners, and deletes a released volume whose reclaim policy is Delete once it is detached.
+ */
 
 import { annotationsOf, isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';

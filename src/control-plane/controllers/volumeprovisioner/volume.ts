@@ -1,4 +1,7 @@
-/** Returns the volume that is created for a claim. Its claimRef names the claim from the beginning. */
+/**
+ * Builds the PersistentVolume that the built-in provisioner creates for a claim: a local directory on one node, or a
+ * simulated cloud disk. Its claimRef names the claim from the beginning, so no other claim can bind it.
+ */
 import { nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type {
   PersistentVolume,

@@ -49,8 +49,8 @@ function resultOf({ demand, request, offered, share }: Pick, index: number): All
 }
 
 /**
- * Returns an id for a share of a device. It is the claim's uid with the number of the device in it, which works because
- * a claim has at most 32 devices.
+ * Returns the shareID for a share of a device: the claim's uid, with its first two hex digits replaced by the device's
+ * index in the claim. Two digits are enough, because a claim has at most 32 devices.
  */
 function shareIdOf(claim: ResourceClaim, index: number): string {
   const uid = uidOf(claim);

@@ -1,4 +1,7 @@
-/** The requests of a ResourceClaim, each with its alternatives. */
+/**
+ * Prepares the device requests of a ResourceClaim for the scheduler's device search. A `Demand` is one way to satisfy a
+ * request (its `exactly`, or one entry of `firstAvailable`), with its DeviceClass looked up.
+ */
 import type { DeviceClass } from '../../../kubernetes/kinds/deviceclass/types.ts';
 import type { DeviceDemand } from '../../../kubernetes/kinds/devices/types.ts';
 import type {

@@ -1,8 +1,8 @@
 /**
- * Searches devices on one node for all claims of a pod. It tries the requests and their devices one after another, and
- * goes back if a choice leads to no solution. The first complete solution is used. The devices of one request are tried
- * in one order only, because it makes no difference which of them comes first.
- * Models k8s.io/dynamic-resource-allocation/structured/internal/stable/allocator_stable.go allocateOne.
+ * Searches devices on one node for all ResourceClaims of a pod, by backtracking over the requests and their matching
+ * devices. The first complete solution is used. For each request, only combinations of devices are tried, not their
+ * permutations, because the order makes no difference. Models
+ * k8s.io/dynamic-resource-allocation/structured/internal/stable/allocator_stable.go allocateOne.
  */
 
 import { assert } from '../../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
- * Applies the selectors of requests and DeviceClasses to devices. Compiled expressions are kept, and results are kept
- * while a pod is scheduled.
+ * Evaluates the CEL selectors of ResourceClaims and DeviceClasses against devices, for the scheduler's device search.
+ * Compiled expressions are cached across pods, and results while one pod is scheduled.
  */
 import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { DeviceClass } from '../../../kubernetes/kinds/deviceclass/types.ts';

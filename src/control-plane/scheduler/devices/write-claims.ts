@@ -31,8 +31,8 @@ import type { ResourceDemand } from './resource-claim.ts';
 
 const resource: GroupVersionResource = { group: 'resource.k8s.io', version: 'v1', resource: 'resourceclaims' };
 /**
- * Pauses before the cache of claims is checked again; they double. The cache is a moment behind, and drivers may take
- * minutes.
+ * The bounds of the exponential backoff with which the cache of claims is polled. It starts short because the cache
+ * lags only by a moment, and grows because drivers may take minutes.
  */
 const lookMinMs = 10;
 const lookMaxMs = 1_000;

@@ -1,6 +1,6 @@
 /**
- * Functions about PersistentVolumeClaims for the scheduler.
- * Models kubernetes component-helpers/storage/volume and plugins/volumebinding/binder.go.
+ * Sorts a pod's PersistentVolumeClaims by their binding state, for the scheduler's volume plugins. Models kubernetes
+ * component-helpers/storage/volume and plugins/volumebinding/binder.go.
  */
 
 import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
