@@ -16,7 +16,7 @@ export const bodyDepthMax: number = treeDepthMax;
 
 /** Decodes a body. If a field occurs several times, the last one is used. Throws StatusError BadRequest. */
 export function parseBody(bytes: Uint8Array, encoding: Exclude<BodyEncoding, 'protobuf'>): Json {
-  // Each level has at least two bytes.
+  // Each level of nesting takes at least two bytes, so a short body cannot be too deep.
   if (encoding === 'json') return bytes.length > 2 * bodyDepthMax ? notTooDeep(parseJson(bytes)) : parseJson(bytes);
   return parseYaml(bytes).tree;
 }

@@ -15,7 +15,7 @@ export interface Pattern {
  */
 const known = { patterns: new Map<string, RE2JS | string>(), size: 0 };
 const knownSizeMax = 100_000;
-/** What a pattern takes besides its instructions, in their unit. */
+/** The fixed size that each cache entry adds to `known.size`. */
 const overhead = 100;
 
 /** Compiles a pattern. Returns undefined if it is invalid. */

@@ -1,4 +1,7 @@
-/** Keeps the values of Secrets and ConfigMaps out of strings that others read: `why`, logs, reports and pages. */
+/**
+ * Removes the values of Secrets and ConfigMaps from API objects and error messages before they appear in diagnostics,
+ * such as logs, reports and the output of the CLI's `why` command.
+ */
 import type { Status, StatusCause } from './status.ts';
 
 export const redacted = '<redacted>';
@@ -6,7 +9,7 @@ export const redacted = '<redacted>';
 const valueFields: ReadonlySet<string> = new Set(['data', 'stringData']);
 /** This annotation repeats the whole object. */
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
-/** Webhooks and policies can put anything behind these words. */
+/** Matches an admission denial up to the text that the webhook or policy supplied, which might quote a value. */
 const denial = /^(.*?(?:admission webhook "[^"]*" denied the request|(?:olicy .*?) denied request)).*$/s;
 
 type Tree = Readonly<Record<string, unknown>>;
@@ -34,7 +37,7 @@ export function redactSecret<Value>(value: Value): Value {
   ) as Value;
 }
 
-/** Removes the patched object, which the refusal of a patch repeats with all its former values. */
+/** Redacts the patched object that a patch error quotes, because it contains all existing values. */
 export function withoutPatchedObject(status: Status): Status {
   const [cause, ...others] = status.details?.causes ?? [];
   if (cause?.field !== 'patch' || cause.message === undefined) return status;

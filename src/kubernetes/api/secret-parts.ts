@@ -1,4 +1,8 @@
-/** Finds the values within a value of a Secret, because a program sends or logs the password, not the whole file. */
+/**
+ * Splits a Secret value into the credentials inside it, so that secret-values.ts can redact each of them from logs. A
+ * program usually logs only the password, not the whole value: from `postgres://app:hunter2@db/shop`, for example, this
+ * extracts `hunter2`. It understands URLs, JSON, env and INI files, YAML and connection strings.
+ */
 import { decodeBase64 } from '../../base/base64.ts';
 import { utf8Text } from '../../base/bytes.ts';
 
@@ -10,7 +14,9 @@ export interface SecretPart {
 
 /** Enough for a URL in JSON in an env file. */
 const depthMax = 4;
-/** A password can have a slash that is not escaped, but a port is no password. */
+/**
+ * Matches the userinfo of a URL. A password may contain an unescaped slash, but in `host:5432/` the number is a port.
+ */
 const login = String.raw`[^\s/]*|[^\s/:]*:(?!\d+/)\S*`;
 const url = new RegExp(
   String.raw`^(?:[a-z][\w+.:-]*://(?:(${login})@)?|([^\s:@/]+:\S*)@)[^\s/?#;]*([^\s?#;]*)[?#;]?(\S*)$`,
@@ -58,13 +64,17 @@ function jsonParts(key: string, text: string): readonly SecretPart[] | null {
   return parts;
 }
 
-/** A user, a path and most parameters are names, which are hidden only if they look like a token. */
+/**
+ * Splits a URL. Its user, path segments and parameters get keys such as `user` and `database`, which secret-values.ts
+ * treats as plain names and redacts only if they look like a token.
+ */
 function urlParts(text: string): readonly SecretPart[] {
   const found = url.exec(text);
   if (found === null) return [];
   const [, credentials = found[2] ?? '', , path = '', query = ''] = found;
   const [user = '', ...password] = credentials.split(':');
-  // The suffix makes a parameter a name, unless it is called a password, a token or a key.
+  // With the suffix `.database`, a parameter counts as a plain name, unless its own name contains `pass`, `token` or
+  // similar.
   const parameters = query.split(/[&;]/).map((parameter) => {
     const [name = '', ...value] = parameter.split('=');
     return { key: `${name}.database`, value: value.join('=') };

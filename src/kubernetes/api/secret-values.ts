@@ -1,4 +1,7 @@
-/** Keeps tokens and the values of Secrets out of free text, such as the log of a pod. */
+/**
+ * Redacts tokens and the values of known Secrets from free text, such as a pod's log. Each value is also matched in its
+ * base64, JSON-escaped and URL-encoded forms.
+ */
 import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
 import { binaryText, utf8, utf8Text } from '../../base/bytes.ts';
 import { SubstringSet, substringLengthMin } from '../../base/substring-set.ts';
@@ -6,12 +9,15 @@ import { redacted } from './redaction.ts';
 import { partsOf } from './secret-parts.ts';
 
 const tokens = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{8,}/g;
-/** A value such as `order` or `5432` also occurs by chance, within other words and in identifiers such as `order-7`. */
+/**
+ * Values such as `order` or `5432` are redacted only as whole words, because they also occur by chance, as in
+ * `order-7`.
+ */
 const ordinaryWord = /^(?:[A-Z]?[a-z]{3,12}|[A-Z]{4,12}|\d{4,5})$/;
 /** An escape such as `%3A` or `\n` ends a word, although it ends with a letter or a digit. */
 const wordStart = String.raw`(?:(?<![A-Za-z\d])|(?<=%[\dA-Fa-f]{2}|\\[a-z]|\\u[\dA-Fa-f]{4}))`;
 const wordEnd = String.raw`(?![A-Za-z\d]|[-_]\d)`;
-/** Charts keep the names of a database, its user and its host beside the password, under keys such as `DB_USER`. */
+/** Keys such as `DB_USER`: Helm charts store database, user and host names in Secrets, and these need no redaction. */
 const keyOfName =
   /(?:^|[-_.])(?:pg)?(?:user|db|database|schema|host|port|namespace|queue|topic|bucket)(?:[-_.]?name)?$/;
 const keyOfCredential = /pass|pwd|secret|token|key|auth|cred/;
@@ -65,7 +71,10 @@ export class SecretValues {
       : rest.replace(new RegExp(`${wordStart}(?:${words.join('|')})${wordEnd}`, 'g'), redacted);
   }
 
-  /** Redacts bytes that are given as Latin-1. They have no words, because any byte can happen to be a letter. */
+  /**
+   * Redacts binary data, given as Latin-1. Word boundaries are ignored, because any adjacent byte may happen to be a
+   * letter.
+   */
   redactBinary(bytes: string): string {
     return without(this.#valuesAndWords, bytes);
   }

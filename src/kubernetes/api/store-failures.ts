@@ -1,4 +1,7 @@
-/** The errors of etcd as kube-apiserver passes them on: with the code 500, and without a reason. */
+/**
+ * The API errors for storage failures. They imitate the etcd errors that kube-apiserver passes on, with code 500 and no
+ * reason. After those in `ofUnknownOutcomes`, a write may or may not have taken effect.
+ */
 import { type Status, StatusError } from './status.ts';
 
 const ofUnknownOutcomes = {

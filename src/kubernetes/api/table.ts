@@ -33,7 +33,7 @@ export interface PartialObjectMetadata {
   readonly metadata: ObjectMeta;
 }
 
-/** Annotations that stand for fields which a version lacks. Kubernetes adds them only to whole objects. */
+/** Annotations that carry fields which an API version lacks. Kubernetes omits them from metadata-only responses. */
 const fieldAnnotations: ReadonlyMap<string | undefined, RegExp> = new Map([
   ['DaemonSet', /^deprecated\.daemonset\.template\.generation$/],
   ['HorizontalPodAutoscaler', /^autoscaling\.alpha\.kubernetes\.io\//],

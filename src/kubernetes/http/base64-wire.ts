@@ -1,6 +1,8 @@
 /**
- * The text form of the channels of a WebSocket, `base64.channel.k8s.io`. A message begins with its channel, counted
- * from the character `0`, and the rest is base64. Models apimachinery pkg/util/httpstream/wsstream/conn.go.
+ * The WebSocket subprotocol `base64.channel.k8s.io` for exec, attach and port-forward. It wraps a binary `Wire` (the
+ * codec of an upgraded connection, see wire.ts) and converts each message to text: the channel number as an ASCII
+ * digit, then the payload in base64. For example, `hi` on stdout is `1aGk=`.
+ * Models apimachinery pkg/util/httpstream/wsstream/conn.go.
  */
 import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
 import { concatBytes, utf8, utf8Text } from '../../base/bytes.ts';
@@ -46,7 +48,7 @@ export class Base64Wire implements Wire {
   }
 }
 
-/** An empty write is not a message: it only returns credit. */
+/** An empty write only signals flow control to the session, so it stays empty. */
 function encodeMessage(message: Uint8Array): Uint8Array {
   const [channel] = message;
   if (channel === undefined) return message;

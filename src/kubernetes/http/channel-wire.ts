@@ -1,6 +1,7 @@
 /**
- * Sessions over the channels of a WebSocket. The first byte of each message is the number of its channel. Models
- * apimachinery pkg/util/remotecommand constants, kubelet's cri/streaming/remotecommand/websocket.go and
+ * The WebSocket protocols of exec, attach and port-forward. Each class is a `Wire`: a codec that turns the client's
+ * messages into events, and container output into messages. The first byte of a message is its channel, such as 1 for
+ * stdout. Models apimachinery pkg/util/remotecommand constants, kubelet's cri/streaming/remotecommand/websocket.go and
  * portforward/websocket.go.
  */
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../base/bytes.ts';

@@ -109,8 +109,9 @@ export function removeFromKubeconfig(text: string, entries: KubeconfigEntries): 
 }
 
 /**
- * Takes a context out of the chain of former contexts, so that the user's own one comes back in whichever order the
- * clusters are deleted. Returns the context before it, and the entries that must now name that one.
+ * Each context that we add records the one that was current before it, so they form a linked list. This unlinks the
+ * contexts `own`, so that the user's original context is restored in whichever order clusters are deleted. Returns
+ * their predecessor, and the entries that now have to point to it.
  */
 function unlink(
   file: JsonObject,

@@ -1,4 +1,8 @@
-/** The wire of a plain connection to one port: bytes in both directions, without frames. */
+/**
+ * The pass-through `Wire` for the `proxy` subresource of pods and Services. A wire is the codec between a client
+ * connection and a session with a container (see wire.ts). Unlike those of exec and port-forward, this one has no
+ * framing: it carries the raw bytes of one TCP connection to one pod port, as session 0.
+ */
 import type { SessionEnd, Wire, WireEvent, WireWrite } from './wire.ts';
 
 export class PortWire implements Wire {

@@ -1,4 +1,6 @@
-/** Query strings: `a=1&b=x%20y&a=2`. */
+/**
+ * Parses URL query strings such as `a=1&b=x%20y&a=2`, and reads flags and integers from them as the API server does.
+ */
 import type { Query } from '../api/request.ts';
 import { badRequest } from '../api/status-errors.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Encodes the end of a command for the client's error stream. Models apimachinery pkg/util/remotecommand and kubelet's
- * cri/streaming.
+ * Helpers for the remote command protocol of `kubectl exec` and `attach`: encodes a command's exit status for the error
+ * stream, and parses terminal resize messages.
+ * Models apimachinery pkg/util/remotecommand and kubelet's cri/streaming.
  */
 import { utf8 } from '../../base/bytes.ts';
 import type { SessionEnd } from './wire.ts';

@@ -1,5 +1,6 @@
 /**
- * The server's side of a SPDY/3.1 connection. It converts frames into events of streams.
+ * The server's side of a SPDY/3.1 connection. kubectl uses SPDY for exec, attach and port-forward. This class performs
+ * no I/O: it parses frames into stream events, and queues the frames to send.
  *
  * Flow control starts when the peer has sent a WINDOW_UPDATE or an initial window. The SPDY library of Go's Kubernetes
  * clients never sends either, and would wait for ever for data that is held back. So such peers receive all data at
@@ -87,7 +88,9 @@ export class SpdyConnection {
     this.#control(frameType.synReply, [uint32(id), block]);
   }
 
-  /** Sends data. `session` becomes part of the write, so that the sender of the data receives credit. */
+  /**
+   * Sends data on a stream. The write is tagged with `session`, so that this session may produce more once it is sent.
+   */
   send(id: number, bytes: Uint8Array, isEnd: boolean, session: number | null): void {
     const stream = this.#streams.get(id);
     if (stream === undefined || !stream.isOpenHere) {

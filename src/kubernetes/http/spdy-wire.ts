@@ -1,6 +1,7 @@
 /**
- * Sessions over SPDY streams. The headers of each stream contain its purpose, such as stdin, stdout or the data of a
- * port. Models apimachinery pkg/util/httpstream/spdy and kubelet's
+ * The SPDY protocols of exec, attach and port-forward. Each class is a `Wire`: a codec that turns the client's bytes
+ * into events, and container output into bytes. The header `streamtype` of each SPDY stream names its purpose, such as
+ * stdin, stdout or the data of a port. Models apimachinery pkg/util/httpstream/spdy and kubelet's
  * cri/streaming/{remotecommand,portforward}/httpstream.go.
  */
 import { concatBytes, emptyBytes, ownBytes, utf8, utf8Text } from '../../base/bytes.ts';
@@ -12,8 +13,8 @@ type StreamName = 'error' | 'stdin' | 'stdout' | 'stderr' | 'resize';
 
 const sizeBytesMax = 1024;
 /**
- * The maximum number of connections to ports that one client can have open. This is the number that an address of a
- * Service has. Kubernetes has no limit.
+ * The maximum number of connections to ports that one client can have open. A Service address has the same limit.
+ * Kubernetes has no limit.
  */
 const connectionsMax = 16_384;
 

@@ -1,4 +1,7 @@
-/** Status codes and headers of HTTP replies. */
+/**
+ * Builds the HTTP response headers of the API server that accompany a Status or a warning: `Retry-After`,
+ * `WWW-Authenticate` and `Warning`.
+ */
 
 import { utf8 } from '../../base/bytes.ts';
 import type { Status } from '../api/status.ts';

@@ -1,6 +1,6 @@
 /**
- * Other versions of HTTP, and TLS. They concern the connection to this server, not the connection to the server behind
- * it.
+ * Filters the `Upgrade` header of a request that is proxied to a backend, such as a pod. Upgrades to another HTTP
+ * version or to TLS (`ofConnection`) are dropped, because they concern the client's connection to the proxy itself.
  */
 const ofConnection = /^(h2c|http|tls)(\/|$)/i;
 

@@ -1,4 +1,8 @@
-/** Chooses the protocol of an upgraded connection from those that the client offers, and creates its wire. */
+/**
+ * Negotiates HTTP upgrades (WebSocket or SPDY) for exec, attach, port-forward, logs and watches. It picks a protocol
+ * that the client offers, and returns the handshake for the 101 response together with the codec for the upgraded
+ * connection (its `Wire`, see wire.ts).
+ */
 import { decodeBase64, encodeBase64 } from '../../base/base64.ts';
 import { emptyBytes, utf8, utf8Text } from '../../base/bytes.ts';
 import type { Query } from '../api/request.ts';

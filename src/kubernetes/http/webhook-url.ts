@@ -1,7 +1,7 @@
 /**
- * The address of a webhook as API servers call it: only the path names are kept, joined by single slashes. Tools such
- * as envtest write URLs like `https://127.0.0.1:9443//validate`, and their servers only know `/validate`. Models
- * client-go rest/request.go, which joins paths with Go's path.Join.
+ * Normalizes a webhook URL as kube-apiserver does before calling it: repeated slashes, `.` and `..` are resolved, and
+ * the query is dropped. Tools such as envtest write URLs like `https://127.0.0.1:9443//validate`, and their servers
+ * only know `/validate`. Models client-go rest/request.go, which joins paths with Go's path.Join.
  */
 import { utf8 } from '../../base/bytes.ts';
 

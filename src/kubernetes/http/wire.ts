@@ -1,7 +1,7 @@
 /**
- * A wire is the protocol of an upgraded connection: channels of a WebSocket, SPDY streams, or SPDY within a WebSocket.
- * It converts the client's bytes into events, and the output of programs into bytes. Malformed bytes lead to the event
- * `broken`, never to an exception.
+ * A *wire* is the server-side codec of an upgraded HTTP connection for exec, attach or port-forward: WebSocket
+ * channels, SPDY streams, or SPDY within a WebSocket. It performs no I/O. It decodes the client's bytes into events,
+ * and encodes the output of containers into bytes. Malformed input yields the event `broken`, never an exception.
  *
  * exec and attach have one session with the number 0. port-forward has one session for each connection to a port.
  */
@@ -23,8 +23,8 @@ export type SessionEnd =
   | { readonly type: 'failed'; readonly message: string };
 
 /**
- * One message, or the next bytes of the connection. `session` is the session that receives credit after the output has
- * been sent; null if there is none.
+ * One WebSocket message, or the next bytes of the connection. For flow control, `session` is the session that may
+ * produce more output (receives credit) once this write has been sent. It is null for protocol overhead.
  */
 export interface WireWrite {
   readonly bytes: Uint8Array;

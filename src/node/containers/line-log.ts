@@ -1,4 +1,7 @@
-/** Splits the output of a program into log lines, separately for the standard output and the standard error stream. */
+/**
+ * Splits the raw output of a container's program into lines and appends them to the container's log (`LogRing`).
+ * Incomplete lines are buffered separately for stdout and stderr, and very long lines are split.
+ */
 import type { WallMs } from '../../base/brand.ts';
 import { concatBytes, emptyBytes, ownBytes, utf8Text } from '../../base/bytes.ts';
 import { logLineBytesMax } from '../kubelet/limits.ts';

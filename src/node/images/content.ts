@@ -1,4 +1,4 @@
-/** Images that programs make from files. */
+/** Types for building a container image from files in code, without a Dockerfile, and pushing it to a registry. */
 
 /** The login of a registry. */
 export interface Credential {

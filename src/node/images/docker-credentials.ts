@@ -1,5 +1,5 @@
 /**
- * Finds the credentials for an image in the format of Docker's credentials file, which pull secrets have, too.
+ * Finds the registry credentials for an image in a Docker `config.json`, the format that image pull secrets also use.
  * Models kubernetes pkg/credentialprovider keyring.go.
  */
 import { decodeBase64 } from '../../base/base64.ts';

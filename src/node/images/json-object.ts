@@ -1,4 +1,4 @@
-/** Reads the JSON of registries and of Docker's files, which can be anything. */
+/** Parses untrusted JSON, such as registry responses and Docker config files, without throwing. */
 import { utf8TextStrict } from '../../base/bytes.ts';
 
 export type Json = Readonly<Record<string, unknown>>;

@@ -1,4 +1,7 @@
-/** Mirrors: registries from which images are pulled before their own registry is asked. */
+/**
+ * Registry mirrors. An image pull tries the mirror of the image's registry first, and then the registry itself. For
+ * example, with `{ 'docker.io': '127.0.0.1:5000' }`, `nginx` is looked up as `127.0.0.1:5000/library/nginx`.
+ */
 import { type ImageReference, parseReference, registryHostOf } from './reference.ts';
 
 /** The mirror of each registry, as HOST[:PORT] and perhaps a path. */

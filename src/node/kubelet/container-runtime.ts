@@ -1,6 +1,7 @@
 /**
- * The interface of the container runtimes of a node. The node's runtime actor passes each input on to the one that
- * it concerns.
+ * The interface that a node's container runtimes implement: one for fake containers, and optionally one for real
+ * programs. The node's runtime actor routes each input, such as a CRI-like request from the kubelet, to the runtime
+ * that owns the container. A runtime performs no I/O itself, but returns effects for the actor to carry out.
  */
 
 import type { ProgramsEvent } from '../../kubernetes/ports/programs-port.ts';

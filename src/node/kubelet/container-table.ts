@@ -1,4 +1,7 @@
-/** The containers of one runtime by id. It also makes the runtime's ids, for sandboxes and images too. */
+/**
+ * The table in which a container runtime keeps its containers by id. It also generates the runtime's ids for
+ * containers, sandboxes and images: a per-runtime prefix followed by a counter of eight hex digits.
+ */
 import { assert } from '../../base/assert.ts';
 import type { ContainerConfig, RuntimeContainer } from '../../kubernetes/protocol/runtime.ts';
 
@@ -55,7 +58,7 @@ export class ContainerTable<Container extends ContainerEntry> {
     return this.all().filter((container) => container.sandboxId === sandboxId);
   }
 
-  /** Returns the container that an earlier, equal request made: its reply may have been lost. */
+  /** Finds a container with the same name and attempt, so that a retried `createContainer` request is idempotent. */
   madeBefore(sandboxId: string, { name, attempt }: ContainerConfig): Container | undefined {
     return this.inSandbox(sandboxId).find(({ config }) => config.name === name && config.attempt === attempt);
   }

@@ -74,13 +74,13 @@ export class Kubelet {
   #hasPods = false;
   /** `listed` was called since. */
   #hasList = false;
-  /** The next result of `takeWork`, except for the parts that other objects keep. */
+  /** These fields accumulate the next result of `takeWork`. */
   readonly #calls = new PendingCalls();
   #events: { readonly pod: Pod; readonly event: PodEvent }[] = [];
   #wantsList = false;
   #wantsMirrors = false;
   #hasPulled = false;
-  /** Something was learnt since `takeWork`. */
+  /** True if any input was handled since the last `takeWork`. */
   #hasLearnt = false;
 
   constructor(options: KubeletOptions) {
@@ -133,7 +133,9 @@ export class Kubelet {
     return nextAtMs === Number.POSITIVE_INFINITY ? undefined : (nextAtMs as MonotonicMs);
   }
 
-  /** Something may have changed since `takeWork`: heartbeats, for one, change nothing here. */
+  /**
+   * True if `takeWork` may have something new. It stays false for inputs such as heartbeats, which change nothing here.
+   */
   get hasLearnt(): boolean {
     return this.#hasLearnt || this.#wantsMirrors;
   }

@@ -38,15 +38,13 @@ export interface KubeletLimits {
    */
   readonly statusSettlingMs: number;
   /**
-   * The same for a pod whose container is replaced by one with another image. The kubelet of Kubernetes looks at its
-   * containers once in a second, so it does not see the time between both either.
+   * Like `statusSettlingMs`, for a pod whose container is being replaced after an image change. The upstream kubelet
+   * relists containers once per second, so it also misses the gap between the old and the new container.
    */
   readonly replacementSettlingMs: number;
   /** How long to wait before a failed write to the API is repeated. */
   readonly apiRetryMs: number;
-  /**
-   * Waits between the events that report a volume which cannot be mounted; they double from the first to the second.
-   */
+  /** The backoff between the events that report a failed mount. It doubles from the minimum up to the maximum. */
   readonly mountRetryMinMs: number;
   readonly mountRetryMaxMs: number;
   /** How long a volume may take to be attached before an event reports it. */
@@ -135,12 +133,12 @@ export const shellStepsPerTurn = 1_000;
 
 /** The CPU usage of a real program is a mean over at least this long, if the program has run as long. */
 export const usageWindowMinMs = 1_000;
-/** Measurements are kept to compare later ones with if they are at least this far apart. */
+/** The minimum interval between the stored CPU samples from which usage rates are computed. */
 export const usageRoundsApartMs = 250;
 /** A real program has to run for this long before its usage is reported. */
 export const measurableAfterMs = 250;
 
-/** How long a deleted pod stays visible in the API after its containers have ended; see pod/pod-removal.ts. */
+/** How long a deleted pod stays visible in the API after its containers have ended; see context/pod-removal.ts. */
 export const endedPodVisibleMs = 500;
 
 /** How many events can wait to be recorded; beyond this the oldest is dropped. */

@@ -1,4 +1,7 @@
-/** The log of one container: its last lines, bounded in number and in characters. */
+/**
+ * The in-memory log of one container, which `kubectl logs` reads. It is a ring buffer that keeps the most recent lines,
+ * up to a limit on lines and on characters.
+ */
 
 import { assert } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
@@ -12,7 +15,7 @@ export interface LogLine {
   readonly text: string;
   /** The stream to which it was written; absent: the standard output. */
   readonly stream?: LogStream;
-  /** The program has not ended the line: what comes next stands behind it. */
+  /** True if the line has no newline yet, so the next entry continues it. */
   readonly isOpen?: boolean;
 }
 
@@ -60,9 +63,10 @@ export class LogRing {
   }
 
   /**
-   * Returns the lines from `position` on as text, at most about `bytesMax` of it, and the position to continue at.
-   * A note replaces lines that were dropped meanwhile. With `stream`, the other one is skipped. `isOpen`: the last
-   * line has no end yet. Pass it on as `isContinued`, so that the rest of the line gets no timestamp of its own.
+   * Returns the lines from `position` on as text, at most about `bytesMax` of it, and the position to continue at. A
+   * note replaces lines that were dropped meanwhile. If `stream` is given, only stdout or only stderr is read.
+   * `isOpen`: the last line has no end yet. Pass it on as `isContinued`, so that the rest of the line gets no timestamp
+   * of its own.
    */
   read(
     position: LogPosition,

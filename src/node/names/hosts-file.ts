@@ -1,6 +1,4 @@
-/**
- * The file `/etc/hosts`: names that are resolved without a name server. For the format see hosts(5).
- */
+/** Parses an `/etc/hosts` file (see hosts(5)) for forward and reverse lookups of hostnames without DNS. */
 
 export class HostsFile {
   readonly #addresses = new Map<string, string[]>();

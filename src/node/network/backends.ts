@@ -1,7 +1,7 @@
 /**
- * Chooses the backend for the next connection: the one at the store's leader, where writes need the fewest messages. If
- * that is not known, it alternates between the ready backends. A backend without a working store gets connections only
- * if no backend has one.
+ * Chooses the API server (backend) for each connection that the cluster's load balancer accepts. It prefers the one on
+ * the same master as the store's Raft leader, because writes need the fewest hops there, and otherwise uses
+ * round-robin. An API server that cannot reach the store is used only if none can.
  */
 import { assert } from '../../base/assert.ts';
 

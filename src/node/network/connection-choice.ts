@@ -1,4 +1,7 @@
-/** Decides to which endpoints a connection goes, when a client asks the proxy. */
+/**
+ * Resolves a connection to a Service into the endpoints to try. The node's proxy (its kube-proxy) calls this when a
+ * client asks it where to connect, by ClusterIP or by `namespace/name`. NetworkPolicies can narrow the result.
+ */
 
 import { isPermitted } from '../../kubernetes/ports/connection-rules.ts';
 import { type ConnectionLimits, type RouteProtocol, routeKey } from '../../kubernetes/ports/routes.ts';

@@ -1,7 +1,9 @@
 /**
- * Datagrams in a stream of bytes, as capsules of HTTP. Each capsule has a type, a length and a value. A datagram has
- * the type 0, and its value begins with the context 0. Capsules of other types and contexts are ignored.
- * Models RFC 9297 section 3.2 and RFC 9298 section 5. Numbers have the form of RFC 9000 section 16.
+ * Frames UDP datagrams as HTTP capsules, so that they can be tunneled over a byte stream. A capsule has a type, a
+ * length and a value. A datagram has type 0, and its value begins with context ID 0, so the payload `hi` becomes `00 03
+ * 00 68 69`. Other types and contexts are ignored.
+ * Types and lengths are QUIC varints.
+ * Models RFC 9297 section 3.2 and RFC 9298 section 5. For varints see RFC 9000 section 16.
  */
 import { concatBytes } from '../../base/bytes.ts';
 

@@ -1,6 +1,7 @@
 /**
- * How the pods of other machines are reached, in a cluster that has several. Connections go through the tunnel of the
- * machine that has the pod.
+ * Computes the routes to pods on other machines, in a cluster that spans several. Each machine accepts tunneled
+ * connections at one port and passes them on to its own pods. What a program can reach depends on its runtime (`worker`
+ * programs run in worker threads of the cluster's process):
  *
  *   worker programs   any port, because they ask their node for a connection, and send datagrams to its relay
  *   other programs    Services (`withTunnels`), and ports of pods at which this machine listens: those that Services

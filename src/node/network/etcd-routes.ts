@@ -1,7 +1,7 @@
 /**
- * Describes the etcd API of the masters as a Service, so that proxies route it like any other. The Kubernetes API does
- * not have this Service, because it refuses endpoints on loopback, and because it would outlive the option in a data
- * directory.
+ * Builds a synthetic Service and EndpointSlices for the etcd API that the masters can serve, so that node proxies route
+ * pods to it like to any other Service. These objects are never stored: the API server rejects loopback endpoints, and
+ * a stored Service would remain in the data directory after the etcd API was switched off.
  */
 import { etcdHostname, etcdPort } from '../../base/etcd-service.ts';
 import { ownEndpoints } from '../../kubernetes/kinds/endpoints/own-endpoints.ts';
@@ -16,7 +16,7 @@ export interface EtcdRoute {
   readonly endpoints: readonly SocketAddress[];
 }
 
-/** The name of a stored Service has no dots. */
+/** This name contains dots, so it cannot collide with the name of a stored Service. */
 const metadata = { name: etcdHostname, namespace: 'kube-system' };
 
 export function etcdService({ address }: EtcdRoute): Service {

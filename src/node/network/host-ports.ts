@@ -1,4 +1,6 @@
-/** Where a node listens for the `hostPort`s of a pod, and what it says if it cannot. */
+/**
+ * Computes the addresses at which a node listens for a pod's `hostPort`s, and the error message if it cannot bind one.
+ */
 import type { PortMapping } from '../../kubernetes/ports/programs-port.ts';
 import { type RouteProtocol, routeKey, type SocketAddress } from '../../kubernetes/ports/routes.ts';
 import { adviceFor } from './listening.ts';
@@ -15,9 +17,8 @@ const loopback = '127.0.0.1';
 const allAddresses: ReadonlySet<string> = new Set(['', '0.0.0.0', '::']);
 
 /**
- * Returns the addresses and ports for the mappings of one pod, each of them once. A mapping for all addresses gets that
- * of the node, and 127.0.0.1 if its port is free. The nodes of a machine share 127.0.0.1, so only one of them can have
- * it.
+ * Returns the distinct bindings for a pod's port mappings. A wildcard `hostIP` binds the node's address, and also
+ * 127.0.0.1 if the port is free there. That second binding is optional, because all nodes of a machine share 127.0.0.1.
  */
 export function hostPortBindings(
   mappings: readonly PortMapping[],

@@ -1,4 +1,7 @@
-/** Health checks of Services, and the events about addresses at which nodes cannot listen. */
+/**
+ * Helpers for the sockets that a node's proxy (its kube-proxy) opens for Services: the `healthCheckNodePort` response,
+ * and the Warning events that explain why an address cannot be bound.
+ */
 
 import type { Occurrence } from '../../kubernetes/kinds/event/event-correlator.ts';
 import { needsHealthPort } from '../../kubernetes/kinds/service/needs.ts';
@@ -40,7 +43,7 @@ export function silentAddresses({ service }: ServiceState): readonly string[] {
   return ports.flatMap((port) => (protocolOf(port) === 'sctp' ? `sctp ${clusterIP}:${port.port}` : []));
 }
 
-/** Tells whether an address belongs to this Service. `routes` are those of the Service at this place. */
+/** Tells whether an address belongs to this Service. `routes` are those of the Service on this proxy. */
 export function hasAddress(
   state: ServiceState,
   routes: readonly ServiceRoute[],

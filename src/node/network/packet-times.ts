@@ -1,11 +1,14 @@
-/** How late data arrives over a link with faults. TCP sends lost packets again, so a program sees loss as delay. */
+/**
+ * Computes packet delays for injected network faults (latency and loss). A lost UDP datagram is dropped. TCP
+ * retransmits a lost segment with exponential backoff, so a program sees loss as extra delay.
+ */
 import type { Random } from '../../base/random.ts';
 import type { PacketFault } from '../../kubernetes/ports/pod-faults.ts';
 
 /** The first and the longest retransmission timeout of Linux. */
 export const retransmissionMinMs = 200;
 export const retransmissionMaxMs = 120_000;
-/** The probes that libuv asks for after the idle time of a connection. */
+/** The TCP keepalive settings that libuv uses once a connection is idle. */
 export const keepAlive = { intervalMs: 1_000, probes: 10 } as const;
 
 /** Returns the delay of a datagram, or null if it is lost. */

@@ -1,5 +1,6 @@
 /**
- * Computes how the routes change when Services change, for one reader. Routes that stay the same are not sent again.
+ * Turns Service changes into incremental route updates for one consumer of a node's proxy (its kube-proxy). A *route*
+ * maps one address, such as `tcp 10.96.0.10:53`, to its endpoints. Unchanged routes are not sent again.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -72,8 +73,8 @@ export class RouteFeed<State extends { readonly key: string }> {
 }
 
 /**
- * Returns the changes in the form that ports and programs need. If the machine does not have the addresses of pods,
- * threads translate those of the default pod network. Other pods listen at the loopback address.
+ * Reduces each endpoint to the socket address to connect to. If the machine cannot bind pod IPs, addresses in the
+ * default pod network are kept, because worker threads translate them. Pods outside of it are reached at 127.0.0.1.
  */
 export function plainChanges(
   changes: RouteChanges<ServiceEndpoint>,

@@ -1,7 +1,7 @@
 /**
- * Chooses the endpoint for each connection. Connections to an address alternate between its endpoints, beginning at a
- * random one. With session affinity, a client keeps its endpoint until the client has been idle for too long or the
- * endpoint is gone. The cost does not depend on the number of Services and endpoints.
+ * Load-balances connections to Services, as kube-proxy does. A *route* maps one Service address to its endpoints, which
+ * are used round-robin from a random start. With session affinity, a client keeps its endpoint until the client has
+ * been idle for too long or the endpoint is gone. The cost does not depend on the number of Services and endpoints.
  */
 
 import { assert } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
- * Computes the routes of a Service: its addresses, and the endpoints behind them. They depend on where a connection
- * comes from.
+ * Computes the routes of a Service for a node's proxy (its kube-proxy). A *route* maps one address and port, such as a
+ * ClusterIP or a NodePort, to the endpoints behind it. The routes depend on where a connection comes from:
  *
  *   podRoutes       programs in pods: the Service's addresses. Within the cluster, external policies do not apply
  *   nodeRoutes      a node: its own address, at node ports
@@ -26,7 +26,7 @@ const labelsOfOthers = ['service.kubernetes.io/service-proxy-name', 'service.kub
 
 export type ServiceRoute = Route<ServiceEndpoint>;
 
-/** The place of a proxy. */
+/** The node on which a proxy runs. */
 export interface ProxyLocation extends Origin {
   /** The address of the node ports. */
   readonly nodeAddress: string;

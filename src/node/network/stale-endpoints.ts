@@ -1,6 +1,7 @@
 /**
- * Keeps pods in their routes after they have left their Services, as kube-proxy does until its next sync. New endpoints
- * count at once, because their delay hides no failure.
+ * Simulates kube-proxy's sync delay: a pod that has left its Service stays in the routes (Service address to endpoints)
+ * until the caller removes it, so clients see the same connection errors as in a real cluster. New endpoints take
+ * effect at once, because delaying them would not expose any failure.
  */
 
 import { type Route, type RouteChanges, routeKey } from '../../kubernetes/ports/routes.ts';

@@ -1,4 +1,7 @@
-/** The ports at which programs of the machine reach Services if the cluster may not listen below 1024. */
+/**
+ * Fallback ports for Services when the cluster's process may not bind ports below 1024. Programs on the host then reach
+ * port 80 of a Service at 8080, for example.
+ */
 import { routeKey } from '../../kubernetes/ports/routes.ts';
 import type { ServiceRoute } from './service-routes.ts';
 

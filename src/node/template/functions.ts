@@ -1,4 +1,4 @@
-/** The type of template functions, and checks of their arguments. */
+/** The type of the functions that Go templates can call, and helpers that check and convert their arguments. */
 import { templateListMax, templateOutputMax } from './limits.ts';
 import { isList, isObject, type Json, type JsonObject, typeNameOf, type Value } from './values.ts';
 

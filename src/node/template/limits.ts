@@ -1,4 +1,4 @@
-/** Limits of templates: their size, and the work for rendering them. */
+/** Limits on the size of Go templates and on the work of rendering them, so that no template can block its thread. */
 
 /** Characters of a template. */
 export const templateCharactersMax = 256 * 1024;

@@ -1,5 +1,5 @@
 /**
- * The functions for lists and maps that Go programs usually add to templates.
+ * Sprig's list and dict functions for Go templates, such as `first`, `dict` and `default`.
  * Models github.com/Masterminds/sprig list.go, dict.go, defaults.go.
  */
 import {

@@ -1,7 +1,8 @@
 /**
- * Templates in the language of Go's text/template, for JSON data. A template is parsed once and can be rendered often.
- * Rendering is pure, and its cost is limited. The functions are those of Go and the simple ones of sprig, and the
- * caller can add others. For missing features and differences see docs/reference/differences.md.
+ * Templates in the language of Go's text/template, for JSON data. KWOK Stages use them for their patches. A template is
+ * parsed once and can be rendered often. Rendering is pure, and its cost is limited. The functions are those of Go and
+ * the simple ones of sprig, and the caller can add others. For missing features and differences see
+ * docs/reference/differences.md.
  */
 import { builtins } from './builtins.ts';
 import { Evaluator } from './evaluator.ts';

@@ -1,5 +1,5 @@
 /**
- * The functions for texts and numbers that Go programs usually add to templates.
+ * Sprig's string and math functions for Go templates, such as `quote`, `indent` and `add`.
  * Models github.com/Masterminds/sprig strings.go, numeric.go.
  */
 import { type Call, checkLength, numberAt, type TemplateFunctions, taking, textAt } from './functions.ts';

@@ -1,6 +1,7 @@
 /**
- * Writes a file of bbolt, the database in which etcd keeps its state: buckets of keys in ascending order, each a tree
- * of pages. The layout follows page.go, meta.go and bucket.go of bbolt. Numbers are little-endian.
+ * Writes a bbolt file, etcd's database format, for snapshots that `etcdctl` can restore. The file holds buckets of
+ * sorted keys, each a B+tree of pages. The layout follows page.go, meta.go and bucket.go of bbolt. Numbers are
+ * little-endian.
  *
  *   page 0, 1   meta: where the root is, twice
  *   page 2      the free pages: none

@@ -1,4 +1,7 @@
-/** Summarizes the messages of etcd's API for traces. Those of other services, such as Auth, have no content. */
+/**
+ * Summarizes etcd gRPC requests and responses for traces, such as `put a = 1` for a transaction. Only the KV, Watch,
+ * Lease, Lock and Election services are decoded. Other calls, such as those of Auth, get an empty summary.
+ */
 import { utf8Text } from '../../base/bytes.ts';
 import { keyBytes, type MessageType } from './codec.ts';
 import * as concurrency from './concurrency-messages.ts';
@@ -105,7 +108,7 @@ function summarizer<Message>(
       const message = type.decode(bytes);
       return { key: textOf(keyOf(message)), content: () => contentOf(message) };
     } catch {
-      // The reply of the server says that it is malformed.
+      // A malformed message needs no summary, because the server's error reply reports it.
       return nothing;
     }
   };
@@ -120,7 +123,7 @@ function watchSummary(bytes: Uint8Array): Summary {
   return { key: textOf(changes[0]?.keyValue.key ?? ''), content, isEvent: true };
 }
 
-/** A transaction is named after its first write, as those of the library are. */
+/** A transaction is named after its first write, like the transactions of Threemaster's own store client. */
 function keyOfTransaction({ compares, success, failure }: kv.TransactionRequest): string {
   const operations = [...success, ...failure];
   const written = operations.flatMap(({ put, deleteRange }) => put?.key ?? deleteRange?.key ?? []);

@@ -1,4 +1,7 @@
-/** The calls of etcd's API that take one message and give one. */
+/**
+ * The dispatch table for the unary RPCs of the etcd-compatible API that the masters serve. `readCall` decodes a gRPC
+ * request and translates it into requests to Threemaster's own store.
+ */
 import { type Contest, contests } from './concurrency.ts';
 import { concurrencyCalls } from './concurrency-calls.ts';
 import { type EtcdFailure, failure } from './failure.ts';
@@ -8,7 +11,7 @@ import { maintenanceCalls } from './maintenance-calls.ts';
 import { memberCalls } from './member-calls.ts';
 import type { StoreCall } from './store-call.ts';
 
-/** A parsed call: requests to the store, an entry in a queue, or a failure that ends the call. */
+/** A decoded RPC: a store request, a `Lock` or `Campaign` that waits in a queue (`Contest`), or a gRPC error. */
 export type ReadCall = StoreCall | Contest | EtcdFailure;
 
 const calls: Readonly<Record<string, (bytes: Uint8Array) => ReadCall>> = {
@@ -34,9 +37,7 @@ export function readCall(method: string, bytes: Uint8Array): ReadCall {
   }
 }
 
-/**
- * Returns whether a member without a vote responds to a call. It only tells its status, and serves serializable reads.
- */
+/** Returns whether a Raft learner serves this call. As in etcd, it serves only `Status` and serializable reads. */
 export function isForLearners(method: string, bytes: Uint8Array): boolean {
   if (method !== '/etcdserverpb.KV/Range') return method === '/etcdserverpb.Maintenance/Status';
   const read = readCall(method, bytes);

@@ -1,7 +1,8 @@
 /**
- * Messages of protobuf as tables: each field has a number and a type, and a table reads and writes whole messages. As
- * proto3 has it, a field that is absent has its default, and a default is not written. Unknown fields are passed over.
- * The wire format is protobufjs's; its generated messages are not used.
+ * A small declarative protobuf codec for etcd's gRPC messages. `message({ key: key(1), lease: integer(3) })` defines a
+ * message type from field numbers, with `encode` and `decode`. As in proto3, absent fields have their defaults,
+ * defaults are not written, and unknown fields are skipped. Only the low-level reader and writer of protobufjs are
+ * used.
  */
 import protobuf from 'protobufjs/minimal.js';
 import { binaryText } from '../../base/bytes.ts';

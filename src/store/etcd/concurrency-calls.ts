@@ -1,4 +1,7 @@
-/** The calls of the services Lock and Election that do not wait in a queue. */
+/**
+ * Translates the non-blocking RPCs of etcd's Lock and Election services (`Unlock`, `Proclaim`, `Resign`, `Leader`) into
+ * store requests. `Lock` and `Campaign`, which wait, are in concurrency.ts.
+ */
 import { singleKey } from '../mvcc/key-range.ts';
 import { type Compare, type Operation, putOperation } from '../mvcc/transaction.ts';
 import { contendersQuery, oldestOf } from './concurrency.ts';
@@ -56,7 +59,7 @@ function asLeader(
 ): StoreCall | EtcdFailure {
   if (leader === null) return noLeaderKey;
   if (leader.key === '') return failures.emptyKey;
-  // No key has a negative revision, or the greatest one.
+  // The store accepts no negative operand, so use another revision that no key can have.
   const operand = leader.revision < 0 ? Number.MAX_SAFE_INTEGER : leader.revision;
   const proof = { type: 'createRevision', range: singleKey(leader.key), operator: '=', operand } as const;
   const call = transactionCall([proof], [operation(leader)]);

@@ -1,6 +1,7 @@
 /**
- * Locks and elections as etcd's server keeps them: each contender has a key under the name, with its own lease, and the
- * oldest key holds the lock, or leads. Models etcd client/v3/concurrency (mutex.go, election.go).
+ * The blocking RPCs `Lock` and `Campaign` of the etcd-compatible API. Each contender puts the key `NAME/LEASE_ID` with
+ * its own lease, and the oldest key holds the lock, or leads. Models etcd client/v3/concurrency (mutex.go,
+ * election.go).
  */
 import { prefixRange, singleKey } from '../mvcc/key-range.ts';
 import type { KeyValue, LeaseId } from '../mvcc/key-value.ts';
@@ -54,8 +55,8 @@ export function isConcurrency(method: string): boolean {
 }
 
 /**
- * Returns a response as these services pass it on. In etcd they are clients of the store, whose errors lose their code
- * on the way. Errors of the connection and of the encoding keep it.
+ * Turns an error into gRPC code `Unknown`, as etcd does: its Lock and Election services are internal clients of the
+ * store, and lose the code. Connection and encoding errors keep theirs.
  */
 export function relayed(response: Uint8Array | EtcdFailure): Uint8Array | EtcdFailure {
   if (response instanceof Uint8Array) return response;

@@ -1,6 +1,6 @@
 /**
- * The errors of etcd. Clients compare their messages word for word. Models etcd
- * api/v3rpc/rpctypes/error.go.
+ * The gRPC errors of the etcd-compatible API, and the mapping from store errors to them. Clients compare their messages
+ * word for word. Models etcd api/v3rpc/rpctypes/error.go.
  */
 import { replyTooLargeText, type StoreErrorCode } from '../replica/store-error.ts';
 
@@ -24,7 +24,9 @@ export interface EtcdFailure {
   readonly type: 'failure';
   readonly code: number;
   readonly message: string;
-  /** The size of a reply that exceeded only the lower limit of its request. */
+  /**
+   * Set if the reply exceeded the size limit of this request but not the store's maximum: the size that it would have.
+   */
   readonly replyBytes?: number;
 }
 

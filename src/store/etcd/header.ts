@@ -1,4 +1,6 @@
-/** The header of every reply: the cluster, the member, the revision and the term. */
+/**
+ * Builds the `ResponseHeader` of every reply of the etcd-compatible API: cluster ID, member ID, revision and Raft term.
+ */
 import type { Revision } from '../mvcc/key-value.ts';
 import type { ReplicaId } from '../raft/message.ts';
 import type { ResponseHeader } from './messages.ts';
@@ -12,7 +14,9 @@ export interface Identity extends Omit<ResponseHeader, 'revision'> {
 export interface EtcdMember {
   readonly id: ReplicaId;
   readonly name: string;
-  /** What a client has named when it added or updated the member. Nothing listens there. */
+  /**
+   * The URLs that a client gave in `MemberAdd` or `MemberUpdate`. They are only reported, and nothing listens there.
+   */
   readonly peerUrls: readonly string[];
   /** Empty while the address is not known yet. */
   readonly clientUrls: readonly string[];

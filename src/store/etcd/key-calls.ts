@@ -1,4 +1,7 @@
-/** The service KV. */
+/**
+ * Serves etcd's KV service (`Range`, `Put`, `DeleteRange`, `Txn`, `Compact`): decodes each gRPC request into a request
+ * to Threemaster's store, with a function that encodes the store's reply as the etcd response.
+ */
 import { must } from '../../base/assert.ts';
 import { singleKey } from '../mvcc/key-range.ts';
 import { type Operation, type OperationResult, rangeQuery } from '../mvcc/transaction.ts';
@@ -84,8 +87,9 @@ export const keyCalls: Readonly<Record<string, CallReader>> = {
 };
 
 /**
- * Reads a few keys of a range that has to be sorted or filtered as a whole: it chooses them without their values, and
- * then reads those at the same revision. Returns null if that does not make the replies smaller.
+ * The fallback for a sorted or filtered `Range` with a small limit, when the whole range is too large for one reply. It
+ * reads only the keys, selects among them, and then reads their values at the same revision. Returns null if that would
+ * not help.
  */
 function keysFirst(asked: RangeRequest): StoreCall | null {
   const withoutValues = { ...asked, keysOnly: true };

@@ -1,4 +1,7 @@
-/** The service Lease. Each keep-alive is a message of a stream and is answered like a call. */
+/**
+ * Serves etcd's Lease service by translating each gRPC request into a request to Threemaster's store. `LeaseKeepAlive`
+ * is a stream, and each of its messages is handled like a unary call.
+ */
 import type { LeaseId } from '../mvcc/key-value.ts';
 import { leaseTtlSecondsMin } from '../replica/limits.ts';
 import { failure, failures } from './failure.ts';

@@ -1,4 +1,4 @@
-/** The IDs of leases, which have 64 bits in etcd. */
+/** Maps etcd's 64-bit lease IDs to those of the store, which must be safe JavaScript integers. */
 import type { LeaseId } from '../mvcc/key-value.ts';
 
 /** Returns whether the store supports this ID of a lease. etcd also allows negative IDs, and IDs above 2^53. */

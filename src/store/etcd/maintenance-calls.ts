@@ -1,4 +1,7 @@
-/** The service Maintenance without MoveLeader, which waits for an election, and Snapshot, which is a stream. */
+/**
+ * Serves etcd's Maintenance service (`Status`, `Alarm`, `Defragment`, `Hash`, `HashKV`) from Threemaster's store.
+ * `MoveLeader`, which waits for an election, and `Snapshot`, which streams, are handled elsewhere.
+ */
 import type { StoreStatus } from '../replica/store-request.ts';
 import { failure, failures } from './failure.ts';
 import { headerOf, type Identity } from './header.ts';

@@ -1,4 +1,7 @@
-/** The calls of the service Cluster that one request to the store responds. For the others, see member-changes.ts. */
+/**
+ * Serves `MemberList` of etcd's Cluster service from the store's status. The RPCs that change members are in
+ * member-changes.ts.
+ */
 import type { Membership } from '../raft/message.ts';
 import type { Draft, MessageOf } from './codec.ts';
 import { headerOf, type Identity } from './header.ts';

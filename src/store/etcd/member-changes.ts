@@ -1,6 +1,7 @@
 /**
- * The calls that add, update, promote and remove members. A member is a master, so the cluster carries out the
- * change. It also starts the new member, unlike etcd, where the user does that.
+ * Decodes etcd's `MemberAdd`, `MemberUpdate`, `MemberPromote` and `MemberRemove` RPCs, and encodes their replies. An
+ * etcd member is a master (a control plane node) here, so the cluster carries out the change. Unlike etcd, it also
+ * starts the new member.
  */
 import { type Membership, noReplica, type ReplicaId } from '../raft/message.ts';
 import type { MemberChange, MemberRefusal } from '../replica/member-change.ts';

@@ -1,4 +1,7 @@
-/** The pages that probes and load balancers read over HTTP. Models etcd server/etcdserver/api/etcdhttp/health.go. */
+/**
+ * The HTTP endpoints ("pages") of the etcd-compatible API: `/health`, `/livez`, `/readyz` and `/version`. Models etcd
+ * server/etcdserver/api/etcdhttp/health.go.
+ */
 import { noReplica } from '../raft/message.ts';
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import type { EtcdFailure } from './failure.ts';

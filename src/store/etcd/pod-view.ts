@@ -1,7 +1,7 @@
 /**
- * What a pod can do with etcd's API. It works as with an etcd of its own, and can neither read nor damage the cluster:
- * the cluster's keys and leases do not exist for it, and it does not administer the store. This holds in addition to
- * etcd's own permissions, even for the user root.
+ * Restricts what pods can do through the etcd-compatible API, which shares its store with the cluster. To a pod, it
+ * looks like a private etcd: the cluster's keys and leases are invisible, and administrative RPCs are refused. These
+ * rules apply on top of etcd's own permissions, even for the user root.
  *
  * Everything is refused unless this file allows it. It decides on the method of a call, and then on each request that
  * the call sends to the store, so services such as Lock need no rules of their own.
@@ -98,7 +98,7 @@ export function podRequest(request: StoreRequest): RequestStep {
       return isReservedLease(request.id) ? failures.leaseNotFound : { request, next: withoutReserved };
     case 'leaseList':
       return { request: { withoutKeysIn: reservedRanges, ...request }, next: withoutReserved };
-    // This ends the cluster's history too, but changes none of its keys. Its watchers relist, as after any compaction.
+    // A compaction also drops the history of the cluster's keys, but not their values. Watchers relist as usual.
     case 'compact':
     case 'status':
       return send(request);

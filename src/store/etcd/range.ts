@@ -1,6 +1,7 @@
 /**
- * Reads of etcd in terms of the store. The store knows ranges by key alone, so other orders, and limits on revisions,
- * are applied to what it returns. Models etcd server/etcdserver/txn/range.go.
+ * Translates etcd `Range` requests into store queries. The store only returns keys in ascending order, so other sort
+ * orders and revision filters such as `min_mod_revision` are applied here, to its result. Models etcd
+ * server/etcdserver/txn/range.go.
  */
 import { compareBytes, emptyBytes } from '../../base/bytes.ts';
 import { type KeyRange, singleKey } from '../mvcc/key-range.ts';
@@ -23,8 +24,8 @@ const orders: readonly Order[] = [
 
 /**
  * Returns the range that etcd means: without an end a single key, and with one zero byte as its end all keys from the
- * first one on. Some clients send an empty end, which is the same to etcd as the zero byte. The key with the users and
- * roles is in no range.
+ * first one on. Some clients send an empty end, which is the same to etcd as the zero byte. The reserved key that
+ * stores users and roles is excluded.
  */
 export function keyRangeOf({ key, rangeEnd }: { readonly key: string; readonly rangeEnd: string | null }): KeyRange {
   if (rangeEnd === null) return withoutBook(singleKey(key));

@@ -1,6 +1,7 @@
 /**
- * The state at one revision as a file that `etcdctl snapshot restore` takes. It has the newest version of each key, and
- * earlier ones count as compacted. Buckets and keys as in etcd server/storage/schema.
+ * Writes the store's state at one revision as an etcd snapshot, a bbolt file that `etcdctl snapshot restore` accepts.
+ * It contains only the newest version of each key, and older revisions count as compacted. The buckets and keys follow
+ * etcd server/storage/schema.
  */
 
 import { utf8 } from '../../base/bytes.ts';
@@ -12,7 +13,7 @@ import { exactInteger, integer, message } from './codec.ts';
 import { keyValue as keyValueMessage } from './messages.ts';
 
 export interface SnapshotContent extends Backup {
-  /** The addresses of Services and pods follow from it. Null: not known. */
+  /** The cluster's ID, from which its Service and pod address ranges are derived. Null if it is unknown. */
   readonly clusterId: string | null;
 }
 
@@ -57,7 +58,10 @@ export function snapshotFile({ revision, keyValues, leases, clusterId }: Snapsho
   ]);
 }
 
-/** A key of etcd's database: the revision, and the number of the change within its transaction. */
+/**
+ * Returns the entries of the bucket `key`. Each key is the revision (8 bytes), `_`, and the index of the change within
+ * its transaction (8 bytes).
+ */
 function versions(keyValues: readonly KeyValue[]): BoltEntry[] {
   let last = 0;
   let number = 0;

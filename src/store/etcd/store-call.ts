@@ -1,4 +1,7 @@
-/** A call of etcd's API as a request to the store, with the function that turns the reply into a reply. */
+/**
+ * The shape of a decoded etcd RPC: a request to Threemaster's store, and a function that turns the store's reply into
+ * the gRPC response. The service tables, such as key-calls.ts, return it.
+ */
 import type { StoreReply, StoreRequest } from '../replica/store-request.ts';
 import type { Draft, MessageType } from './codec.ts';
 import type { EtcdFailure } from './failure.ts';
@@ -10,8 +13,8 @@ export interface StoreCall {
   /** Returns the bytes of the reply, or the next request to the store. `reply` is not `failed`. */
   readonly toResponse: (reply: StoreReply, identity: Identity) => Uint8Array | EtcdFailure | StoreCall;
   /**
-   * Returns a reply or another call if etcd does not fail in this case; otherwise null. `header` has the last known
-   * revision.
+   * Turns a store failure into a response or a follow-up call where etcd would not fail, such as a keep-alive for an
+   * unknown lease. Returns null to keep the failure. `header` has the last known revision.
    */
   readonly rescue?: (failure: EtcdFailure, header: ResponseHeader) => Uint8Array | StoreCall | null;
 }

@@ -1,6 +1,7 @@
 /**
- * Transactions of etcd in terms of the store, and back. What the store refuses itself, such as keys that are written
- * twice, is not checked here. Models etcd server/etcdserver/api/v3rpc/key.go.
+ * Validates etcd `Txn`, `Put` and `DeleteRange` requests, translates them into store transactions, and builds the etcd
+ * responses. Errors that the store detects itself, such as a key that is written twice, are not checked here. Models
+ * etcd server/etcdserver/api/v3rpc/key.go.
  */
 import { must } from '../../base/assert.ts';
 import type { Revision } from '../mvcc/key-value.ts';
@@ -45,7 +46,7 @@ export function checkDeleteRange({ key }: DeleteRangeRequest): EtcdFailure | nul
   return key === '' ? failures.emptyKey : null;
 }
 
-/** The operations that a transaction may still have. Transactions inside it share this number. */
+/** Validates a transaction. `operationsMax` is the remaining operation budget, which nested transactions share. */
 export function checkTransaction(
   { compares, success, failure }: TransactionRequest,
   operationsMax = operationsPerTransactionMax,
@@ -150,7 +151,10 @@ function compareOf(compare: CompareRequest): Compare {
   return { type, range, ...withoutSign(operator, compare[type]) };
 }
 
-/** The store compares with numbers from 0. No key reaches the greatest one. */
+/**
+ * The store accepts no negative operand. A compare with one has a constant result, so it is rewritten to an equivalent
+ * compare with a number that no key reaches.
+ */
 function withoutSign(
   operator: CompareOperator,
   operand: number,

@@ -1,4 +1,7 @@
-/** Watches of etcd in terms of the store. Models etcd server/etcdserver/api/v3rpc/watch.go. */
+/**
+ * Translates etcd `WatchCreateRequest`s into store watches, and store events into etcd events. Models etcd
+ * server/etcdserver/api/v3rpc/watch.go.
+ */
 import type { Event } from '../mvcc/event.ts';
 import type { KeyRange } from '../mvcc/key-range.ts';
 import type { WatchOptions } from '../mvcc/watcher.ts';

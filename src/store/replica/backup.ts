@@ -1,4 +1,4 @@
-/** Reads all keys and leases of a store at one revision, while the store goes on. */
+/** Takes an online backup of the store: reads all leases, and all keys page by page at one revision. */
 import { assert } from '../../base/assert.ts';
 import type { KeyValue, Revision } from '../mvcc/key-value.ts';
 import type { Lease } from '../mvcc/lease-table.ts';

@@ -1,6 +1,7 @@
 /**
- * The initial log of a replica in a new cluster. The host writes the logs of all founding replicas before any of them
- * starts. After that, a replica without a log must have lost it.
+ * Builds the initial write-ahead log of a store replica in a new cluster, either empty or with restored data. The logs
+ * of all founding replicas are written before any of them starts, so a replica that later finds no log must have lost
+ * it.
  */
 import { type KeyValue, noLease, type Revision } from '../mvcc/key-value.ts';
 import type { LogIndex, Membership, Term } from '../raft/message.ts';
@@ -18,7 +19,7 @@ export function bootstrapLog(owner: LogOwner, membership: Membership): readonly 
   return new DiskPlan({ ...owner, ...unused, segments: [], snapshot, hardState }).start();
 }
 
-/** The data of a backup or of a survivor, with which a new cluster begins. */
+/** The data with which a new cluster begins: a backup, or the state of a replica that survived the loss of quorum. */
 export interface InheritedState extends Backup {
   /** The highest term of the former cluster, as far as it is known. */
   readonly term: Term;

@@ -1,7 +1,11 @@
 /**
- * The binary format of a log entry: version (one byte), origin, number of the first command, quota, reserve, count,
- * commands. It is deterministic and compact. Format 2, of versions up to 0.8.0, lacks the reserve and the mark of vital
- * commands. Format 1, of versions up to 0.3.0, also lacks the quota.
+ * Encodes and decodes the payload of a Raft log entry, which is a batch of store commands (command.ts). The layout of
+ * format 3 is below, where all fields after the first byte are varints, except for the commands:
+ *
+ *   format | replica | session | first command number | quota | reserve | count | commands
+ *
+ * The quota and reserve are the proposer's space limits. Format 2 (up to version 0.8.0) lacks the reserve and the flag
+ * for vital commands, which may exceed the quota. Format 1 (up to version 0.3.0) also lacks the quota.
  */
 
 import { ByteReader } from '../../base/byte-reader.ts';

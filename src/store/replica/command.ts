@@ -1,6 +1,6 @@
 /**
- * The commands in the log, on which the replicas agree. All writes of one turn of one replica form a batch, which is
- * one entry.
+ * The commands that store replicas replicate through the Raft log. All writes that a replica takes in one turn of its
+ * actor form a batch, which is one log entry.
  *
  * A batch has an origin: the replica, its session, and the number of the batch's first command. Each start of a replica
  * has a higher session, and numbers increase within a session. A replica applies a batch only if its number is above
@@ -59,8 +59,8 @@ export interface CommandBatch {
    */
   readonly quotaBytes: number | null;
   /**
-   * The proposer's reserve. Null in entries of the formats 1 and 2, where the quota applies to all puts and to no
-   * lease.
+   * The part of the quota that only vital commands may use. Null in entries of the formats 1 and 2, where the quota
+   * applies to all puts and to no lease.
    */
   readonly reserveBytes: number | null;
   readonly commands: readonly Command[];

@@ -1,7 +1,7 @@
 /**
  * Finds replicas whose states differ at the same entry of the log. Each replica reports the hash of its state at its
- * last entry, and at a few round indexes before, so that replicas under load have an index in common. Follows etcd
- * server/etcdserver/corrupt.go.
+ * last entry, and at the last few multiples of `hashEveryEntries`, so that replicas under load have an index in common.
+ * Follows etcd server/etcdserver/corrupt.go.
  */
 import { mixNumber } from '../../base/hash.ts';
 import type { LogIndex, ReplicaId, SnapshotMetadata } from '../raft/message.ts';

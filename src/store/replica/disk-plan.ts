@@ -1,11 +1,12 @@
 /**
- * Plans the files of a replica: the segment for each record of the log, the start of new segments, the times for
- * snapshots, and the files that are obsolete. It only creates names and bytes. The host writes and deletes the files.
+ * Plans the files of a store replica: which write-ahead log segment each record goes to, when to start a segment, when
+ * to take a snapshot, and which files are obsolete. It only produces names and bytes, such as `segment-0000000007.log`.
+ * The host (the actor around the replica) writes and deletes the files.
  *
  * Each start begins a new segment, so a file that a crash may have torn is never appended to. The sequence number of
- * that segment therefore identifies the start. Each segment begins with a header, the newest snapshot mark and the hard
- * state. So the oldest segments can be deleted as soon as a durable snapshot covers their entries. Follows etcd
- * server/storage/wal (cut, ReleaseLockTo).
+ * that segment therefore identifies the start. Each segment begins with a header, the newest snapshot mark (a record
+ * with the snapshot's index, term and members) and the hard state. So the oldest segments can be deleted as soon as a
+ * durable snapshot covers their entries. Follows etcd server/storage/wal (cut, ReleaseLockTo).
  */
 import { assert } from '../../base/assert.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';

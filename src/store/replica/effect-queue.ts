@@ -1,4 +1,7 @@
-/** Collects the effects of one turn in the order in which the parts of a replica create them. */
+/**
+ * Collects the effects of a store replica, such as disk writes, peer messages and replies. The replica performs no I/O:
+ * its components append here, and the actor that hosts it takes the effects in order after each turn.
+ */
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-effect.ts';
 import { failed } from './reply.ts';

@@ -1,11 +1,11 @@
 /**
- * Finds the quota with which a log of format 1 was written. Its entries do not record it, and it decides which of them
- * were refused.
+ * Infers the storage quota that was in force when an old Raft log (entry format 1) was written. Those entries do not
+ * record the quota, but replaying them needs it, because it decides which writes were refused.
  *
  * The log has evidence. A compare such as `modRevision(a) = 17` says that a client has seen a write of `a` at revision
  * 17. A wrong quota accepts or refuses other writes, so later revisions shift, and such compares name versions that
- * never existed. The snapshot of one replica is evidence for the log of another in the same way. Only the writes after
- * the last evidence stay open.
+ * never existed. The snapshot of one replica is evidence for the log of another in the same way. Only the outcome of
+ * the writes after the last evidence remains uncertain.
  */
 import { isSingleKey } from '../mvcc/key-range.ts';
 import type { Revision } from '../mvcc/key-value.ts';

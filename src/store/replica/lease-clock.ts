@@ -1,8 +1,8 @@
 /**
- * The leader's clock for leases. Only a leader has one, and it starts again with each leadership. It then gives each
- * lease its full time, or the remaining time from a checkpoint, plus an election timeout. So a change of leader never
- * shortens a lease. A lease that is due does not end here: the leader proposes to revoke it, and the lease stays due
- * until the log confirms its end.
+ * Tracks when the store's etcd-style leases expire. Only a leader has one, and it starts again with each leadership. It
+ * then gives each lease its full time, or the remaining time from a checkpoint, plus an election timeout. So a change
+ * of leader never shortens a lease. A lease that is due does not end here: the leader proposes to revoke it, and the
+ * lease stays due until the log confirms its end.
  *
  * A renewal only changes the deadline of the lease. When its timer fires too early, the timer is set again. Follows
  * etcd server/lease/lessor.go (Promote, Renew, expireExists, checkpoints).

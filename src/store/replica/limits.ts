@@ -15,10 +15,12 @@ export const transactionDepthMax = 8;
 /** Requests of one replica that wait for a reply. */
 export const pendingRequestsMax = 10_000;
 
-/** The writes of one client of the library that are on their way, and likewise its other requests. */
+/**
+ * The maximum number of in-flight writes of one store client. The same limit applies separately to its other requests.
+ */
 export const clientWindowRequests = 1_000;
 
-/** The open requests of such a client, and the bytes that they write. */
+/** The maximum number of unfinished requests of one store client, and their total size. */
 export const clientBacklogMax = 100_000;
 export const clientBacklogBytesMax = 256 * 1024 * 1024;
 
@@ -53,10 +55,13 @@ export const snapshotEveryBytes = 16 * 1024 * 1024;
  */
 export const diskLowBytes = 8 * 1024 * 1024;
 
-/** The part of the quota that is kept for vital commands: this many bytes, but not more than a tenth. */
+/**
+ * The part of the quota that is kept for vital commands (writes that the cluster needs to keep running or to free
+ * space): this many bytes, but not more than a tenth.
+ */
 export const quotaReserveBytes = 32 * 1024 * 1024;
 
-/** The largest value of a key with a lease that a low disk accepts. Locks and elections are smaller. */
+/** The largest leased value that is still accepted when disk space is low, so that locks and elections keep working. */
 export const vitalValueBytesMax = 256;
 
 /** On a disk that is almost full, a snapshot is due when it frees this many bytes and half of its own size. */
@@ -69,7 +74,7 @@ export const snapshotGainBytesMin = 1024 * 1024;
 export const snapshotRetryMsMin = 1_000;
 export const snapshotRetryMsMax = 60_000;
 
-/** By how much later each further replica tries again, because replicas may share a disk. */
+/** Staggers the snapshot retries of replicas by this much each, because they may share a disk. */
 export const snapshotStaggerMs = 400;
 
 /** Entries and bytes before a snapshot that stay in memory, so that a slow follower does not need the snapshot. */

@@ -2,8 +2,8 @@
  * Serves linearizable reads, which must see every write that was acknowledged before them. Raft confirms an index for
  * all reads of a turn, and they are answered when the state has applied that index (Raft §6.4, ReadIndex).
  *
- * Requests about leases are sent to the leader first. The leader responds to them in the same way, which proves that it
- * still leads.
+ * Requests about leases are sent to the leader first. The leader also runs ReadIndex before it responds, which proves
+ * that it still leads.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -26,7 +26,7 @@ type Read =
 
 export interface LinearizableReadsOptions {
   readonly id: ReplicaId;
-  /** The session of this start. */
+  /** The number of this incarnation of the replica. It keeps request ids unique across restarts. */
   readonly session: number;
   readonly requestTimeoutMs: number;
   /** Reads trust this replica (`readMode: 'local'`). Renewals of leases still ask a majority. */

@@ -1,4 +1,7 @@
-/** A change of the members that a client of the store requests. The cluster plans its steps; see member-plan.ts. */
+/**
+ * The types for a request to add, update, promote or remove a store member, such as from `etcdctl member add`, and for
+ * its refusal. member-plan.ts plans the steps of such a change.
+ */
 import type { ReplicaId } from '../raft/message.ts';
 
 export type MemberChange =

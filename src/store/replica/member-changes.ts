@@ -1,7 +1,7 @@
 /**
- * Handles requests to change the members. The log entry contains the requesting replica, which recognizes it when it is
- * applied. If the leader refuses a change, the requesting replica is not informed. The request then ends at its
- * deadline with an unknown outcome.
+ * Proposes Raft membership changes for one replica and replies when they are applied. Each entry is tagged with the
+ * proposing replica, its session and a number, so that the replica can match the applied entry to the waiting request.
+ * If the leader drops a change, the proposer is not told, so the request times out with an unknown outcome.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';

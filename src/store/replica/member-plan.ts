@@ -76,7 +76,8 @@ export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]):
  * then they need its vote if the leader fails, so it must go on running.
  *
  * A voter that is out of reach may never learn of the removal, and then still asks for the old majority. That does no
- * harm as long as it votes for one that knows. So those must have every entry that it can have received unaware.
+ * harm as long as it votes for one that knows. So the voters that know must have every entry that it could have
+ * received before the removal. Otherwise it would refuse them its vote.
  */
 export function forgetPlan(replica: ReplicaId): (statuses: readonly StoreStatus[]) => MemberStep {
   let knownAt: LogIndex | null = null;

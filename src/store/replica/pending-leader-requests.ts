@@ -1,6 +1,7 @@
 /**
- * Unanswered requests to the leader. They are repeated when the leader changes or does not respond. This is safe, and a
- * second reply is ignored.
+ * Tracks the lease requests ("asks"), such as keep-alives, that a store replica has forwarded to the Raft leader. They
+ * are resent when the leader changes or does not respond. This is safe because they are idempotent, and a second reply
+ * is ignored.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
 import { firstAskNumber } from './ask-numbers.ts';
@@ -19,7 +20,7 @@ export class PendingLeaderRequests {
   #nextId: number;
   #hasNew = false;
 
-  /** `session` is the session of this start. */
+  /** `session` numbers this incarnation of the replica, which keeps request ids unique across restarts. */
   constructor(session: number) {
     this.#nextId = firstAskNumber(session);
   }
@@ -62,14 +63,16 @@ export class PendingLeaderRequests {
     return due;
   }
 
-  /** Removes a request and returns the request that caused it, or null if it was already answered or has expired. */
+  /**
+   * Removes a request and returns the handle of the waiting client, or null if it was already answered or has expired.
+   */
   replied(id: number): RequestHandle | null {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     return pending?.handle ?? null;
   }
 
-  /** Removes the requests whose deadline has passed, and returns their requests. */
+  /** Removes the requests whose deadline has passed, and returns the handles of the waiting clients. */
   expire(nowMs: MonotonicMs): RequestHandle[] {
     const expired: RequestHandle[] = [];
     for (const [id, pending] of this.#pending) {

@@ -1,6 +1,7 @@
 /**
- * Work that waits for the disk, in order: Raft's Readies with messages that must not be sent before their writes are
- * durable, and marks of snapshots. A Ready without writes waits for the writes before it, if there are any.
+ * Holds back a store replica's work until its disk writes are durable, in order. Most items come from a Raft `Ready` (a
+ * batch of entries to persist and messages to send afterwards), and the others are snapshot records in the log. A
+ * `Ready` without writes still waits for the writes before it.
  */
 import { assert } from '../../base/assert.ts';
 import type { Entry, Membership, Message, SnapshotMetadata } from '../raft/message.ts';

@@ -1,6 +1,6 @@
 /**
- * The writes of one replica before they are applied. They first wait for a leader, and are then in flight under a
- * number.
+ * Tracks a store replica's client writes until Raft has applied them. A write first waits for a leader. It is then
+ * proposed and *in flight*, with a sequence number that is unique within this incarnation (*session*) of the replica.
  *
  * A waiting write was never proposed. So it can wait during an election, and its failure is definite. The outcome of a
  * write in flight is unknown until it is applied, or until a higher number of the session is applied before it. In that

@@ -75,9 +75,9 @@ export class Proposer {
   }
 
   /**
-   * Responds with a revision that separates the writes that were acknowledged before from those that this replica takes
-   * later. A read cannot tell that, because later writes can commit while it is confirmed. The position of this
-   * replica's next entry in the log does, and if that entry is lost, so does the position of the one after it.
+   * Replies with a revision that is at least that of every write acknowledged so far, and below that of every write
+   * that this replica proposes later. A linearizable read cannot provide this, because later writes may commit while it
+   * is being confirmed. So the reply is the revision just before this replica's next applied entry.
    */
   barrier(handle: RequestHandle, deadlineMs: MonotonicMs): void {
     this.#barriers.push({ handle, number: this.#queue.nextNumber, deadlineMs });

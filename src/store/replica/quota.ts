@@ -18,7 +18,7 @@ const scarceFactor = 2;
 const enoughFactor = 2;
 
 export class Quota {
-  /** What the entries of this replica record. */
+  /** The quota and reserve that this replica writes into each entry that it proposes. */
   readonly space: Space;
   #freeBytes = Number.POSITIVE_INFINITY;
   #disk: DiskSpace = 'enough';

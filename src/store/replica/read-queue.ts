@@ -1,8 +1,8 @@
 /**
- * Waiting linearizable reads. Reads are collected during a turn, and form a round for which Raft confirms an index.
- * They are served when the state has applied that index. An index is also good for all earlier rounds, because it was
- * asked for after their reads had arrived. So if no reply comes, a new round begins and the old ones stay open: on a
- * slow link, their replies are still under way.
+ * Batches linearizable reads for Raft's ReadIndex. The reads of one actor turn form a *round*, for which the leader
+ * confirms a commit index. They are served when the state has applied that index. An index is also good for all earlier
+ * rounds, because it was asked for after their reads had arrived. So if no reply comes, a new round begins and the old
+ * ones stay open: on a slow link, their replies are still under way.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -24,7 +24,7 @@ export class ReadQueue<Read> {
   #mustAskAgain = false;
   #count = 0;
 
-  /** `session` is the session of this start. */
+  /** `session` numbers this incarnation of the replica, which keeps round numbers unique across restarts. */
   constructor(session: number) {
     this.#nextRound = firstAskNumber(session);
   }

@@ -1,7 +1,7 @@
 /**
- * The data with which a new cluster begins after the majority was lost. Follows `--force-new-cluster` of etcd, but
- * keeps the entries that are not known to be committed: a follower learns of a commit only after the write was
- * acknowledged.
+ * Disaster recovery after the store has lost its quorum: computes the data for a new cluster from the log of one
+ * surviving replica. It follows etcd's `--force-new-cluster`, but also keeps entries that are not known to be
+ * committed, because a follower learns of a commit only after the client was acknowledged.
  */
 import { assert, must } from '../../base/assert.ts';
 import { equalBytes } from '../../base/bytes.ts';
@@ -28,7 +28,8 @@ export function recoverState(
   assert(logs.includes(survivor), 'the survivor has a log', { replica: survivor.replica });
   const kept = finalState(survivor, formerQuotaBytes);
   const rivals = logs.filter((log) => log !== survivor && (!isNewer(survivor, log) || lacksCommitOf(survivor, log)));
-  // An earlier recovery can lie between two logs. It has reported the losses of those before it.
+  // Each recovery raises the revision by `revisionBump`. A log from before an earlier recovery is skipped, because that
+  // recovery has already reported its losses.
   const jumpsTo = (other: Backup): number => Math.round((other.revision - kept.revision) / revisionBump);
   const others = rivals.map((log) => finalState(log, formerQuotaBytes)).filter((other) => jumpsTo(other) >= 0);
   const jumps = Math.max(0, ...others.map(jumpsTo));
@@ -42,8 +43,8 @@ export function recoverState(
 }
 
 /**
- * Moves the last changes of the keys directly before `first`, the first revision of the new cluster, in their order.
- * Clients may hold a later version that is lost, and would take the surviving one for outdated.
+ * Renumbers the modRevisions, in order, to lie just below `first`, the first revision of the new cluster. Otherwise a
+ * client that has cached a later, lost version of a key would ignore the surviving one as stale.
  */
 function renumber(keyValues: readonly KeyValue[], first: number): readonly KeyValue[] {
   const descending = [...new Set(keyValues.map(({ modRevision }) => modRevision))].sort((left, right) => right - left);

@@ -1,6 +1,6 @@
 /**
- * The effects of a replica, which its host carries out. Effects of one `takeEffects` are carried out in order, but disk
- * work may overlap with the rest.
+ * The I/O that a store replica requests. The replica is a pure state machine, and its host (the actor around it)
+ * carries out these effects. Those of one `takeEffects` call run in order, but disk work may overlap with the rest.
  */
 import type { WatcherId } from '../mvcc/watcher.ts';
 import type { LogIndex, Membership, ReplicaId, Term } from '../raft/message.ts';
@@ -23,8 +23,8 @@ export type ReplicaEffect =
    */
   | { readonly type: 'watchReady'; readonly watcher: WatcherId }
   /**
-   * Read the chunks of `Replica.readSnapshot()` until null, without haste. Write them to `file` under another name,
-   * sync, rename, and call `Replica.snapshotSaved`. Only one snapshot is saved at a time.
+   * Read the chunks of `Replica.readSnapshot()` until null, at any pace. Write them to `file` under another name, sync,
+   * rename, and call `Replica.snapshotSaved`. Only one snapshot is saved at a time.
    */
   | { readonly type: 'saveSnapshot'; readonly mayNotFit: boolean; readonly file: string; readonly index: LogIndex }
   /** Delete the files one by one in this order, and sync the directory after each. */

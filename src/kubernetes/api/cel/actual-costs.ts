@@ -1,7 +1,7 @@
 /**
- * Computes the cost of an evaluation from the actual values. Kubernetes counts the work of its own evaluator. Some
- * operations, such as comparisons of large objects, are cheap there but slow here. So they have a minimum cost that
- * grows with the size of the values.
+ * Computes the runtime cost of CEL operators and functions from their actual arguments, for the cost budget of an
+ * evaluation. The costs are those of Kubernetes, except that operations which are cheap in cel-go but slow here, such
+ * as comparing large objects, have a minimum cost that grows with the number of nested values ("parts").
  */
 import { copying, functionCost, type Operand, operatorCost, reading, times } from './call-costs.ts';
 import { type CelValue, isMap, listItems, partsOf, typeName } from './values.ts';

@@ -1,4 +1,4 @@
-/** Functions for IP addresses and networks. Models apiserver pkg/cel/library/{ip,cidr}.go over Go's net/netip. */
+/** CEL functions for IP addresses and networks. Models apiserver pkg/cel/library/{ip,cidr}.go over Go's net/netip. */
 
 import {
   contains,

@@ -1,5 +1,5 @@
 /**
- * The variable `authorizer`, with which an expression checks the permissions of the requesting user:
+ * The CEL variable `authorizer`, with which an expression checks the permissions of the requesting user:
  * `authorizer.group('apps').resource('deployments').namespace('a').check('create').allowed()`.
  * Models apiserver pkg/cel/library/authz.go.
  */

@@ -1,7 +1,7 @@
 /**
- * The costs of operators and functions, in the units of Kubernetes and by the sizes of their operands. They are used
- * for two purposes: to estimate the maximum cost of an expression from the sizes that its schema allows, before the
- * expression is accepted; and to count the cost of an evaluation from the actual sizes.
+ * The costs of CEL operators and functions, in the units of Kubernetes and by the sizes of their operands. They are
+ * used for two purposes: to estimate the maximum cost of an expression from the sizes that its schema allows, before
+ * the expression is accepted; and to count the cost of an evaluation from the actual sizes.
  *
  * The costs must not change, because the estimates decide which rules a CustomResourceDefinition can have.
  * Models google/cel-go checker/cost.go, interpreter/runtimecost.go, ext/{lists,sets}.go and apiserver

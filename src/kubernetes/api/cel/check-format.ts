@@ -1,5 +1,6 @@
 /**
- * Checks the calls of `format` whose template and list are literals, when an expression is compiled.
+ * Checks at compile time that the arguments of a CEL `format` call match its format string, if both are literals. For
+ * example, `'%d'.format(['a'])` is rejected.
  * Models stringFormatValidator of google/cel-go ext/formatting.go.
  */
 import { typeOfNode } from './check.ts';

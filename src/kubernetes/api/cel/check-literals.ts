@@ -1,5 +1,5 @@
 /**
- * Finds literals that always cause an error, such as invalid dates, when an expression is compiled.
+ * Finds literal arguments in a CEL expression that would always fail, such as `duration('x')`, at compile time.
  * Models google/cel-go cel/validator.go.
  */
 import { goPattern } from '../go-pattern.ts';

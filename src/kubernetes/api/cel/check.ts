@@ -1,6 +1,6 @@
 /**
- * The type checker. Before an expression is evaluated, it finds unknown names, fields and functions, and operands of
- * wrong types.
+ * The type checker for CEL (Common Expression Language). Before an expression is evaluated, it finds unknown names,
+ * fields and functions, and operands of wrong types.
  * Models google/cel-go checker/checker.go.
  */
 import { wrongLiteral } from './check-literals.ts';
@@ -159,7 +159,7 @@ function madeType(node: Node, variables: Variables): StaticType {
   return simpleType(type);
 }
 
-/** Errors point at `place`. */
+/** Returns the type of a field selection such as `a.b`. Errors are reported at the node `place`. */
 function fieldType(node: Node, variables: Variables, place = node): StaticType {
   const [target, name] = node.args as readonly [Node, string];
   const owner = checkedType(target, variables);

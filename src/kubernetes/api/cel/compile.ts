@@ -1,5 +1,6 @@
 /**
- * The Common Expression Language (CEL), as in the validation rules of CustomResourceDefinitions.
+ * Compiles and evaluates expressions in the Common Expression Language (CEL), such as the validation rules of
+ * CustomResourceDefinitions.
  * Models apiextensions-apiserver pkg/apiserver/schema/cel compilation.go. For differences see
  * docs/reference/differences.md.
  */
@@ -58,7 +59,10 @@ export class CelProgram {
   }
 }
 
-/** A stored expression may be older than the checks of `format`, and must still run. */
+/**
+ * `stored` skips the compile-time check of `format` calls, because an expression that was accepted before must still
+ * run.
+ */
 export type ExpressionAge = 'new' | 'stored';
 
 /** Compiles an expression over variables of known types. */

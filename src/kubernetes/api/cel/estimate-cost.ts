@@ -1,6 +1,6 @@
 /**
- * Estimates the maximum cost of an expression before it is evaluated, from the sizes that the schema of its variables
- * allows. A loop costs its body multiplied by the maximum number of items.
+ * Estimates the maximum cost of a CEL expression before it is evaluated, from the sizes that the schema of its
+ * variables allows. A loop costs its body multiplied by the maximum number of items.
  *
  * Some rules for sizes are odd. They are copied from Kubernetes, because they decide which rules a
  * CustomResourceDefinition can have. If a value is reached by a path from a variable, its size is that of the path in

@@ -1,7 +1,7 @@
 /**
- * Evaluates an expression. Each operation has a cost, in the units of Kubernetes. There is a limit for each evaluation,
- * and one for all evaluations that share a budget. An evaluation that exceeds a limit fails, so that no rule can block
- * a thread. `&&`, `||`, `all` and `exists` ignore an error if the other operands decide the result.
+ * The interpreter for CEL expressions. Each operation has a cost, in the units of Kubernetes. There is a limit for each
+ * evaluation, and one for all evaluations that share a budget. An evaluation that exceeds a limit fails, so that no
+ * rule can block a thread. `&&`, `||`, `all` and `exists` ignore an error if the other operands decide the result.
  * Models google/cel-go interpreter and apiserver pkg/apis/cel/config.go.
  */
 

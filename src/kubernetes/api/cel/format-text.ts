@@ -1,5 +1,5 @@
 /**
- * The function `format`: `"%s is %.2f".format([a, b])`. Models google/cel-go ext/formatting.go, as version 2 of the
+ * The CEL function `format`: `"%s is %.2f".format([a, b])`. Models google/cel-go ext/formatting.go, as version 2 of the
  * library of strings has it. Numbers are written as in the locale en_US.
  */
 import { utf8 } from '../../../base/bytes.ts';
@@ -17,7 +17,7 @@ const hex = {
   problem: 'only integers, byte buffers, and strings can be formatted as hex',
 };
 
-/** The types that each clause takes. Strings stand for the doubles that have no literal. */
+/** The types that each clause takes. `%f` and `%e` also take the strings `NaN`, `Infinity` and `-Infinity`. */
 const clauses = {
   s: {
     types: [...integers, ...times, 'double', 'bool', 'string', 'bytes', 'list', 'map', 'type', 'null_type'],

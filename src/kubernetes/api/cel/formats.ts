@@ -1,4 +1,7 @@
-/** Named string formats for the names of Kubernetes objects. Models apiserver pkg/cel/library/format.go. */
+/**
+ * The CEL library of named string formats, as in `format.dns1123Label().validate(name)`. Models apiserver
+ * pkg/cel/library/format.go.
+ */
 import { checkDns1035Label, checkLabel, checkLabelValue, checkQualifiedName, checkSubdomain } from '../names.ts';
 import type { FunctionTable, Run } from './function-table.ts';
 import { parseTime } from './times.ts';

@@ -1,4 +1,7 @@
-/** The types from which libraries of functions are made. */
+/**
+ * The type in which each CEL library (strings, lists, URLs and so on) declares its functions. For example, `{ trim:
+ * [['string.() string', run]] }` declares a method of strings that takes no arguments and returns a string.
+ */
 import type { CelValue } from './values.ts';
 
 /** An implementation. The signature determines its arguments. */

@@ -1,6 +1,6 @@
 /**
- * All functions by name: those of the language, and the libraries that Kubernetes adds (apiserver
- * pkg/cel/environment/base.go).
+ * The registry of all CEL functions, in which the type checker and the interpreter look up overloads. It combines the
+ * standard functions with the libraries that Kubernetes adds (apiserver pkg/cel/environment/base.go).
  */
 import { addressFunctions } from './addresses.ts';
 import { authorizerFunctions } from './authorizer.ts';

@@ -1,5 +1,5 @@
 /**
- * Functions for lists and sets.
+ * CEL functions for lists and sets.
  * Models apiserver pkg/cel/library/lists.go, google/cel-go ext/lists.go version 3, ext/sets.go and the lists of
  * cel/library.go OptionalTypes.
  */

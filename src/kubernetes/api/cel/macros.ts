@@ -1,7 +1,7 @@
 /**
- * Macros look like calls, but evaluate their arguments once for each item (`all`, `map`), or not at all (`has`). Macros
- * with one variable iterate over the items of a list or the keys of a map. Macros with two variables iterate over
- * indexes and items, or keys and values.
+ * CEL macros. They look like calls, but evaluate their arguments once for each item (`all`, `map`), or not at all
+ * (`has`). Macros with one variable iterate over the items of a list or the keys of a map. Macros with two variables
+ * iterate over indexes and items, or keys and values.
  * Models google/cel-go parser/macro.go, ext/comprehensions.go, ext/lists.go sortBy.
  */
 

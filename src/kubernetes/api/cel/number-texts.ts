@@ -1,4 +1,7 @@
-/** Writes doubles as Go does: with its package fmt, and with golang.org/x/text for the locale en_US. */
+/**
+ * Formats doubles for the CEL functions `string` and `format` as Go does: with its package fmt, and with
+ * golang.org/x/text for the locale en_US.
+ */
 
 /** Returns the shortest text, as `%g` does: `1.5`, `1e+06`. */
 export function shortestText(value: number): string {

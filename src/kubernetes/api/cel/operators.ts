@@ -1,5 +1,5 @@
 /**
- * Operators on values. They return undefined if they do not support the types of their operands. Models google/cel-go
+ * The CEL operators. They return undefined if they do not support the types of their operands. Models google/cel-go
  * common/types.
  */
 import {

@@ -1,4 +1,7 @@
-/** Functions for quantities. Models apiserver pkg/cel/library/quantity.go. */
+/**
+ * CEL functions for resource quantities, as in `quantity('1Gi').asInteger()`. Models apiserver
+ * pkg/cel/library/quantity.go.
+ */
 import {
   addQuantities,
   compareQuantities,
@@ -38,7 +41,7 @@ function compare(left: Amount, right: Amount): number {
 
 function isWhole({ quantity: { nanos } }: Amount): boolean {
   const value = nanos / nanosPerUnit;
-  // A value at the limit of 64 bits was larger before it was parsed.
+  // Parsing clamps to 64 bits, so a value at the limit is assumed to have overflowed.
   return nanos % nanosPerUnit === 0n && value < 2n ** 63n - 1n && value > 1n - 2n ** 63n;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Estimates the sizes of values that an expression creates, and of the results of functions. Sizes are ranges.
+ * Estimates the size range of CEL literals and function results, for the static cost estimate of an expression.
  * Models google/cel-go checker/cost.go SizeEstimate.
  */
 import { times } from './call-costs.ts';

@@ -1,5 +1,5 @@
 /**
- * The functions of the language itself: sizes, conversions and optional values.
+ * The standard functions of CEL: sizes, conversions and optional values.
  * Models google/cel-go common/stdlib and cel/library.go OptionalTypes.
  */
 

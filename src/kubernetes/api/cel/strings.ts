@@ -1,5 +1,6 @@
 /**
- * Functions for strings. Positions count characters, not UTF-16 units. Models google/cel-go ext/strings.go, version 2.
+ * CEL functions for strings. Positions count characters, not UTF-16 units. Models google/cel-go ext/strings.go, version
+ * 2.
  */
 
 import { formatText } from './format-text.ts';
@@ -14,10 +15,7 @@ function checkedIndex(index: bigint, count: number): number {
   return Number(index);
 }
 
-/**
- * Returns a part of a string. Strings without surrogate pairs, which are the most frequent, need no splitting into
- * characters.
- */
+/** Returns a substring. The indexes count code points. */
 function slice(text: string, from: bigint, to: bigint): string {
   const characters = [...text];
   if (from > to) throw new EvaluationError(`invalid substring range. start: ${from}, end: ${to}`);

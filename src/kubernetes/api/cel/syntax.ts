@@ -1,5 +1,5 @@
 /**
- * The parser for expressions. It supports the whole syntax of google/cel-go parser/gen/CEL.g4, including optional
+ * The parser for CEL expressions. It supports the whole syntax of google/cel-go parser/gen/CEL.g4, including optional
  * elements, names in backticks, and typed objects such as `Object{spec: Object.spec{replicas: 1}}`. For the reasons to
  * have our own parser see docs/internals/dependencies.md.
  */

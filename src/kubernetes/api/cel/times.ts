@@ -1,5 +1,5 @@
 /**
- * Timestamps and durations with a precision of nanoseconds.
+ * CEL timestamps and durations, with a precision of nanoseconds.
  * Models google/cel-go common/types timestamp.go and duration.go.
  */
 import type { WallMs } from '../../../base/brand.ts';

@@ -1,5 +1,5 @@
 /**
- * The static types of expressions, and the signatures of functions. `dyn` is compatible with every type. A capital
+ * The static types of CEL expressions, and the signatures of functions. `dyn` is compatible with every type. A capital
  * letter in a signature is a type parameter.
  */
 

@@ -1,4 +1,6 @@
-/** Functions for URLs: absolute URIs and absolute paths. Models apiserver pkg/cel/library/urls.go over Go's net/url. */
+/**
+ * CEL functions for URLs: absolute URIs and absolute paths. Models apiserver pkg/cel/library/urls.go over Go's net/url.
+ */
 import { utf8 } from '../../../base/bytes.ts';
 import type { FunctionTable } from './function-table.ts';
 import { type CelValue, EvaluationError, OpaqueValue } from './values.ts';

@@ -1,6 +1,6 @@
 /**
- * The values of expressions. All are immutable. Integers are bigints, doubles are numbers. Lists are arrays, or a
- * `KeyedList` if the schema says that their order does not matter. Objects and maps are Maps.
+ * The runtime values of CEL expressions. All are immutable. Integers are bigints, doubles are numbers. Lists are
+ * arrays, or a `KeyedList` if the schema says that their order does not matter. Objects and maps are Maps.
  * Models google/cel-go common/types and apiserver pkg/cel/common.
  */
 import { compareBytes, equalBytes } from '../../../base/bytes.ts';
@@ -104,8 +104,8 @@ export class KeyedList {
   /** Returns the key of an item. Null for a set, whose items are their own keys. */
   readonly keyOf: ((item: CelValue) => string) | null;
   /**
-   * The items of a set that comparisons find. Kubernetes looks for converted values among those of the JSON text, so it
-   * finds no times, no durations, and no whole numbers of the type `number`.
+   * The items of a set that a comparison can match. Kubernetes looks up converted CEL values among the raw JSON values,
+   * so timestamps, durations and integers with the schema type `number` never match. We keep that quirk.
    */
   readonly findable: readonly CelValue[];
 
@@ -199,7 +199,7 @@ export function typeName(value: CelValue): string {
 }
 
 export function equalValues(left: CelValue, right: CelValue): boolean {
-  // In Kubernetes, the left side decides, and a scalar only differs from an unreadable value.
+  // As in Kubernetes, comparing a scalar with an unreadable value on the right yields false instead of an error.
   if (right instanceof Unreadable && !isMap(readable(left)) && listItems(left) === undefined) return false;
   if (readable(left) === readable(right) && (left === null || typeof left !== 'object')) return true;
   // A bigint and a number are never identical in JavaScript.

@@ -1,4 +1,4 @@
-/** Functions for semantic versions. Models apiserver pkg/cel/library/semverlib.go over github.com/blang/semver. */
+/** CEL functions for semantic versions. Models apiserver pkg/cel/library/semverlib.go over github.com/blang/semver. */
 import type { FunctionTable } from './function-table.ts';
 import { type CelValue, EvaluationError, OpaqueValue } from './values.ts';
 

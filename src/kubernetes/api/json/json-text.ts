@@ -3,8 +3,8 @@
  * all others are numbers, so that equal values are equal trees. Integers of more than 64 bits, and numbers with a
  * decimal point or an exponent, are doubles, as in kube-apiserver (apimachinery pkg/util/json).
  *
- * JSON.parse and JSON.stringify are used unless the text may contain such an integer. To detect this, it is sufficient
- * to check every sixteenth character.
+ * JSON.parse and JSON.stringify are used unless the text may contain such an integer. It has at least sixteen digits,
+ * so checking every sixteenth character is enough to find it.
  */
 import { type Json, type JsonObject, setField } from './json.ts';
 

@@ -1,4 +1,7 @@
-/** Writes objects of programs as JSON. Programs can pass values that JSON cannot express, such as circular ones. */
+/**
+ * Serializes objects from user code to JSON for an API request. Such code can pass values that JSON cannot express,
+ * such as circular ones, which become a BadRequest error.
+ */
 import { badRequest } from '../status-errors.ts';
 import { textOfProgram } from './json-for-programs.ts';
 

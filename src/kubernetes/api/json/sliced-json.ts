@@ -1,4 +1,7 @@
-/** Writes a large tree as JSON in slices. */
+/**
+ * Serializes a large JSON tree incrementally. The generator yields after each piece (a "slice"), so the caller can
+ * spread the work over several turns instead of blocking its thread.
+ */
 
 import { utf8 } from '../../../base/bytes.ts';
 import type { Sliced } from '../../../base/slices.ts';

@@ -1,5 +1,6 @@
 /**
- * Lets frozen trees share their equal parts. The pods of a Deployment then have one list of containers between them.
+ * Saves memory by letting frozen JSON trees share equal subtrees. For example, the cached pods of one Deployment can
+ * all point to the same `spec.containers` array.
  */
 import { freezeJson } from './json.ts';
 

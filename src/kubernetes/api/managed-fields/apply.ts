@@ -27,7 +27,9 @@ export interface Application {
   readonly isForced: boolean;
   /** Fields whose ownership is taken over without a conflict. */
   readonly conceded?: FieldSet;
-  /** What is left of a list or object whose last member the applier drops, if it stays. Default: `empty`. */
+  /**
+   * What a list or object becomes when pruning removes its last member but not the container itself. Default: `empty`.
+   */
   readonly remainder?: Remainder;
 }
 
@@ -59,7 +61,7 @@ export function applyConfiguration(
   const last = managers.get(id);
   const all = appliedFields(shape, configuration);
   const fields = trackedPart(all, writer.tracked);
-  // The name and its like have no owner, but keep the metadata from being removed.
+  // Identity fields such as `metadata.name` have no owner, but count as sent, so that pruning keeps `metadata`.
   const sent = unionOf(fields, intersectionOf(all, serverMetadata));
   const merged = mergeConfiguration(shape, live ?? {}, configuration) as JsonObject;
   const object =
@@ -120,8 +122,9 @@ function conflictsOf(
 }
 
 /**
- * Removes the fields of the applier's last configuration that are not in this one and have no other owner. The steps on
- * the way leave null, because an empty list is no field, and so would be lost although it has an owner.
+ * Removes the fields of the applier's last configuration that are not in this one and have no other owner. Intermediate
+ * steps turn emptied containers into null, because an empty list does not appear in a field set, and would be dropped
+ * even though it has an owner.
  */
 function prune(
   merged: JsonObject,

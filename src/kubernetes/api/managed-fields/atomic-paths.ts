@@ -1,5 +1,5 @@
 /**
- * Finds the atomic parts of a configuration: lists and maps that are one field as a whole.
+ * Finds the atomic lists and maps in an apply configuration, which server-side apply replaces instead of merging.
  * Models apiserver pkg/admission/plugin/policy/mutating/patch/smd.go findAtomics.
  */
 import { isJsonObject, type Json } from '../json/json.ts';

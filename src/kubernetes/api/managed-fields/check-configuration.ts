@@ -1,6 +1,7 @@
 /**
- * Checks a configuration against its type. Unknown fields, values of wrong types, and list items with equal keys are
- * errors. Other writes ignore some of these errors, but an applier becomes the owner of all fields that it sends.
+ * Checks the body of a server-side apply (the configuration) against its schema. Unknown fields, values of wrong types,
+ * and list items with equal keys are errors. Other writes ignore some of these errors, but an applier becomes the owner
+ * of all fields that it sends.
  * Models structured-merge-diff typed/validate.go.
  */
 import { goType } from '../json/go-values.ts';

@@ -1,6 +1,6 @@
 /**
- * Compares two values of the same type and returns the changed fields as sets. Allocates nothing for equal parts,
- * because a write leaves most of an object unchanged.
+ * Diffs two versions of an object into sets of added, modified and removed fields, from which `managedFields` is
+ * updated. Allocates nothing for equal parts, because a write leaves most of an object unchanged.
  * Models structured-merge-diff typed/compare.go.
  */
 

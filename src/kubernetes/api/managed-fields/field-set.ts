@@ -1,7 +1,7 @@
 /**
- * Sets of field paths. A set is the JSON tree of FieldsV1 itself, so reading a set from an object costs nothing. Sets
- * are immutable and can share branches. Their elements are always in the order of FieldsV1, so that equal sets have
- * equal strings.
+ * Sets of field paths, which record what a manager owns in `metadata.managedFields`. A set is the JSON tree of FieldsV1
+ * itself, so reading a set from an object costs nothing. Sets are immutable and can share branches. Their elements are
+ * always in the order of FieldsV1, so that equal sets have equal strings.
  *
  *   {"f:spec": {"f:replicas": {}, "f:selector": {".": {}, "f:app": {}}}}
  *   .spec.replicas, .spec.selector, .spec.selector.app

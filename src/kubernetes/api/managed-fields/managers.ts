@@ -1,6 +1,6 @@
 /**
- * Reads and writes `metadata.managedFields`, which contains the managed fields. Each entry is one manager. A manager
- * is identified by name, operation (Apply or Update), subresource, and for updates the API version.
+ * Reads and writes `metadata.managedFields`, which records who owns each field for server-side apply. Each entry is one
+ * manager. A manager is identified by name, operation (Apply or Update), subresource, and for updates the API version.
  * Models apimachinery pkg/util/managedfields/internal/{managedfields,capmanagers}.go.
  */
 import type { Json, Mutable } from '../json/json.ts';

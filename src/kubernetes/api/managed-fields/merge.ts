@@ -1,6 +1,7 @@
 /**
- * Merges a configuration into an object. The fields of the configuration replace those of the object, and all other
- * fields are kept. List items with keys are merged with the items that have the same keys.
+ * The merge step of server-side apply: merges the applied configuration into the live object. The fields of the
+ * configuration replace those of the object, and all other fields are kept. List items with keys are merged with the
+ * items that have the same keys.
  * Models structured-merge-diff typed/merge.go.
  */
 import { fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';

@@ -1,6 +1,7 @@
 /**
- * Returns the fields of a value as sets. If an update adds the value, every field is included. For an apply, structs
- * are omitted if their fields are included.
+ * Converts a value into the set of field paths that its writer owns in `managedFields`. An update that adds a value
+ * owns every field in it, including the enclosing structs. An apply owns the fields that it sets, but not the structs
+ * around them.
  * Models structured-merge-diff typed/compare.go and tofieldset.go.
  */
 import { isJsonObject, type Json, type JsonObject } from '../json/json.ts';

@@ -1,6 +1,6 @@
 /**
- * Removes fields from a value. Models structured-merge-diff typed/remove.go and fieldpath/set.go
- * EnsureNamedFieldsAreMembers.
+ * Removes a set of field paths from an object. Server-side apply uses it to prune fields that an applier no longer
+ * sends. Models structured-merge-diff typed/remove.go and fieldpath/set.go EnsureNamedFieldsAreMembers.
  */
 import { isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';
 import { branchOf, type FieldSet, isMember, leaf } from './field-set.ts';

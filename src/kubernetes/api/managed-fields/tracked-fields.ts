@@ -1,7 +1,7 @@
 /**
- * Decides which fields of an object can have owners after a write. Fields that only the server sets have no owners. A
- * write to the object does not make the writer an owner of status fields, and a write to the status not one of the
- * spec.
+ * Decides which fields of an object can have owners in `managedFields` after a write. Fields that only the server sets
+ * have no owners. A write to the object does not make the writer an owner of status fields, and a write to the status
+ * not one of the spec.
  * Models apimachinery pkg/util/managedfields/internal/stripmeta.go and the GetResetFields of the strategies.
  */
 

@@ -1,5 +1,6 @@
 /**
- * The part of a schema that is needed for field ownership: which values are atomic, and which keys identify list items.
+ * A *shape* is the part of a schema that server-side apply needs for field ownership: which values are atomic, and
+ * which keys identify list items.
  *
  * Shapes of built-in kinds are made from tables (src/kubernetes/kinds/decoding/type-shape.ts). Those of custom kinds
  * are made from x-kubernetes-list-type, x-kubernetes-list-map-keys, x-kubernetes-map-type and

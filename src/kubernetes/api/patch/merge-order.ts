@@ -1,6 +1,6 @@
 /**
- * The order of a merged list. Items that the patch names are in the order of the patch, and the others are in the order
- * of the server. Another item comes before a named one if it did so on the server.
+ * Orders a list after a strategic merge patch. Items that the patch names are in the order of the patch, and the others
+ * are in the order of the server. Another item comes before a named one if it did so on the server.
  *
  * Example: server [a b c d], patch order [d x b]. The named items are d x b, the others are a c. On the server, a and c
  * were before d, so they come first. Result [a c d x b].

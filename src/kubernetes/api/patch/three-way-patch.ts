@@ -1,6 +1,7 @@
 /**
- * The patch of a client-side apply. It sets what the manifest has and the object does not, and removes what the
- * manifest before it had and this one does not. So the fields and list items of other writers stay.
+ * Computes the three-way patch of a client-side `kubectl apply`. It sets the fields in which the new manifest differs
+ * from the live object, and removes those that were in the last applied manifest but are not in the new one. So the
+ * fields and list items of other writers stay.
  * Models apimachinery pkg/util/strategicpatch and pkg/util/jsonmergepatch CreateThreeWayMergePatch.
  */
 import { equalJson, fieldOf, isJsonObject, type Json, type JsonObject, setField } from '../json/json.ts';

@@ -8,7 +8,7 @@
  */
 import { Lexer } from 'yaml';
 
-/** The parts of the lexer that do not belong to its types. */
+/** The private members of the `yaml` library's lexer that `lenientLexer` uses. */
 interface OpenLexer {
   readonly buffer: string;
   readonly pos: number;

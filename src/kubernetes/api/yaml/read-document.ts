@@ -11,7 +11,7 @@ const textDepthMax = 300;
 /** The maximum depth of a tree. Functions on trees are recursive and must not overflow the stack. */
 export const treeDepthMax = 500;
 
-/** The parser reports a comment directly behind quotes. Kubernetes allows it. */
+/** The parser rejects a comment directly after a closing quote, as in `"a"# b`. Kubernetes allows it. */
 const gluedComment = 'Comments must be separated from other tokens';
 
 /** A string that is not YAML, or has no equivalent in JSON. */

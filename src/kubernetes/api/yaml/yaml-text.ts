@@ -1,4 +1,7 @@
-/** YAML texts that are not request bodies: values that are typed, and the input and output of templates. */
+/**
+ * Parses YAML that is not a request body, such as a value that a user typed or the output of a template. It follows the
+ * rules for request bodies, but returns errors instead of throwing them.
+ */
 import { utf8 } from '../../../base/bytes.ts';
 import { parseYaml } from '../body.ts';
 import type { Json } from '../json/json.ts';

@@ -23,7 +23,7 @@ const terminatedExitCode = 143;
 /** With FallbackToLogsOnError, this number of last log lines becomes the termination message. */
 const messageLinesMax = 80;
 const messageCharactersMax = 2_048;
-/** The factors from thousandths of a CPU to nanocores, and to nanoseconds of CPU time in each millisecond. */
+/** Convert millicores to nanocores, and to nanoseconds of CPU time per elapsed millisecond. */
 const nanocoresPerMilli = 1_000_000;
 const nanosecondsPerMilli = 1_000;
 

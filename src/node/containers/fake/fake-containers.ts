@@ -92,15 +92,18 @@ export class FakeContainers implements ContainerRuntime {
   }
 
   /**
-   * Runs the steps that are due. Must be called before the node's runtime responds to a request from the state of this
-   * one.
+   * Runs the steps that are due. The runtime actor must call this before it builds a reply from `containers()` or
+   * `sandboxes()`, because their state would otherwise be out of date.
    */
   advance(stamp: ClockReading): RuntimeResult {
     this.#wallMs = stamp.wallMs;
     return this.#resultOf(this.runtime.advance(stamp.monotonicMs, stamp.wallMs), stamp);
   }
 
-  /** Changes the volumes of a pod that may belong to the other runtime. The other runtime responds to the request. */
+  /**
+   * Applies a volume change without replying to it. The pod may belong to the node's runtime for real programs
+   * (`RealRuntime` in ../node-additions.ts), which gets the same request and sends the reply.
+   */
   changeVolumes(ask: VolumeAsk, stamp: ClockReading): RuntimeResult {
     const result = this.advance(stamp);
     this.runtime.changeVolumes(ask);

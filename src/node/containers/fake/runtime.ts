@@ -71,7 +71,7 @@ export class SimulatedRuntime {
   /** The uids of paused pods. Their containers also start paused. */
   readonly #paused = new Set<string>();
   readonly #due = new TimerQueue<Due>();
-  /** The next configurations share their equal parts with these, such as the variables of Services. */
+  /** The most recent configs. To save memory, the next ones reuse their equal parts, such as Service variables. */
   #lastSandbox: SandboxConfig | undefined;
   #lastContainer: ContainerConfig | undefined;
   #nowMs = 0 as MonotonicMs;
@@ -145,7 +145,7 @@ export class SimulatedRuntime {
     return this.#containers.inSandbox(sandboxId).find((container) => container.isServing(nowMs));
   }
 
-  /** Does the same for the current sandbox of a pod. */
+  /** Like `serving`, but finds the ready sandbox by the pod's uid. */
   servingPod(podUid: string, nowMs: MonotonicMs): FakeContainer | undefined {
     const sandbox = this.sandboxes().find(({ config, state }) => config.uid === podUid && state === 'ready');
     return sandbox && this.serving(sandbox.id, nowMs);

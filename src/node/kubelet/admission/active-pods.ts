@@ -1,11 +1,14 @@
-/** The pods that use a node's resources, and how much they request. */
+/**
+ * Lists the pods that currently occupy a node's resources, and caches their resource requests. The kubelet uses it to
+ * decide whether a new or resized pod fits on the node.
+ */
 import { type NanoAmounts, podRequests } from '../../../kubernetes/kinds/pod/requests.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ManagedPod } from './managed-pod.ts';
 
 export class ActivePods {
   readonly #pods: ReadonlyMap<string, ManagedPod>;
-  /** By spec, because each new pod is compared with all that are there. */
+  /** Cached by pod spec, because every admission sums the requests of all active pods. */
   readonly #requests = new WeakMap<Pod['spec'], NanoAmounts>();
 
   constructor(pods: ReadonlyMap<string, ManagedPod>) {

@@ -1,4 +1,7 @@
-/** A pod as its kubelet manages it. */
+/**
+ * The kubelet's record of one pod: the worker that runs its containers, the resources allocated to it, and its
+ * admission state. `Kubelet` (../kubelet.ts) keeps one for each pod that is bound to its node.
+ */
 
 import type { CancelTimer } from '../../../base/timer-queue.ts';
 import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
@@ -11,11 +14,11 @@ import { PodWorker } from '../pod/pod-worker.ts';
 export interface ManagedPod {
   readonly worker: PodWorker;
   readonly allocation: PodAllocation;
-  /** It is not decided whether the node admits the pod. */
+  /** True until the kubelet has admitted or rejected the pod. */
   isNew: boolean;
-  /** The worker knows which containers of the pod the runtime has. Nothing is done for the pod before. */
+  /** True once the worker knows which of the pod's containers exist in the runtime. Until then, it is not synced. */
   isObserved: boolean;
-  /** Its address and its share of the node's resources have not been given back. */
+  /** True until the pod's IP address and its share of the node's resources are released. */
   holdsResources: boolean;
   /** Uids of pods that were preempted for this one: it starts when they have ended. */
   victims: readonly string[];

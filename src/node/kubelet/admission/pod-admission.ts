@@ -1,6 +1,7 @@
 /**
- * Decides whether the node takes a pod that is new to it. A refused pod fails. A critical pod that found only resources
- * is taken all the same: less important pods are killed for it, and it starts when they have ended.
+ * Kubelet admission: decides whether the node accepts a pod that was newly bound to it. A rejected pod fails. A
+ * critical pod that lacks only resources is admitted anyway: less important pods (its victims) are preempted, and it
+ * starts when they have ended.
  * Models kubernetes pkg/kubelet/allocation/allocation_manager.go AddPod and pkg/kubelet/preemption/preemption.go.
  */
 import { labelsOf, type StringMap, uidOf } from '../../../kubernetes/api/object-meta.ts';
@@ -17,7 +18,7 @@ import type { PodFailure } from '../pod/pod-termination.ts';
 import type { ActivePods } from './active-pods.ts';
 import type { ManagedPod } from './managed-pod.ts';
 
-/** Lets a pod fail and stops its containers within `graceMs`. */
+/** Marks a pod as failed and stops its containers within `graceMs`. */
 export type KillPod = (uid: string, failure: PodFailure, graceMs: number, pass: SyncPass) => void;
 
 /**
@@ -29,7 +30,7 @@ export type AdmitHandler = (pod: Pod) => Refusal | null;
 export interface AdmissionOptions {
   readonly nodeName: string;
   readonly allocatable: ResourceList;
-  /** Of the node, until the API shows others. */
+  /** The node's initial labels, used until `setNode` delivers the Node object from the API server. */
   readonly labels?: StringMap;
 }
 
@@ -80,7 +81,7 @@ export class PodAdmission {
     else this.#preempt(managed, decision.victims, pass);
   }
 
-  /** Tells whether a pod still waits for its admission or its victims. One that is to end itself does not wait. */
+  /** Tells whether a pod still waits for its admission or its victims. A terminating pod does not wait. */
   mustWait(managed: ManagedPod): boolean {
     if (managed.isNew) return !managed.worker.isRemoved;
     if (managed.victims.length === 0) return false;

@@ -1,7 +1,7 @@
 /**
- * Allocates the resources that pods ask for when they are resized in place, as far as the node has them. A resize that
- * has to wait is tried again when another pod has released resources, and so is a critical pod that waits for its
- * victims.
+ * Handles in-place pod resizes for the kubelet: allocates the newly requested resources if the node has room for them.
+ * A deferred resize is retried when another pod releases resources. So is the start of a critical pod that waits for
+ * the pods it has preempted (its victims).
  * Models kubernetes pkg/kubelet/allocation/allocation_manager.go RetryPendingResizes and handlePodResourcesResize.
  */
 import { generationOf } from '../../../kubernetes/api/object-meta.ts';
@@ -31,8 +31,8 @@ export class PodResizing {
   }
 
   /**
-   * Hands a pod's worker the latest version of the pod, with the resources that the spec asks for if they can be
-   * allocated, else with those of before.
+   * Passes the latest version of a pod to its worker, with the newly requested resources if they can be allocated, and
+   * with the previously allocated ones otherwise.
    */
   resize(managed: ManagedPod, pass: SyncPass): void {
     const { worker, allocation } = managed;
@@ -42,8 +42,8 @@ export class PodResizing {
   }
 
   /**
-   * Follows a resize that is under way: reports its end, or takes it back if the runtime does not support it. Returns
-   * whether it was taken back, after which the worker has to advance again.
+   * Checks a resize in progress: records an event when it has completed, or rolls it back if the runtime does not
+   * support it. Returns true after a rollback, in which case the caller must advance the worker again.
    */
   follow(managed: ManagedPod, pass: SyncPass): boolean {
     const { allocation, worker } = managed;

@@ -48,10 +48,7 @@ export function generalRefusalOf(pod: Pod, others: readonly Pod[], node: Admitti
   return affinityRefusalOf(pod, node) ?? portRefusalOf(pod, others) ?? taintRefusalOf(pod, node);
 }
 
-/**
- * Returns the message about a resource of which a pod that is resized requests more than the node has in all; null when
- * there is none.
- */
+/** Returns an error message if a resized pod requests more CPU or memory than the whole node has, otherwise null. */
 export function exceededCapacity(pod: Pod, allocatable: ResourceList): string | null {
   const capacity = nanoAmountsOf(allocatable);
   const requests = podRequests(pod);
@@ -118,7 +115,7 @@ function insufficientResources(
   const inUse = others.map(requestsOf);
   const served = servedByDevices(pod);
   for (const [resource, requested] of requests) {
-    // An extended resource that the node does not list may be one of the cluster's.
+    // Skip resources that DRA provides, and extended resources that the node does not list (they may be cluster-level).
     if (served.has(resource) || (!amounts.has(resource) && isExtendedResource(resource))) continue;
     const used = inUse.reduce((sum, each) => sum + (each.get(resource) ?? 0n), 0n);
     const capacity = amounts.get(resource) ?? 0n;
@@ -127,7 +124,7 @@ function insufficientResources(
   return found;
 }
 
-/** Returns the names of the resources for which the scheduler has found devices: the node does not count them. */
+/** Returns the extended resources that the scheduler has backed with DRA devices. The node does not count these. */
 function servedByDevices({ status }: Pod): ReadonlySet<string> {
   const mappings = status?.extendedResourceClaimStatus?.requestMappings ?? [];
   return new Set(mappings.map(({ resourceName }) => resourceName));

@@ -1,7 +1,7 @@
 /**
- * The resources that a node has allocated to the containers of one pod. When a pod is resized its spec asks for others;
- * until the node allocates those, the containers keep what they have. A kubelet that is restarted reads the allocation
- * from the pod's status.
+ * Tracks the resources of one pod's containers during an in-place resize. *Desired* resources are those in the pod
+ * spec, *allocated* ones are those that the kubelet has granted, and *actuated* ones are those that the runtime has
+ * applied. A restarted kubelet recovers the allocation from the pod's status.
  * Models kubernetes pkg/kubelet/allocation/state.
  */
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
@@ -13,7 +13,7 @@ export type Allocation = ReadonlyMap<string, ResourceRequirements>;
 
 /** A resize for which the node has not allocated the resources. */
 export interface PendingResize {
-  /** The node can never have enough resources for it, or does not have them at the moment. */
+  /** `Infeasible`: the resize can never succeed on this node. `Deferred`: there is no room for it at the moment. */
   readonly reason: 'Infeasible' | 'Deferred';
   readonly message: string;
   /** The generation of the pod's spec that asks for it. */
@@ -85,7 +85,7 @@ export class PodAllocation {
     this.isUnderWay = true;
   }
 
-  /** The spec asks for nothing else any more. */
+  /** Drops the pending resize, because the spec matches the allocation again. */
   clearPending(): void {
     this.#pending = null;
   }

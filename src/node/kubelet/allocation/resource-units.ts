@@ -1,4 +1,4 @@
-/** The units of resources in the messages of a kubelet. */
+/** Converts resource amounts, which the kubelet stores in billionths of a unit, to the units that its messages show. */
 export const nanosPerUnit = 1_000_000_000n;
 const nanosPerMilli = 1_000_000n;
 

@@ -1,6 +1,6 @@
 /**
- * Refuses pods that want to change other settings of the kernel than those that only concern themselves. Models
- * kubernetes pkg/kubelet/sysctl.
+ * A kubelet admission check that rejects pods with unsafe sysctls, which could affect other pods or the host.
+ * Models kubernetes pkg/kubelet/sysctl.
  */
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { safeSysctls } from '../../../kubernetes/kinds/podsecurity/baseline.ts';

@@ -60,7 +60,7 @@ export function settingsOf(spec: Container, scope: PodScope, files?: EnvFiles): 
   return typeof mounts === 'string' ? { type: 'missing', message: mounts } : { type: 'made', values, mounts };
 }
 
-/** Returns whether a pod belongs to a Job, or is a hook of Helm, which waits for the end of such a pod. */
+/** Returns whether a pod belongs to a Job, or is a Helm hook. Both are expected to run to completion. */
 function runsOnce(pod: Pod): boolean {
   if (controllerOf(pod)?.kind === 'Job') return true;
   return pod.spec.restartPolicy !== 'Always' && annotationsOf(pod)['helm.sh/hook'] !== undefined;
@@ -128,7 +128,7 @@ export function limitsOf({
   return { memoryLimitBytes: valueOf(amount('memory')), cpuLimitMillis: milliValueOf(amount('cpu')) };
 }
 
-/** Returns the requested processor time in thousandths. The runtime gives containers shares by it. */
+/** Returns the CPU request in millicores, from which the runtime derives the container's CPU shares. */
 export function cpuRequestOf({ requests = {} }: ResourceRequirements): number {
   return milliValueOf(parseQuantity(requests['cpu'] ?? '0') ?? { nanos: 0n, format: 'decimal' });
 }

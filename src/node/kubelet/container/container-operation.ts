@@ -1,4 +1,7 @@
-/** Begins and ends the operations of a container, of which there is one at a time. */
+/**
+ * Tracks the kubelet's operation in progress on a container, such as an image pull, a create or a start. A container
+ * has at most one at a time. Callers `begin` one before they call the runtime, and `finish` it when the reply arrives.
+ */
 import { assert } from '../../../base/assert.ts';
 import type { PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
@@ -22,8 +25,8 @@ export function finish(record: ContainerRecord, operation: Operation): boolean {
 }
 
 /**
- * After an error of the runtime: tries again soon, and has the containers listed in case their states are not what they
- * seem.
+ * Schedules a retry after a runtime error, and requests a relist, because the kubelet's view of the containers may be
+ * stale.
  */
 export function retryLater(record: ContainerRecord, { facts }: PodScope, pass: SyncPass): void {
   record.retryAtMs = pass.nowMs + facts.limits.runtimeRetryMs;

@@ -1,7 +1,7 @@
 /**
- * The state of one container of a pod: its current instance in the runtime, how the instance before ended, and the
- * operation that is under way. Plain data: container-start.ts, container-stop.ts, container-resize.ts and probes/
- * change it, and status/pod-status.ts makes the container's status of it.
+ * The kubelet's state for one container of a pod: its current instance in the runtime (every restart creates a new
+ * one), how the previous instance exited, and the operation in progress. It is plain data: container-start.ts,
+ * container-stop.ts, container-resize.ts and container-probes.ts update it, and the ContainerStatus is derived from it.
  */
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
 import type { Container, ContainerRestartRule, ResourceRequirements } from '../../../kubernetes/kinds/pod/types.ts';
@@ -79,7 +79,7 @@ export interface ContainerRecord {
   actuated: ResourceRequirements | null;
   /** It is being restarted to get other resources. */
   isRestarting: boolean;
-  /** It starts again, however it has ended, because all containers of the pod do. */
+  /** It restarts regardless of its exit code, because a `RestartAllContainers` rule has matched. */
   startsOver: boolean;
   /** It is being replaced by a container with another image. */
   isReplaced: boolean;
@@ -96,7 +96,7 @@ export interface ContainerRecord {
   refusedImage: string;
   /** A pull was due before the pull secrets were known. */
   needsPullSecrets: boolean;
-  /** The id of the instance for whose back-off there was an event. */
+  /** The id of the last instance for which a BackOff event was recorded, so that each gets only one. */
   reportedBackoffOf: string;
   /** Ids of instances before the last two, which are to be removed. */
   readonly outdated: string[];
@@ -209,7 +209,7 @@ export function observeInstance(
   if (isSame && record.instance?.state === 'exited') return;
   // A change that was sent again can arrive after a newer list or reply.
   if (isSame && record.instance?.state === 'running' && seen.state === 'created') return;
-  // This can come before the reply to the start, which is then lost or ignored.
+  // The runtime may report the new state before it replies to `startContainer`, and that reply may be lost or ignored.
   if (seen.state !== 'created' && !(isSame && isRunning(record))) clearAfterStart(record);
   record.image = seen.config.image;
   record.imageId = seen.config.imageId;

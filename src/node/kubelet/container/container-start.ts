@@ -113,7 +113,8 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, pas
   pass.call('createContainer', { sandboxId: scope.sandboxId, config }, (reply, later) => {
     if (!finish(record, operation)) return;
     if (reply.type === 'failed' && reply.code === 'held') {
-      // A back-off would keep the pod down for longer than its fault.
+      // An injected fault is holding the pod down. This attempt does not count towards the crash back-off, because the
+      // pod would otherwise stay down after the fault has ended.
       record.waiting = { reason: 'CreateContainerError', message: reply.message };
       retryLater(record, scope, later);
       return;

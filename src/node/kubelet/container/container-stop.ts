@@ -13,9 +13,9 @@ import { type ContainerRecord, fieldPathOf, type Operation } from './container-r
 const stopSlackMs = 5_000;
 
 /**
- * Stops a running container by `killAtMs`. `message` is for the event that says why. While it is not its turn, only its
- * preStop hook runs: the signal to end waits for other containers, but not longer than until `killAtMs`. Call it again
- * when that may have changed.
+ * Stops a running container by `killAtMs`. `message` goes into the Killing event. `isItsTurn` is false while other
+ * containers must stop first, as for a sidecar: then only the preStop hook runs, and the stop signal is delayed, at
+ * most until `killAtMs`. Call this again when `isItsTurn` may have changed.
  */
 export function stopContainer(
   record: ContainerRecord,
@@ -62,7 +62,7 @@ export function stopContainer(
   });
 }
 
-/** Lets the container end by `killAtMs`, but gives it a moment however late it is. */
+/** Asks the runtime to stop the container by `killAtMs`, with a grace period of at least `stopGraceMinMs`. */
 function requestEnd(
   record: ContainerRecord,
   containerId: string,

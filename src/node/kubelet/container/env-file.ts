@@ -1,7 +1,7 @@
 /**
- * Finds a variable in an environment file. The syntax is a part of that of shells: NAME='value'. A value can have
- * several lines, and all its characters stand for themselves. Lines that begin with `#` are comments, and so is the
- * rest of a line after white-space and `#`.
+ * Looks up a variable in an env file, for a container's `env[].valueFrom.fileKeyRef`. The syntax is a subset of shell
+ * syntax: `NAME='value'`. A value is taken literally and can span several lines. A `#` begins a comment at the start of
+ * a line or after whitespace.
  * Models kubernetes pkg/kubelet/util/env ParseEnv.
  */
 

@@ -1,4 +1,7 @@
-/** Reads the files of volumes from which a container gets variables. */
+/**
+ * Resolves `env[].valueFrom.fileKeyRef`: before the kubelet creates a container, it reads the referenced env files from
+ * the pod's volumes through the container runtime, and looks up the variables in them.
+ */
 import type { Container, FileKeySelector } from '../../../kubernetes/kinds/pod/types.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
 import { valueInEnvFile } from './env-file.ts';
@@ -21,7 +24,7 @@ export function fileKeysOf({ env = [] }: Container): readonly FileKeySelector[] 
   return env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
 }
 
-/** Calls `onRead` with all files that the container needs, or not at all if the runtime does not respond. */
+/** Calls `onRead` with all files that the container needs, or with null if the runtime does not respond. */
 export function readEnvFiles(
   { spec, sandboxId }: { readonly spec: Container; readonly sandboxId: string },
   pass: SyncPass,

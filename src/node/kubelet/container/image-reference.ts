@@ -1,6 +1,6 @@
 /**
- * Checks the form of an image's name. Paths and URLs of modules are accepted too: only the runtime knows whether they
- * exist.
+ * Validates the syntax of a container's `image` before the kubelet pulls it. File paths and URLs are accepted too,
+ * because a pod can run a JavaScript module instead of an image. Only the runtime knows whether these exist.
  * Models kubernetes pkg/util/parsers and distribution/reference.
  */
 

@@ -1,4 +1,7 @@
-/** The containers of one pod, by role. */
+/**
+ * Holds the kubelet's records of one pod's containers, grouped by role (init and sidecar, main, ephemeral). The pod's
+ * worker uses it to query and update them as a whole.
+ */
 import { assert } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
@@ -115,7 +118,7 @@ export class PodContainers {
     }
   }
 
-  /** Some container has ended in a way for which its rules ask that all of the pod start over. */
+  /** True if a container's exit code has matched a restart rule with the action `RestartAllContainers`. */
   get wantStartOver(): boolean {
     return [...this.init, ...this.main].some((record) => ruledAction(record) === 'RestartAllContainers');
   }
@@ -132,8 +135,8 @@ export class PodContainers {
   }
 
   /**
-   * Gives up starts that are under way. If there is a sandbox, the reply to a create or a start is waited for, or its
-   * container would not be stopped.
+   * Abandons the container starts in progress. If the pod has a sandbox, pending create and start calls are still
+   * awaited, because the containers that they produce must be stopped.
    */
   abandon(hasSandbox: boolean): void {
     for (const record of this.all) {

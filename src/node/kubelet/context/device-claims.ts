@@ -1,6 +1,7 @@
 /**
- * Whether a pod may use the devices of its claims. Devices of this cluster need no driver on the node: what a slice
- * says is there is there. Models kubernetes pkg/kubelet/cm/dra/manager.go PrepareResources.
+ * Checks that a pod may use the devices of its ResourceClaims (Dynamic Resource Allocation) before the kubelet starts
+ * it. No DRA driver runs on the node: a device that a ResourceSlice lists is assumed to exist.
+ * Models kubernetes pkg/kubelet/cm/dra/manager.go PrepareResources.
  */
 import { nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
@@ -24,7 +25,7 @@ export type DeviceVerdict =
 
 const ready: DeviceVerdict = { type: 'ready' };
 
-/** Names the claims that are looked at: none once the pod has its sandbox. */
+/** Returns the names of the claims that the kubelet must watch for a pod: none once the pod has its sandbox. */
 export function neededClaimsOf(pod: Pod): readonly string[] {
   if (!hasDeviceClaims(pod)) return [];
   return isConditionTrue(pod.status?.conditions, 'PodReadyToStartContainers') ? [] : claimNamesOf(pod);

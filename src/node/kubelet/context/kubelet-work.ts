@@ -1,4 +1,7 @@
-/** The options of a Kubelet, and the work that it hands to its actor. */
+/**
+ * The input and output types of `Kubelet` (../kubelet.ts). That class performs no I/O: it collects runtime calls,
+ * watches, events and status changes in a `KubeletWork`, which the kubelet actor takes and carries out.
+ */
 
 import type { StringMap } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
@@ -19,20 +22,21 @@ export interface KubeletOptions {
   /** The labels that the node registers with. */
   readonly labels?: StringMap;
   readonly resolver?: NodeResolver;
-  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  /** Extra files for each pod's service account token volume, as contents by path. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   readonly notSimulated?: NotSimulated | undefined;
   /** With defaults filled in; see `staticPodsOf`. */
   readonly staticPods?: readonly Pod[];
 }
 
-/** A call to the container runtime; its reply goes to `answered` or `unanswered` with the same id. */
+/** A call to the container runtime; its reply goes to `Kubelet.replied` or `Kubelet.unanswered` with the same id. */
 export interface NumberedCall extends Pick<RuntimeCall, 'type' | 'request' | 'timeoutMs'> {
   readonly id: number;
 }
 
 /**
- * A request for a service account token, to be sent to the API server; its reply goes to `answered` with the same id.
+ * A request for a service account token, to be sent to the API server; its reply goes to `Kubelet.replied` with the
+ * same id.
  */
 export interface NumberedTokenRequest {
   readonly id: number;
@@ -54,7 +58,7 @@ export interface KubeletWork {
   readonly wantsList: boolean;
   /** An image was pulled. */
   readonly hasPulled: boolean;
-  /** The API does not show the static pods as it should; see `mirrorSteps`. */
+  /** Mirror pods must be created or deleted; see `Kubelet.mirrorSteps`. */
   readonly wantsMirrors: boolean;
 }
 
@@ -65,7 +69,7 @@ export interface DesiredPod {
   readonly deletable: boolean;
 }
 
-/** An exception that the kubelet has contained to one pod. */
+/** An exception that was caught while the kubelet handled one pod, so that other pods are not affected. */
 export interface PodException {
   readonly pod: Pod;
   readonly error: unknown;

@@ -128,7 +128,7 @@ export function keyOfNeed({ resource, namespace, name }: ObjectNeed): string {
   return `${resource}/${namespace}/${name}`;
 }
 
-/** Of resources outside of the core. */
+/** The API groups of the resources that are not in the core group. */
 const groups: Partial<Record<NeededResource, string>> = {
   csidrivers: 'storage.k8s.io',
   resourceclaims: 'resource.k8s.io',

@@ -1,4 +1,7 @@
-/** The data about the node and the pod for functions that work on a pod and its containers. */
+/**
+ * The context that the kubelet passes to the functions that start, probe and stop containers. `NodeFacts` describes the
+ * node, and `PodScope` adds the pod and its sandbox.
+ */
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ContainerConfig, SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
 import type { KubeletLimits } from '../limits.ts';
@@ -6,7 +9,7 @@ import type { PodHost } from './downward.ts';
 import type { ObjectSource } from './object-cache.ts';
 import type { NodeResolver } from './pod-resolver.ts';
 
-/** The names of the containers that do not run, and of those whose commands for probes and hooks do not. */
+/** Container names: `containers` are not run at all, and for those in `exec`, exec probes and hooks are skipped. */
 export interface NotSimulated {
   readonly containers?: readonly string[];
   readonly exec?: readonly string[];
@@ -14,9 +17,9 @@ export interface NotSimulated {
 
 export interface NodeFacts extends PodHost {
   readonly notSimulated?: NotSimulated | undefined;
-  /** Absent: the cluster has no name server. */
+  /** Absent if the cluster has no DNS server. */
   readonly resolver?: NodeResolver;
-  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  /** Extra files for each pod's service account token volume, as contents by path. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   readonly limits: KubeletLimits;
   /** Returns the name of the runtime, with which container ids begin. */
@@ -48,7 +51,7 @@ export interface EnvironmentScope {
   readonly sandbox: Pick<SandboxConfig, 'podIp'>;
 }
 
-/** Returns what of a container does not run. */
+/** Returns whether the whole container is skipped, only its exec probes and hooks, or (undefined) nothing. */
 export function notSimulatedPartOf(name: string, { facts }: PodScope): ContainerConfig['notSimulated'] {
   if (facts.notSimulated?.containers?.includes(name)) return 'container';
   return facts.notSimulated?.exec?.includes(name) ? 'exec' : undefined;

@@ -1,4 +1,7 @@
-/** Finds the API objects that a kubelet has to read for a pod. */
+/**
+ * Finds the API objects that a kubelet must watch to run a pod, such as its ConfigMaps, Secrets, PersistentVolumeClaims
+ * and Services. Each of these is a *need*, which the kubelet registers in its object cache.
+ */
 import { namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
 import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';

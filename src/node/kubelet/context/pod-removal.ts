@@ -1,8 +1,8 @@
 /**
- * Deletes the object of a pod that has ended, a moment after its containers have. The delay is for clients that wait
- * for a deletion, such as kubectl: they get the pod, list, and look at the result up to 100 ms later. If a new pod of
- * the same name were there by then, they would wait for that one to be deleted. Other kubelets need no such delay,
- * because they take longer to clean up.
+ * The kubelet's final deletion of a pod object, shortly after the pod's containers have ended. The delay helps clients
+ * that wait for a deletion: kubectl gets the pod, lists, and checks the result up to 100 ms later. If a replacement
+ * with the same name existed by then, kubectl would wait for that pod to be deleted instead. The upstream kubelet needs
+ * no such delay, because its cleanup takes longer.
  */
 
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';

@@ -1,6 +1,7 @@
 /**
- * One pass of a pod's worker. It has the time, and collects what the worker wants done: calls to the runtime and to the
- * API server, events, and when the next pass is needed. Each call has a callback for its reply.
+ * One sync of a pod in the kubelet. The code that manages a pod performs no I/O, so it receives a `SyncPass`, reads the
+ * current time from it, and records in it what should happen: calls to the runtime and the API server, events, and when
+ * to sync again. Each call has a callback, which gets the reply together with a new pass.
  */
 
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';

@@ -1,4 +1,7 @@
-/** The inputs and results of resolving the content of a volume. */
+/**
+ * Types for the kubelet functions that turn a volume in a pod spec into content that the runtime can mount. Their
+ * result, a *verdict*, is `found`, `waiting` (a referenced object has not been loaded yet) or `missing` (an error).
+ */
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import type { PodHost } from './downward.ts';
@@ -33,7 +36,7 @@ export interface VolumeSources {
   readonly pod: Pod;
   readonly place: PodHost;
   readonly objects: ObjectSource;
-  /** Further files for the volume with the token of each pod: their texts by their paths. */
+  /** Extra files for each pod's service account token volume, as contents by path. */
   readonly tokenFiles?: Readonly<Record<string, string>> | undefined;
   token(audience: string, expirationSeconds: number): TokenVerdict;
 }

@@ -1,7 +1,7 @@
 /**
  * Evicts pods when the node runs out of memory: one after each measurement, until enough is available. While memory is
- * short, and for a while after, the node has MemoryPressure and admits no pod that requests nothing. The order of the
- * pods is decided in eviction.ts.
+ * short, and for a while after, the node has MemoryPressure and admits no BestEffort pods. The order of the pods is
+ * decided in eviction.ts.
  * Models kubernetes pkg/kubelet/eviction/eviction_manager.go.
  */
 import { parseQuantity, valueOf } from '../../../kubernetes/api/quantity.ts';

@@ -1,7 +1,6 @@
 /**
- * The addresses of a node's pods: those of its podCIDR except the first (the network), the second (the gateway) and the
- * last (broadcast). They are given out in a circle, so that an address is free for as long as possible before another
- * pod gets it.
+ * Allocates pod IP addresses from a node's podCIDR, except the first (network), the second (gateway) and the last
+ * (broadcast). Allocation is round-robin, so a released address stays unused for as long as possible.
  */
 
 export class AddressPool {

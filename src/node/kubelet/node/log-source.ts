@@ -1,6 +1,6 @@
 /**
- * Finds the container whose log a request asks for, or the error to respond. Models kubernetes
- * pkg/kubelet/kubelet_pods.go validateContainerLogStatus.
+ * Resolves a `kubectl logs` request on the kubelet to a container id in the runtime, or to the HTTP error to return.
+ * Models kubernetes pkg/kubelet/kubelet_pods.go validateContainerLogStatus.
  */
 import type { WallMs } from '../../../base/brand.ts';
 import type { KubeletLogsRequest } from '../../../kubernetes/protocol/kubelet.ts';
@@ -12,7 +12,7 @@ export type LogSource =
   | { readonly type: 'found'; readonly containerId: string; readonly options: LogOptions }
   | { readonly type: 'refused'; readonly status: number; readonly message: string };
 
-/** `worker`: of the pod that the request names, if it is on this node. */
+/** `worker` manages the requested pod. It is undefined if that pod is not on this node. */
 export function logSourceOf(request: KubeletLogsRequest, worker: PodWorker | undefined, wallMs: WallMs): LogSource {
   const { pod, container } = request;
   if (worker === undefined) return refused(404, `pods "${pod}" not found`);
@@ -33,7 +33,7 @@ export function logSourceOf(request: KubeletLogsRequest, worker: PodWorker | und
   return { type: 'found', containerId, options: stream === undefined ? options : { ...options, stream } };
 }
 
-/** The reply for a pod that follows stages: its status lists containers, but none exist. */
+/** The reply for a pod that KWOK Stages simulate: its status lists containers, but none exist. */
 export function stagedLogSourceOf({ pod }: KubeletLogsRequest): LogSource {
   return refused(400, `pod "${pod}" follows stages: its containers do not run and have no logs`);
 }

@@ -1,7 +1,7 @@
 /**
- * Writes the objects of a node: its Node, which is registered at first and whose status is refreshed, and its Lease, by
- * which the control plane knows that the node is alive. The actor decides when each is due. A silent API server is
- * left soon, so that there is time to try another before the Lease expires.
+ * The kubelet's heartbeats: registers the Node, refreshes its status and renews its Lease. Each is a flow, a generator
+ * that the kubelet actor runs when it is due. Requests fail over quickly from an unresponsive API server, so that there
+ * is time to try another one before the Lease expires.
  * Models kubernetes pkg/kubelet/kubelet_node_status.go and component-helpers/apimachinery/lease.
  */
 
@@ -59,9 +59,7 @@ export function* renewLease(situation: NodeSituation): Flow<number> {
   return reply.type === 'done' ? limits.leaseRenewMs : limits.apiRetryMs;
 }
 
-/**
- * Has the runtime list its images, again and again until it responds. Returns true when the Node's status lists others.
- */
+/** Asks the runtime for its images, retrying until it responds. Returns true if they differ from the Node's status. */
 export function* findImages(situation: NodeSituation): Flow<boolean> {
   for (;;) {
     const found = yield* ask(situation.runtimePath, 'listImages', null, runtimeCallTimeoutMs);
@@ -88,7 +86,7 @@ function leaseOf({ description, limits, wallMs, node }: NodeSituation): Lease {
   };
 }
 
-/** Registers the node; repeats that until an API server has done it. */
+/** Registers the node; retries until it succeeds. */
 export function* registerNode(situation: NodeSituation): Flow<void> {
   const { api, description, limits } = situation;
   const fence = { key: removedNodesPrefix + description.name, createRevision: 0 };
@@ -123,7 +121,7 @@ function* takeOver(situation: NodeSituation): Flow<boolean> {
   return (yield* writeStatus(situation)).type === 'done';
 }
 
-/** Writes the node's status; repeats that until an API server has replied. Returns false when the Node was deleted. */
+/** Writes the node's status; retries until it succeeds. Returns false when the Node was deleted. */
 export function* refreshStatus(situation: NodeSituation): Flow<boolean> {
   for (;;) {
     const reply = yield* writeStatus(situation);

@@ -54,7 +54,7 @@ export interface RuntimeHealth {
   readonly name: string;
   readonly version: string;
   readonly isReachable: boolean;
-  /** Why the node cannot run Linux containers. Empty if it can. Absent if they are not its default. */
+  /** Why the node cannot run Linux containers. Empty if it can. Absent if it uses another runtime by default. */
   readonly blocker?: string;
 }
 

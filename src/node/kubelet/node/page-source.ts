@@ -1,4 +1,7 @@
-/** The data that the pages of a kubelet show. */
+/**
+ * The data behind the kubelet's HTTP endpoints ("pages"), such as `/pods`, `/metrics` and `/stats/summary`. pages.ts
+ * renders them from this interface.
+ */
 
 import type { WallMs } from '../../../base/brand.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';

@@ -1,7 +1,7 @@
 /**
- * The pages that a kubelet serves on its HTTP port in Kubernetes: health, pods, statistics, metrics, configuration.
- * Here they are read through nodes/proxy, and there is no port. Commands and logs of containers go through the
- * subresources of pods.
+ * The kubelet's HTTP endpoints ("pages"): `/healthz`, `/pods`, `/stats/summary`, `/metrics` and `/configz`. This
+ * kubelet has no port of its own, so clients read them through the API server's `nodes/proxy` subresource. Logs and
+ * exec are served elsewhere, as pod subresources.
  * Models kubernetes pkg/kubelet/server/server.go, server/stats/summary.go and metrics/collectors/resource_metrics.go.
  */
 

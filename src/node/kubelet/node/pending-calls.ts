@@ -1,12 +1,13 @@
 /**
- * The calls of pod workers, to the runtime and for tokens, from the pass in which they are made until their replies are
- * back with the worker.
+ * Tracks the kubelet's outstanding requests to the container runtime and for service account tokens. A pod's worker
+ * records a request and its callback during a sync (`SyncPass`). This class gives the request an id, hands it to the
+ * kubelet actor to send, and returns the callback when the reply arrives.
  */
 import type { NumberedCall, NumberedTokenRequest } from '../context/kubelet-work.ts';
 import type { RuntimeCall, SyncPass, TokenReply } from '../context/sync-pass.ts';
 
 interface Pending {
-  /** Of the pod whose worker made the call; empty when no pod did. */
+  /** The uid of the pod that the call is for, or empty if it is for no pod. */
   readonly uid: string;
   readonly onReply: RuntimeCall['onReply'];
 }

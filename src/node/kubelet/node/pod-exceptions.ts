@@ -1,4 +1,7 @@
-/** Keeps an exception in the kubelet to the pod that caused it, and schedules that pod's retry with backoff. */
+/**
+ * Isolates exceptions in the kubelet: if handling one pod throws, the error is recorded and that pod is retried with
+ * backoff, while the other pods continue.
+ */
 import { backoffMs } from '../../../base/backoff.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { TimerQueue } from '../../../base/timer-queue.ts';

@@ -48,7 +48,8 @@ export class PodStatuses {
     this.#records.set(uidOf(pod), {
       latest: pod.status,
       wasDeletable: false,
-      // The status that an earlier kubelet wrote may be up to date, so that this one never writes any.
+      // After a kubelet restart, the stored status may be current, so no write may ever follow. Count it as our last
+      // write, so that a later overwrite is still repaired.
       writtenRevision: hasHistory(pod) ? Number(pod.metadata.resourceVersion ?? 0) : Number.POSITIVE_INFINITY,
       overwrittenRevision: 0,
     });
@@ -89,8 +90,8 @@ export class PodStatuses {
   }
 
   /**
-   * Takes the version of a pod that the API shows: a status that is newer than the last write and not the worker's is
-   * written over.
+   * Checks a pod from the API server's watch. If its status is newer than the kubelet's last write and differs from the
+   * worker's, another client has overwritten it, and it is written again.
    */
   compare(worker: PodWorker, shown: Pod): void {
     const record = this.#records.get(worker.uid);

@@ -1,6 +1,7 @@
 /**
- * The RuntimeClasses of the cluster, of which a node needs the handlers. Models kubernetes
- * pkg/kubelet/runtimeclass/runtimeclass_manager.go.
+ * The kubelet's cache of RuntimeClasses, which maps a pod's `runtimeClassName` to a runtime handler. The classes are
+ * only watched once a pod names one.
+ * Models kubernetes pkg/kubelet/runtimeclass/runtimeclass_manager.go.
  */
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 

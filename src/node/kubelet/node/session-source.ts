@@ -1,6 +1,7 @@
 /**
- * Finds the container or sandbox for an exec, attach or port-forward, or the error to respond. Models kubernetes
- * pkg/kubelet/kubelet_pods.go GetExec.
+ * Resolves an exec, attach or port-forward request on the kubelet to the request that opens the session in the
+ * container runtime, or to the HTTP error to return.
+ * Models kubernetes pkg/kubelet/kubelet_pods.go GetExec.
  */
 
 import type { RuntimeProtocol } from '../../../kubernetes/protocol/runtime.ts';
@@ -16,7 +17,7 @@ export type SessionSource =
   | { readonly type: 'reached' }
   | { readonly type: 'refused'; readonly status: number; readonly message: string };
 
-/** `worker`: of the pod that the request names, if it is on this node. */
+/** `worker` manages the requested pod. It is undefined if that pod is not on this node. */
 export function sessionSourceOf(request: SessionRequest, worker: PodWorker | undefined): SessionSource {
   const { target, sessionId } = request;
   if (worker === undefined || worker.hasEnded) return refused(404, 'unable to upgrade connection: pod does not exist');
@@ -36,7 +37,7 @@ export function sessionSourceOf(request: SessionRequest, worker: PodWorker | und
   return { type: 'found', body: { type: 'exec', request: { ...opening, command: target.command } } };
 }
 
-/** The reply for a pod that follows stages: it has no containers. */
+/** The reply for a pod that KWOK Stages simulate, which has no containers. */
 export function stagedSessionSourceOf({ pod }: SessionRequest): SessionSource {
   return refused(400, `pod "${pod}" follows stages: its containers do not run`);
 }

@@ -1,7 +1,7 @@
 /**
- * The files by which the containers of a pod know themselves and others. Models kubernetes pkg/kubelet/kubelet_pods.go
- * managedHostsFileContent and nodeHostsFileContent; the other two are made by container runtimes from what the kubelet
- * says.
+ * Generates the files that a container gets from its node: `/etc/hostname`, `/etc/hosts`, `/etc/resolv.conf` and the
+ * termination log. In Kubernetes, the kubelet writes `/etc/hosts`, and the runtime writes the hostname and resolv.conf.
+ * Models kubernetes pkg/kubelet/kubelet_pods.go managedHostsFileContent and nodeHostsFileContent.
  */
 
 import type { ContainerFile } from '../../../kubernetes/ports/programs-port.ts';
@@ -31,7 +31,7 @@ export function containerFilesOf(sandbox: SandboxConfig, config: ContainerConfig
   return [...podFiles(sandbox), ...(path === '' ? [] : [{ path, text: '' }])];
 }
 
-/** With the machine's network a pod has the machine's names, and its own aliases. */
+/** A `hostNetwork` pod gets the host's `/etc/hosts`, followed by its own `hostAliases`. */
 function hostsFile({ podIp, hostname, ownNames = [hostname], hostAliases = [] }: SandboxConfig): ContainerFile {
   const path = '/etc/hosts';
   const lines = hostAliases.map(({ ip, hostnames }) => `${ip}\t${hostnames.join('\t')}\n`);

@@ -70,8 +70,8 @@ export class PodSandbox {
 
   /**
    * Takes the sandboxes that the runtime has of this pod; returns false when the pod's sandbox is lost. `hasRun`:
-   * containers of the pod have run, so there must be one. `isEnding`: the pod is being stopped, so it is right if its
-   * sandbox is stopped.
+   * containers of the pod have run, so there must be one. `isEnding`: the pod is being stopped, so a stopped sandbox is
+   * expected.
    */
   observe(sandboxes: readonly SandboxStatus[], hasRun: boolean, isEnding: boolean): boolean {
     const newest = sandboxes.toSorted((left, right) => right.config.attempt - left.config.attempt)[0];
@@ -101,7 +101,7 @@ export class PodSandbox {
     if (runtimeHandler === null) return;
     const isHostNetwork = pod.spec.hostNetwork === true;
     if (!isHostNetwork) this.#poolIp ??= this.#facts.allocateAddress(uidOf(pod));
-    // Without an address the node's range is not known yet; the pod is synced again when it is.
+    // No address is available, usually because the node has no podCIDR yet. The pod is synced again when it gets one.
     if (!isHostNetwork && this.#poolIp === null) return;
     const { nodeName, resolver } = this.#facts;
     const names = resolver === undefined ? null : podResolverOf(pod, resolver);
@@ -160,7 +160,7 @@ export class PodSandbox {
     return true;
   }
 
-  /** Tells whether the pod may use what it has claims for. It is synced again when a claim changes. */
+  /** Tells whether the pod may use the devices of its ResourceClaims. It is synced again when a claim changes. */
   #hasDevices(pod: Pod, pass: SyncPass): boolean {
     const verdict = judgeDevices(pod, this.#facts.objects);
     if (verdict.type === 'refused') {

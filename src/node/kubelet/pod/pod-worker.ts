@@ -195,7 +195,10 @@ export class PodWorker {
     if (hasBegun) this.#isInitialized = true;
   }
 
-  /** A list shows only that a sandbox is lost, so a pod that has none yet would keep relying on its lost volumes. */
+  /**
+   * Handles a restart of the runtime, which may have lost the pod's volumes. A pod with a sandbox notices this when the
+   * next relist lacks the sandbox. A pod without one would not, so its volumes are set up again now.
+   */
   runtimeEnded(): void {
     if (!this.#sandbox.wasMade) this.#volumes.forget();
   }
@@ -240,8 +243,8 @@ export class PodWorker {
   }
 
   /**
-   * Stops all containers if the rules of one ask that they start over. They are not given time to end well, and preStop
-   * hooks do not run. Returns whether containers can run now.
+   * Stops all containers if one has matched a `RestartAllContainers` rule. They get no grace period, and preStop hooks
+   * do not run. Returns whether containers can run now.
    */
   #areReadyToRun(scope: PodScope, pass: SyncPass): boolean {
     this.#isStartingOver ||= this.#containers.wantStartOver;
@@ -271,7 +274,8 @@ export class PodWorker {
     this.#containers.abandon(!this.#sandbox.isAbsent);
     const scope = this.#scope();
     const drainedAtMs = this.#termination.drainingSinceMs + (scope?.facts.limits.endpointDrainMs ?? 0);
-    // Containers with a preStop hook can wait there.
+    // A ready container keeps serving until proxies have had time to remove its endpoint. A container with a preStop
+    // hook is exempt, because it can wait in that hook.
     const isServing = this.#containers.main.some(
       ({ isReady, spec }) => isReady && spec.lifecycle?.preStop === undefined,
     );

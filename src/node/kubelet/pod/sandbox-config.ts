@@ -37,7 +37,7 @@ export function sandboxConfigOf(pod: Pod, location: SandboxLocation, attempt: nu
     name: nameOf(pod),
     uid: uidOf(pod),
     attempt,
-    // With the machine's network comes the machine's name.
+    // A `hostNetwork` pod has the node's hostname.
     hostname: podIp === null ? location.nodeName : isQualified ? qualified : hostname,
     annotations: annotationsOf(pod),
     ownNames: domain === '' ? [hostname] : [qualified, hostname],

@@ -1,6 +1,6 @@
 /**
- * Makes the request to the runtime for a probe or hook over the network. Models kubernetes pkg/probe and
- * pkg/kubelet/prober/prober.go.
+ * Converts an `httpGet`, `tcpSocket` or `grpc` probe or hook into the request that the container runtime executes.
+ * Models kubernetes pkg/probe and pkg/kubelet/prober/prober.go.
  */
 import type { IntOrString } from '../../../kubernetes/api/int-or-string.ts';
 import type { Container, Handler, Probe } from '../../../kubernetes/kinds/pod/types.ts';

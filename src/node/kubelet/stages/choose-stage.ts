@@ -1,6 +1,7 @@
 /**
- * Chooses the next stage of an object among those whose selectors match, at random by weight, and its delay. Models
- * kwok pkg/utils/lifecycle Match and Delay.
+ * Chooses the next KWOK Stage for a pod, and the delay before it is applied. A Stage is a rule that simulates one step
+ * of a pod's lifecycle, such as patching its status to Running. If several match, one is picked at random by weight.
+ * Models kwok pkg/utils/lifecycle Match and Delay.
  */
 
 import type { WallMs } from '../../../base/brand.ts';
@@ -81,7 +82,10 @@ function isAmong(value: Json, values: ReadonlySet<string>): boolean {
   return value !== null && typeof value !== 'object' && values.has(String(value));
 }
 
-/** Returns null when the object sets a weight that is no number: the stage is chosen only if that is so for all. */
+/**
+ * Returns null if the object supplies a non-numeric weight. Such a stage is chosen only if all matching stages have
+ * one.
+ */
 function weightOf({ weight }: Stage, object: KubeObject): number | null {
   const found = weight.query?.find(treeOf(object))?.[0];
   if (typeof found === 'number') return Math.min(stageWeightMax, Math.max(0, Math.trunc(found)));

@@ -1,4 +1,4 @@
-/** Limits of stages and of their expressions. */
+/** Limits of KWOK Stages (rules that simulate a pod's lifecycle) and of the jq expressions in them. */
 
 /** How many stages a cluster can have. */
 export const stagesMax = 200;

@@ -1,4 +1,7 @@
-/** Reads a manifest field by field, and keeps the path of the field for error messages. */
+/**
+ * A typed reader for KWOK Stage manifests. It tracks the path of the current field, such as `spec.steps[0].patch`, for
+ * error messages.
+ */
 import { isJsonObject, type Json, type JsonObject } from '../../../kubernetes/api/json/json.ts';
 
 /** An error in the field at `path`. */

@@ -1,6 +1,6 @@
 /**
- * Plays one stage: takes its steps in order, and repeats each write until an API server responds. Templates get the pod
- * as it was when the stage was chosen.
+ * Applies ("plays") one KWOK Stage to a pod: runs its steps in order (patch, event, finalizers, delete), and retries
+ * each write until an API server responds. Templates see the pod as it was when the stage was chosen.
  * Models kwok pkg/utils/lifecycle/next.go doStageSteps and pkg/kwok/controllers/stage_controller.go playStage.
  */
 

@@ -1,4 +1,7 @@
-/** The filters of which expressions are made, as in jq: functions from one value to any number of values. */
+/**
+ * The building blocks of the jq subset that KWOK Stages use. As in jq, a filter maps one JSON value to any number of
+ * values. query-reader.ts composes these filters while it parses an expression.
+ */
 
 import { equalJson, isJsonObject, type Json } from '../../../kubernetes/api/json/json.ts';
 import { queryResultsMax } from './limits.ts';

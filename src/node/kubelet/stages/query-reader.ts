@@ -1,4 +1,7 @@
-/** Parses the expressions of stages by recursive descent, from pipes, which bind loosest, to paths. */
+/**
+ * A recursive-descent parser for the jq subset that KWOK Stages use, such as `.status.conditions.[] | select(.type ==
+ * "Ready") | .status`. It compiles an expression to a filter function. A "word" is a token.
+ */
 
 import type { Json } from '../../../kubernetes/api/json/json.ts';
 import { queryCharactersMax, queryDepthMax } from './limits.ts';

@@ -1,4 +1,7 @@
-/** Reads all stages of a cluster, with warnings about those that have no effect here. */
+/**
+ * Parses all KWOK Stage manifests of a cluster (rules that simulate a pod's lifecycle). It warns about stages for other
+ * kinds than Pod, which are ignored.
+ */
 
 import { isJsonObject, type Json } from '../../../kubernetes/api/json/json.ts';
 import { stagesMax } from './limits.ts';

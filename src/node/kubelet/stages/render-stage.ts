@@ -1,6 +1,7 @@
 /**
- * Renders the templates of a stage, with the functions that KWOK has for them. Models kwok pkg/utils/gotpl funcs.go,
- * lifecycle next.go.
+ * Renders the Go templates in a KWOK Stage into patch bodies and event messages, with KWOK's template functions such as
+ * `Now` and `PodIP`.
+ * Models kwok pkg/utils/gotpl funcs.go, lifecycle next.go.
  */
 
 import type { WallMs } from '../../../base/brand.ts';

@@ -1,7 +1,8 @@
 /**
- * The pods of a node that follow stages instead of running containers. For each new version of a pod a stage is chosen,
- * and played after its delay, unless the pod changes before that. The actor plays the stages that `takePlays` returns
- * (play-stage.ts), and reports the end of each by `played`.
+ * Manages the pods of a node that KWOK Stages simulate, instead of running their containers. A Stage is a rule such as
+ * "one second after a pod is created, patch its status to Running". For each new version of a pod, a stage is chosen
+ * and then applied ("played") after its delay, unless the pod changes first. The kubelet actor plays the stages that
+ * `takePlays` returns (play-stage.ts), and calls `played` after each.
  *
  *   waiting for a change -> waiting for the delay -> playing -> waiting for a change
  *

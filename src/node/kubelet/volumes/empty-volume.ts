@@ -1,11 +1,13 @@
-/** How large an empty volume can become. Models kubernetes pkg/volume/emptydir calculateEmptyDirMemorySize. */
+/**
+ * Computes the size limit of an `emptyDir` volume. Models kubernetes pkg/volume/emptydir calculateEmptyDirMemorySize.
+ */
 import { parseQuantity, valueOf } from '../../../kubernetes/api/quantity.ts';
 import { nanoAmountsOf, nanoArithmetic, neededAtOnce } from '../../../kubernetes/kinds/pod/requests.ts';
 import type { Container, PodSpec } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 
-/** Files in memory remain when a container ends. So they cannot use more than the pod can, even if no size is set. */
+/** A `Memory` volume outlives its containers, so it is capped at the pod's memory limit even without a `sizeLimit`. */
 export function emptyVolumeOf({ medium, sizeLimit }: NonNullable<Volume['emptyDir']>, spec: PodSpec): VolumeContent {
   const isMemory = medium === 'Memory';
   const own = parseQuantity(sizeLimit ?? '0')?.nanos ?? 0n;

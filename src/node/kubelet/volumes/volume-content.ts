@@ -155,7 +155,7 @@ function projectedPart(projection: VolumeProjection, mode: number | undefined, s
     const verdict = sources.token(audience, expirationSeconds);
     if (verdict.type === 'missing') return missing(verdict.message);
     if (verdict.type === 'waiting') return waiting;
-    // A token for another audience is no credential for the cluster.
+    // The extra `tokenFiles` accompany only a token for the API server, not one for another audience.
     const texts = { [path]: verdict.token, ...(audience === '' && sources.tokenFiles) };
     const data = new Map(Object.entries(texts).map(([name, text]) => [name, utf8(text)]));
     return filesOf(data, {}, mode, 'secret');

@@ -1,6 +1,6 @@
 /**
- * Answers DNS questions. Questions about the cluster's zone and its addresses are answered from the directory. All
- * others are forwarded to the machine's name servers.
+ * Answers queries for the cluster's DNS server. Queries about the cluster's zone and its addresses are answered from
+ * the directory, a cache of Services and EndpointSlices. All others are forwarded to the machine's name servers.
  * Models the Kubernetes DNS-Based Service Discovery specification 1.1, and where that is silent coredns
  * plugin/kubernetes/handler.go and plugin/backend_lookup.go.
  */

@@ -1,4 +1,7 @@
-/** The name server's caches of Services, EndpointSlices and namespaces. */
+/**
+ * The lookups that the cluster's DNS server needs, such as a Service by name or by ClusterIP, on top of its informer
+ * caches of Services, EndpointSlices and namespaces.
+ */
 import type { IndexFunction } from '../../../kubernetes/api/object-index.ts';
 import { type KubeObject, labelsOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { serviceNameLabel } from '../../../kubernetes/kinds/endpointslice/labels.ts';

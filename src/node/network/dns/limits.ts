@@ -1,4 +1,4 @@
-/** Limits of the name server. */
+/** Limits of the cluster's DNS server. */
 
 /** How long clients may cache an answer about the cluster: the default of CoreDNS; kubeadm sets 30. */
 export const answerTtlSeconds = 5;

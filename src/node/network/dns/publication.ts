@@ -1,4 +1,7 @@
-/** The endpoints of the Service `kube-dns`, as an EndpointSlice and as Endpoints. */
+/**
+ * Builds the EndpointSlice and Endpoints of the Service `kube-dns`. The cluster's DNS server is not a pod, so it
+ * publishes its own address with these objects.
+ */
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import type { KubeObject } from '../../../kubernetes/api/object-meta.ts';
 import { ownEndpoints } from '../../../kubernetes/kinds/endpoints/own-endpoints.ts';

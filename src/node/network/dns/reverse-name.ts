@@ -1,4 +1,7 @@
-/** The names of addresses in questions for PTR records: `4.3.2.1.in-addr.arpa`, and 32 digits before `ip6.arpa`. */
+/**
+ * Converts between IP addresses and the names in reverse DNS (PTR) queries: `1.2.3.4` is `4.3.2.1.in-addr.arpa`, and an
+ * IPv6 address is its 32 hex digits in reverse order under `ip6.arpa`.
+ */
 import { formatIpAddress, isAddressV4, parseIpAddress } from '../../../base/ip-address.ts';
 
 /** Returns the address in a lower-case reverse name; undefined for any other name. */

@@ -1,5 +1,6 @@
 /**
- * Finds the targets of a name below `svc` or `pod` of the cluster's domain.
+ * Resolves a DNS name under `svc.cluster.local` or `pod.cluster.local` for the cluster's DNS server. A target is an
+ * address or a CNAME. For the Service `web` in the namespace `shop`:
  *
  *   web.shop.svc                 the Service's address; if it is headless, all endpoints that are ready
  *   _http._tcp.web.shop.svc      the same, for one port

@@ -1,4 +1,8 @@
-/** The requests to an ingress that are not answered yet, and the next endpoint for each. */
+/**
+ * Routes the HTTP requests of the built-in ingress controller. An *exchange* is one request with its response. For
+ * each, this class picks an endpoint of the matching Service, tries the next one if that is unreachable, or answers 404
+ * or 503.
+ */
 import type { IngressCommand, IngressEvent } from '../../../kubernetes/ports/ingress-port.ts';
 import { routeKey, type SocketAddress } from '../../../kubernetes/ports/routes.ts';
 import type { RouteTable } from '../route-table.ts';

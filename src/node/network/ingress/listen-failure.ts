@@ -1,4 +1,7 @@
-/** Tells the users of an Ingress why it is not at the usual port, which `kubectl get ingress` shows in any case. */
+/**
+ * Builds the Warning event for an Ingress when the built-in ingress controller cannot bind its HTTP or HTTPS port.
+ * Users need it because `kubectl get ingress` shows ports 80 and 443 even if a fallback port is in use.
+ */
 import type { Occurrence } from '../../../kubernetes/kinds/event/event-correlator.ts';
 import type { Ingress } from '../../../kubernetes/kinds/ingress/types.ts';
 

@@ -1,6 +1,7 @@
 /**
- * The users and roles of etcd's API. All masters share one book, which the store keeps under a key that clients cannot
- * name. The rules model etcd server/auth/store.go.
+ * The users and roles of the etcd-compatible API. They form one JSON document, the `AuthStore` (called the *book* in
+ * this folder), which is replicated under a reserved key that clients cannot access. The rules model etcd
+ * server/auth/store.go.
  */
 import { utf8, utf8Text } from '../../../base/bytes.ts';
 import type { KeyRange } from '../../mvcc/key-range.ts';
@@ -15,7 +16,7 @@ export interface Permission {
 }
 
 export interface User {
-  /** The hash of the password; null if the user can only be known by a certificate. */
+  /** The password hash. Null if the user can only authenticate with a client certificate. */
   readonly password: string | null;
   /** The revision of the book in which the password was set. Earlier tokens of the user are not valid. */
   readonly passwordRevision: number;

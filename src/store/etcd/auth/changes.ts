@@ -1,4 +1,7 @@
-/** The calls that change users and roles: each returns the changed book. */
+/**
+ * The RPCs of etcd's Auth service that change users and roles, such as `UserAdd`. Each is parsed into a function from
+ * the current `AuthStore` (the *book*: the document with all users and roles) to the changed one, or to an etcd error.
+ */
 
 import { type EtcdFailure, failures } from '../failure.ts';
 import { type AuthStore, isRoot, type Permission, roleOf, root, type User, userOf } from './auth-store.ts';

@@ -2,7 +2,7 @@
 import { flag, integer, key, type MessageOf, message, nested, rangeEnd, repeated, text, texts } from '../codec.ts';
 import { header } from '../messages.ts';
 
-/** The number of `access` is an index into the list of permission.ts. */
+/** `access` is 0 for read, 1 for write and 2 for readwrite. */
 export type WirePermission = MessageOf<typeof permission>;
 const permission = message({ access: integer(1), key: key(2), rangeEnd: rangeEnd(3) });
 

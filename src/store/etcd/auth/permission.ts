@@ -1,4 +1,7 @@
-/** Whether a user may send a request. A range can be covered by several permissions together. */
+/**
+ * Authorization for the etcd-compatible API: derives the permissions that a request needs, and checks them against the
+ * user's roles in the `AuthStore` (the *book*). Several adjacent permissions can cover one key range together.
+ */
 import type { KeyRange } from '../../mvcc/key-range.ts';
 import { type LeaseId, noLease } from '../../mvcc/key-value.ts';
 import type { Operation, Transaction } from '../../mvcc/transaction.ts';

@@ -1,4 +1,7 @@
-/** The calls that read users and roles. */
+/**
+ * The read-only RPCs of etcd's Auth service, such as `UserList` and `RoleGet`. They are answered from the `AuthStore`
+ * (the *book*), the document with all users and roles.
+ */
 import type { Draft } from '../codec.ts';
 import { type EtcdFailure, failures } from '../failure.ts';
 import type { ResponseHeader } from '../messages.ts';

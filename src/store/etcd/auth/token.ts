@@ -1,6 +1,8 @@
 /**
- * Tokens of users who have given their password. A token says who the user is, and all masters can check it, because
- * they share the secret that signs it. The signature is an HMAC with SHA-256 (RFC 2104).
+ * The auth tokens that the etcd-compatible API issues in reply to `Authenticate`. A token is
+ * `USER.EXPIRY_MS.PASSWORD_REVISION.SIGNATURE`, with the user and the HMAC-SHA256 signature (RFC 2104) in base64url.
+ * All masters share the signing secret, so each can verify any token. Changing a password invalidates the user's
+ * tokens.
  */
 import { decodeBase64Url, encodeBase64Url } from '../../../base/base64-url.ts';
 import { utf8 } from '../../../base/bytes.ts';

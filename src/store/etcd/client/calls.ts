@@ -1,4 +1,7 @@
-/** Requests to the store as calls of an etcd: one message there, one message back. */
+/**
+ * Translates requests to Threemaster's store into unary etcd RPCs, and their responses back. It is used when a cluster
+ * keeps its data in an external etcd instead of the built-in Raft store.
+ */
 import type { LeaseId, Revision } from '../../mvcc/key-value.ts';
 import { isReadOnly } from '../../mvcc/transaction.ts';
 import { membershipOf } from '../../raft/membership.ts';
@@ -44,7 +47,7 @@ export interface EtcdCall {
 export interface CallContext {
   readonly space: KeySpace;
   readonly incoming: Incoming;
-  /** The master of this store. */
+  /** The master on which this adapter runs. */
   readonly id: ReplicaId;
   /** All masters, and the one that counts as the leader. */
   readonly masters: readonly ReplicaId[];
@@ -144,7 +147,7 @@ function leaseCall(request: LeaseCall, { space, newLease }: CallContext): EtcdCa
         type: 'leaseRevoked',
         revision,
       }));
-    // This method is a stream. A call with one message is a stream with one message.
+    // `LeaseKeepAlive` is a streaming RPC, but a unary call looks the same on the wire as a stream with one message.
     case 'leaseKeepAlive':
       return repeatable(
         'Lease/LeaseKeepAlive',
@@ -210,7 +213,7 @@ function leaseNotFound(id: LeaseId): StoreReply {
 
 type Read<Reply> = (response: Reply, revision: Revision) => StoreReply;
 
-/** Creates a call that may have been carried out although its response is lost. */
+/** Creates a call that must not be retried, because it may have taken effect even if its response is lost. */
 function once<Reply extends { readonly header: ResponseHeader | null }>(
   method: string,
   bytes: Uint8Array,

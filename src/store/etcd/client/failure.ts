@@ -1,4 +1,7 @@
-/** Failed calls of an etcd as errors of the store. Models etcd api/v3rpc/rpctypes/error.go. */
+/**
+ * Maps gRPC errors from an external etcd to store errors. A *definite* error means that the request had no effect, and
+ * an *indefinite* one that its outcome is unknown. Models etcd api/v3rpc/rpctypes/error.go.
+ */
 import { definiteError, indefiniteError, type StoreError, type StoreErrorCode } from '../../replica/store-error.ts';
 import { failures, grpcCodes } from '../failure.ts';
 import { connectionProblem } from './suitability.ts';

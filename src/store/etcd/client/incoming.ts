@@ -1,4 +1,7 @@
-/** Responses of an etcd in terms of the store. */
+/**
+ * Converts the responses of an external etcd into the result types of Threemaster's store. It maps etcd keys back to
+ * store keys (key-space.ts), and drops keys that do not belong to this cluster.
+ */
 import { must } from '../../../base/assert.ts';
 import type { Event } from '../../mvcc/event.ts';
 import type { KeyValue, LeaseId, Revision } from '../../mvcc/key-value.ts';
@@ -11,8 +14,8 @@ import type { KeySpace } from './key-space.ts';
 type WireKeyValue = MessageOf<typeof keyValue>;
 
 /**
- * Returns the value of a key as the store has it, because kube-apiserver writes objects in another form. Null if the
- * value cannot be read. The key then does not exist for the cluster.
+ * Converts an etcd value to the store's encoding, which differs for objects that kube-apiserver wrote. Returns null if
+ * the value cannot be read. The cluster then treats the key as absent.
  */
 export type ValueReader = (key: string, value: Uint8Array) => Uint8Array | null;
 

@@ -1,14 +1,14 @@
 /**
- * The keys of a store inside an etcd that other programs may use, too. All of them begin with the prefix of the
- * cluster, which is `/registry` unless the user has chosen another one:
+ * Maps the store's keys to keys in an external etcd, which other programs may share. All mapped keys begin with the
+ * cluster's prefix, `/registry` by default. There are three *regions*:
  *
  *   store                               etcd
  *   /registry/pods/default/web          /registry/pods/default/web
  *   /threemaster/elections/scheduler    /registry.threemaster/elections/scheduler
  *   lock/build/1f                       /registry.keys/lock/build/1f
  *
- * So objects have the keys that kube-apiserver gives them, and kube-apiserver never reads the other keys. All keys of
- * the cluster are neighbours, because the dot comes directly before the slash.
+ * So objects have the keys that kube-apiserver gives them, and kube-apiserver never reads the other keys. One range
+ * covers all keys of the cluster, because `.` directly precedes `/` in ASCII.
  */
 import { isSingleKey, type KeyRange, prefixRange } from '../../mvcc/key-range.ts';
 

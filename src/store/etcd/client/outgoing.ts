@@ -1,5 +1,6 @@
 /**
- * Requests of the store as messages for an etcd. The opposite direction stands in ../transaction.ts and ../range.ts.
+ * Converts range and transaction requests of Threemaster's store into protobuf messages for an external etcd. The
+ * reverse conversion, for serving etcd's API, is in ../transaction.ts and ../range.ts.
  */
 import { assert } from '../../../base/assert.ts';
 import type { KeyRange } from '../../mvcc/key-range.ts';

@@ -1,9 +1,12 @@
-/** Decides before the start whether a cluster can use an etcd. */
+/**
+ * Startup checks for an external etcd as a cluster's store: its version and alarms, and the owner record that tells
+ * which cluster the data under a key prefix belongs to. It also words the errors for a failed check.
+ */
 import { utf8, utf8Text } from '../../../base/bytes.ts';
 import type { MessageOf } from '../codec.ts';
 import type { statusResponse } from '../maintenance-messages.ts';
 
-/** The owner of the data under a prefix. Its key exists as long as the data. */
+/** The JSON value of `ownerKey`, which identifies the cluster that owns the data under a prefix. */
 export interface EtcdOwner {
   readonly clusterId: string;
   /** How often the cluster was started. */

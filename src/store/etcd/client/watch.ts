@@ -1,6 +1,6 @@
 /**
- * A watch of the store at an etcd. It survives the connection: after an interruption, it asks for the events from the
- * next revision on, at the same or another member. Events wait here until the subscriber can take them.
+ * Implements a store watch on top of an external etcd's Watch stream. After a disconnect, it resumes from the next
+ * revision, on the same or another member. Events are buffered here until the subscriber can take them.
  */
 import { emptyBytes } from '../../../base/bytes.ts';
 import type { Event } from '../../mvcc/event.ts';
@@ -28,7 +28,7 @@ export interface Portion {
   readonly fragment: boolean;
 }
 
-/** Items are limited, so that a heartbeat waits for one item at most. */
+/** Stream items are kept small, because a heartbeat on the same connection may have to wait behind one. */
 const eventsPerItem = 500;
 const bytesPerItem = 64 * 1024;
 /** If more events wait, the watch is interrupted until the subscriber has taken all of them. */
@@ -72,7 +72,7 @@ export class EtcdWatch {
     return watchRequest.encode({ create: { ...this.#range, startRevision: this.#nextRevision, filters, previous } });
   }
 
-  /** Handles a message. Throws if the bytes are none. */
+  /** Handles a message. Throws if the bytes are not a WatchResponse. */
   take(bytes: Uint8Array): WatchUpdate {
     const response = watchResponse.decode(bytes);
     const revision = (response.header?.revision ?? 0) as Revision;
