@@ -111,7 +111,7 @@ class Attempts implements QueuedUpdate {
   /** Becomes the head of the queue again, and resolves with whether that was necessary. */
   async #returnIfOvertaken(): Promise<boolean> {
     if (this.#queue.isHead(this)) return false;
-    // The client's own updates have probably made the work so far useless, so it does not count. That holds only once.
+    // Restart the timeout, once, because the client's own updates have probably invalidated the work so far.
     if (!this.#wasOvertaken && !this.isDeadlineFixed)
       this.deadline.extendTo(this.#clock.monotonicMs() + this.deadline.timeoutMs);
     this.#wasOvertaken = true;

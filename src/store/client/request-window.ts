@@ -12,12 +12,15 @@ import type { StoreRequest } from '../replica/store-request.ts';
 import type { StoreClock } from './store-connection.ts';
 import { StoreRequestError } from './store-request-error.ts';
 
-/** With more open requests than this, the size of a large reply is learned first, and counts towards the window. */
+/**
+ * With this many open requests, a further one is sent with a small reply limit. If its reply is larger, the store
+ * reports the size, and the request is retried with that size counted against the window.
+ */
 const unpacedMax = 2;
 
 /**
- * The part of its time that a request can wait here. One that is sent just before its deadline would leave the window
- * at once, while the store still works on it, so a slow store would get the whole backlog.
+ * The fraction of its timeout that a request may wait here. A request sent just before its deadline would free its slot
+ * at once while the store still works on it, so a slow store would be flooded with the whole backlog.
  */
 const waitShare = 0.8;
 

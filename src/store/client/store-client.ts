@@ -404,7 +404,7 @@ function shouldTryOtherReplica(request: StoreRequest, { code, definite }: StoreR
   );
 }
 
-/** Completes "waiting for". */
+/** Returns the phrase that follows "waiting for" in a timeout message. */
 function awaitedBy(request: StoreRequest): string {
   if (request.type === 'leaseKeepAlive') return 'the store to renew a lease';
   return isRead(request) ? 'the store to serve a read' : 'the store to commit a write';

@@ -35,7 +35,7 @@ export function lockLost(title: string, detail = 'nothing was written'): StoreRe
   return new StoreRequestError({ code: 'lockLost', definite: true, message });
 }
 
-/** `what` completes "waiting for". */
+/** `what` is the phrase that follows "waiting for" in the message. */
 export function storeCancelled(what: string): StoreRequestError {
   return new StoreRequestError({ code: 'cancelled', definite: false, message: stoppedText(what) });
 }

@@ -15,7 +15,7 @@ export interface QueuedUpdate {
 
 /** How long the waiters wait for each kind of step, in addition to the time that it is expected to take. */
 const patienceMs = {
-  /** The first call of a change may never end, or may wait for one of them. */
+  /** The user's `change` callback may never return, or may itself wait for a queued update. */
   change: 100,
   /** A change that was overtaken must be able to succeed while others keep arriving. */
   repeatedChange: 2_500,
@@ -138,7 +138,8 @@ export class UpdateQueue {
     if (head === null || this.#step === null || this.#timeouts.size === 0) return;
     const { step, sinceMs, expectedMs } = this.#step;
     let waitMs = expectedMs + patienceMs[step];
-    // A change never takes more than half of a fixed timeout. The store would not be faster for the waiter.
+    // A `change` callback may use at most half of a waiter's fixed timeout. Store requests are exempt, because the
+    // store would be just as slow for the waiter.
     if (step !== 'request') for (const timeoutMs of this.#timeouts.keys()) waitMs = Math.min(waitMs, timeoutMs / 2);
     const afterMs = sinceMs + waitMs - this.#clock.monotonicMs();
     this.#cancelOvertaking = this.#clock.after(Math.max(0, Math.ceil(afterMs)), () => this.leave(head));

@@ -31,7 +31,7 @@ import { electionRetryMs, waiterPollMsMax, waiterPollMsMin } from './limits.ts';
 
 /**
  * Emits a revision at which the key is gone, and completes. `renewed$` emits after each renewal of the waiter's lease.
- * If another replica than the watched one has replied that, the watch follows.
+ * If a renewal has failed over to another replica, the watch moves there too.
  */
 export function deletion$(
   { ahead, revision }: Blocker,

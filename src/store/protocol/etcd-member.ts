@@ -1,2 +1,2 @@
-/** The name by which fault rules know an etcd that has the data of the cluster. */
+/** The name by which fault injection rules refer to an external etcd that stores the cluster's data. */
 export const etcdMember = 'etcd';

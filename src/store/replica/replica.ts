@@ -1,6 +1,7 @@
 /**
- * One replica of the store, as a step machine. The host passes a batch of inputs (tick, receive, request, persisted and
- * others), then calls `takeEffects` and carries out the effects.
+ * One replica of the store, Threemaster's etcd-like key-value database, as a state machine without I/O. Its host (the
+ * actor around it) passes in a batch of inputs (tick, receive, request, persisted and others), then calls `takeEffects`
+ * and carries out the effects. One such cycle is a *turn*.
  *
  * This class takes the inputs and decides the order of work in a turn. Each part has one job: `ReplicatedLog` runs
  * Raft, the disk and snapshots, `Proposer` handles writes, `LinearizableReads` reads, `Lessor` leases, and
@@ -139,19 +140,21 @@ export class Replica {
     this.#lessor.tick(nowMs);
   }
 
-  /** Reports how many ticks later than planned the host ran, and how many the hosts of the others are behind. */
+  /**
+   * Reports by how many ticks the host of this replica was scheduled late, and by how many the hosts of its peers lag.
+   */
   ranLate(ticks: number, othersTicks: number): void {
     this.#log.raft.ranLate(ticks, othersTicks);
   }
 
   /**
-   * Returns the number of next ticks that would only be counted if nothing else happens. The host need not wake up for
-   * them.
+   * Returns how many of the next ticks are *quiet*: unless an input arrives, they only advance counters, so the host
+   * can sleep through them.
    */
   quietTicks(): number {
     const { raft } = this.#log;
-    // A leader wakes up for its heartbeats, which is often enough to check its deadlines. One whose disk blocks it
-    // does not learn that it was replaced.
+    // A leader wakes up for heartbeats often enough to check request deadlines. That does not hold while it is blocked
+    // on its disk, because it would not notice that it was deposed.
     if ((this.#isLeader && !this.#log.isBlocked) || !this.#isWaiting) return raft.quietTicks();
     return Math.min(raft.quietTicks(), Math.max(0, this.#deadlineTicks - this.#ticks - 1));
   }
@@ -258,7 +261,8 @@ export class Replica {
   takeEffects(): ReplicaEffect[] {
     this.#proposer.dropDeposed();
     const { leader } = this.#leadership;
-    // Until the log is open, another start could use the same numbers.
+    // Send nothing until this incarnation's first WAL write is durable. After a crash before that, the next incarnation
+    // would reuse the same session and request numbers.
     if (this.#log.isOpen && leader !== noReplica) {
       this.#proposer.flush(this.#nowMs);
       this.#reads.flush(leader, this.#nowMs);

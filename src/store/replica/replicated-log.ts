@@ -1,6 +1,7 @@
 /**
- * Runs the Raft node of a replica and carries out its Readies: writes to disk, sends messages, applies committed
- * entries to the state machine, and makes and installs snapshots. It reports the results to its listener, the Replica.
+ * Runs the Raft node of a replica and carries out each `Ready` (a batch of work from Raft): writes to disk, sends
+ * messages, applies committed entries to the state machine, and makes and installs snapshots. It reports the results to
+ * its listener, the Replica.
  *
  * This class ensures the order of these steps. Entries are written before the hard state that refers to them. Votes and
  * acknowledgements are sent after their writes are durable. Entries are applied once and in order. Files are deleted
@@ -28,7 +29,7 @@ import { type ReceivedSnapshot, SnapshotTransfers } from './snapshot-transfer.ts
 import type { AppliedBatch, StateMachine } from './state-machine.ts';
 import { StateExport } from './state-snapshot.ts';
 
-/** The number of replicas that a cluster can have. */
+/** Snapshot retries are staggered over this many slots, the maximum number of replicas in a cluster. */
 const staggeredReplicas = 7;
 
 /** The log in memory is trimmed this often while it grows by the size of the tail that it keeps. */
@@ -114,7 +115,10 @@ export class ReplicatedLog {
     return this.#isOpen;
   }
 
-  /** etcd takes the next Ready when the last one is durable. A received snapshot is kept only for this turn. */
+  /**
+   * True while the next Ready must wait for the previous one to be durable, as in etcd. A received snapshot lifts the
+   * block, because it is only kept for this turn.
+   */
   get isBlocked(): boolean {
     return this.#waitsForDisk && this.#persists.isBusy && this.#received === null;
   }
@@ -340,7 +344,10 @@ export class ReplicatedLog {
     return { ...this.#applied, membership: this.#membership };
   }
 
-  /** Raft's snapshot message names an index. The state that is sent is the current one, which is at least as new. */
+  /**
+   * Sends a Raft message. For a snapshot message, it transfers the current state, which is at least as new as
+   * requested.
+   */
   #sendRaft(message: Message): void {
     if (message.type !== 'snapshot') this.#send({ type: 'raft', from: this.#id, to: message.to, message });
     else for (const chunk of this.#transfers.start(message, this.#export())) this.#send(chunk);

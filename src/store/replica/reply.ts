@@ -1,4 +1,7 @@
-/** Creates the replies of the store from outcomes and from its state. */
+/**
+ * Builds a store replica's replies to clients: from the outcome of an applied command for writes, and from the current
+ * MVCC state for reads and lease queries.
+ */
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';

@@ -1,7 +1,6 @@
 /**
- * Checks that a request or a watch has the form that its type promises. Programs in JavaScript can send anything, and a
- * replica that met a string instead of a number later, perhaps in its log, would end for all clients. The checks take
- * about a microsecond.
+ * Validates the runtime types of a store request or watch. JavaScript callers can send anything, and a malformed value
+ * that reached the Raft log would crash the replica for all clients. The checks take about a microsecond.
  */
 import { shown } from '../../base/argument-checks.ts';
 import type { KeyRange } from '../mvcc/key-range.ts';

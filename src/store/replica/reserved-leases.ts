@@ -1,7 +1,7 @@
 /**
- * The leases of the cluster's own components have IDs from a range of their own. So the ID tells the owner from the
- * moment of the grant, before any key is attached. The range is narrow and lies at no round number, because clients of
- * etcd may choose their IDs.
+ * Reserves a range of lease IDs for the cluster's own components, so that pods that use the etcd API can be denied
+ * access to those leases. The ID identifies such a lease from the moment of its grant, before any key is attached. The
+ * range is narrow and starts at an arbitrary number, because etcd clients may choose their own IDs.
  */
 import type { LeaseId } from '../mvcc/key-value.ts';
 

@@ -28,8 +28,8 @@ export class Retention {
 
   /**
    * Returns the revision for compaction once per interval: the revision that was current one interval ago. Otherwise
-   * returns null. Without space, the history can be shorter, so that deleted data free space soon. The first compaction
-   * that frees enough may fall into the middle of the deletions, so the next one is early, too.
+   * returns null. While the store is full, the interval can be shorter, so that deletions free space soon. One more
+   * short interval follows when there is space again, because the user may still have been deleting.
    */
   due(nowMs: MonotonicMs, current: Revision, hasSpace = true): Revision | null {
     const intervalMs = hasSpace && this.#hadSpace ? this.#intervalMs : this.#fullIntervalMs;

@@ -1,4 +1,7 @@
-/** Cuts the file of a snapshot into parts, so that a large one is never in memory as a whole. */
+/**
+ * Splits the writing of a replica's snapshot file into parts, one for each tick, so that a large snapshot is never in
+ * memory as a whole.
+ */
 import { lengthOfParts } from '../../base/bytes.ts';
 
 export interface SnapshotPart {
@@ -19,7 +22,8 @@ export class SnapshotParts {
   #isComplete = false;
 
   /**
-   * A file that may not fit on the disk has one part, which is refused before it takes the space that the log needs.
+   * With `mayNotFit`, the file is written as one part, so that it can be refused before it uses up the disk space that
+   * the log needs.
    */
   constructor(file: string, mayNotFit: boolean) {
     this.#file = file;

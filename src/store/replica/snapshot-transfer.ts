@@ -1,7 +1,7 @@
 /**
- * Sends a state to a follower that the log cannot bring up to date any more. The state is sent in chunks with a window.
- * Chunks without an acknowledgement are repeated. If that does not help, the transfer is given up, and Raft asks for a
- * new one.
+ * Raft's InstallSnapshot: streams the leader's state to a follower that needs entries which are already compacted.
+ * Chunks are sent with a sliding window, and unacknowledged ones are retransmitted. If the transfer stalls, it is
+ * abandoned, and Raft requests a new one.
  */
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -150,7 +150,9 @@ export class SnapshotTransfers {
   readonly #incoming = new Map<ReplicaId, IncomingSnapshot>();
   #nextTransfer: number;
 
-  /** `session` is the session of this start. Receivers rely on numbers that increase also over restarts. */
+  /**
+   * `session` numbers this incarnation of the replica. Receivers rely on transfer numbers increasing across restarts.
+   */
   constructor(session: number) {
     this.#nextTransfer = firstAskNumber(session);
   }

@@ -1,7 +1,7 @@
 /**
- * Applies the log to the keyspace. It is deterministic: the same entries give the same state and outcomes on every
- * replica, with any options and at any time. It also stores the last applied number of the newest session of each
- * replica; see command.ts.
+ * The replicated state machine of the store: applies committed Raft entries to the MVCC keyspace. It is deterministic,
+ * so the same entries give the same state and outcomes on every replica. To skip duplicate entries, it also stores the
+ * last applied command number of each replica's newest session (incarnation); see command.ts.
  */
 import { assert, must } from '../../base/assert.ts';
 import type { MvccFailure } from '../mvcc/failure.ts';

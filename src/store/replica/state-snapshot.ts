@@ -49,8 +49,8 @@ export class StateExport {
 }
 
 /**
- * Returns the file of a state that comes from elsewhere. Its keys keep their revisions, and have no history. `marker`
- * is the only write of the revision after the last one.
+ * Returns a snapshot file for data from a backup or from disaster recovery. Its keys keep their revisions, and have no
+ * history. `marker` is the only write of the revision after the last one.
  */
 export function foreignState(
   metadata: SnapshotMetadata,

@@ -1,5 +1,6 @@
 /**
- * Reads the files of replicas that do not run, and compares their logs. Changes no file.
+ * Reads and compares the on-disk logs of stopped store replicas, for example to choose the one to recover from after
+ * the quorum is lost. It changes no file.
  */
 import { must } from '../../base/assert.ts';
 import { emptyBytes } from '../../base/bytes.ts';
@@ -22,7 +23,10 @@ export interface SurvivingLog {
   readonly replica: ReplicaId;
   /** The file of the state at the beginning of the log, or null for an empty store. */
   readonly state: Uint8Array | null;
-  /** The folder is an older copy. Its data are right, but the replica has forgotten later promises. */
+  /**
+   * The directory was replaced by an older copy. Its data is valid, but the replica has forgotten later votes and
+   * acknowledgements.
+   */
   readonly isRolledBack: boolean;
 }
 
