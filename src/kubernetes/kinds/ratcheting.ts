@@ -1,8 +1,8 @@
 /**
- * Separates the faults that a change causes from those that the object already had. An earlier version has accepted
- * objects that the current rules refuse. Their labels, their status and their finalizers must remain changeable, or
- * nobody could repair or delete them. Kubernetes calls this ratcheting, and has it for single fields (apimachinery
- * pkg/api/validate).
+ * Validation ratcheting: an update is rejected only for errors that it introduces, not for those that the object
+ * already had. An earlier version may have accepted objects that the current rules reject, and their labels, status and
+ * finalizers must remain changeable, or nobody could fix or delete them. Kubernetes does this for single fields
+ * (apimachinery pkg/api/validate).
  */
 import type { FieldError } from '../api/field-error.ts';
 import { fieldOf, isJsonObject } from '../api/json/json.ts';

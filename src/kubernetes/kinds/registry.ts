@@ -5,6 +5,8 @@
  * The table has one line for each resource, in the order of discovery:
  * `group|version|resource|kind|N or C|singular|short names|categories|verbs|subresources`, a subresource as
  * `name=group/version/kind=verbs`, verbs as letters. As in Kubernetes, alpha and beta versions are disabled by default.
+ * `N` means namespaced and `C` cluster-scoped, as in
+ * `apps|v1|deployments|Deployment|N|deployment|deploy|all|cdxglpuw|status=apps/v1/Deployment=gpu`.
  */
 
 import { must } from '../../base/assert.ts';

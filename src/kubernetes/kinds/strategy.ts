@@ -39,7 +39,7 @@ import { restStrategyOf } from './strategies.ts';
 
 type Write = 'create' | 'update' | 'status';
 
-/** An update of these kinds can set any generateName that fits into a path. So can most writes to a status. */
+/** For updates of these kinds, and for most status writes, `generateName` only has to be valid in a URL path. */
 const withFreePrefix: ReadonlySet<string> = new Set(
   `CSIDriver CertificateSigningRequest CronJob DaemonSet Deployment HorizontalPodAutoscaler Lease PodTemplate
   PriorityClass ReplicaSet ResourceQuota ResourceSlice Service ServiceCIDR StatefulSet`.split(/\s+/),

@@ -1,5 +1,6 @@
 /**
- * Validates the fields that the controllers of pods have in common: selector, template, replicas and their counts.
+ * Validates the fields that workloads with a pod template, such as Deployments, have in common: selector, template,
+ * replicas and their counts.
  * Models pkg/apis/apps/validation.
  */
 

@@ -1,8 +1,7 @@
 /**
  * Frames UDP datagrams as HTTP capsules, so that they can be tunneled over a byte stream. A capsule has a type, a
- * length and a value. A datagram has type 0, and its value begins with context ID 0, so the payload `hi` becomes `00 03
- * 00 68 69`. Other types and contexts are ignored.
- * Types and lengths are QUIC varints.
+ * length and a value. A datagram has type 0, and its value begins with context ID 0, so the payload `hi` becomes
+ * `00 03 00 68 69`. Other types and contexts are ignored. Types and lengths are QUIC varints.
  * Models RFC 9297 section 3.2 and RFC 9298 section 5. For varints see RFC 9000 section 16.
  */
 import { concatBytes } from '../../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
- * The type in which each CEL library (strings, lists, URLs and so on) declares its functions. For example, `{ trim:
- * [['string.() string', run]] }` declares a method of strings that takes no arguments and returns a string.
+ * The type in which each CEL library (strings, lists, URLs and so on) declares its functions. For example,
+ * `{ trim: [['string.() string', run]] }` declares a method of strings that takes no arguments and returns a string.
  */
 import type { CelValue } from './values.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Objects that a CEL expression creates for a mutating admission policy, such as `Object{spec: Object.spec{replicas:
- * 1}}`, and the conversion of values to JSON.
+ * Objects that a CEL expression creates for a mutating admission policy, such as
+ * `Object{spec: Object.spec{replicas: 1}}`, and the conversion of values to JSON.
  * Models apiserver pkg/cel/mutation and pkg/cel/mutation/dynamic.
  */
 import { encodeBase64 } from '../../../base/base64.ts';

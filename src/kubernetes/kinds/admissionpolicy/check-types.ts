@@ -1,6 +1,6 @@
 /**
- * Type-checks the expressions of a policy against the kinds that it matches. Errors become warnings in the status of
- * the policy.
+ * Type-checks the CEL expressions of a ValidatingAdmissionPolicy against the kinds that it matches. Errors become
+ * warnings in the status of the policy.
  * Models apiserver pkg/admission/plugin/policy/validating/typechecking.go.
  */
 

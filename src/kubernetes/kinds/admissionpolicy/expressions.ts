@@ -1,6 +1,6 @@
 /**
- * Expressions of admission webhooks and policies: the variables that they can use, with their types. They belong to the
- * kinds, because an expression is compiled when its object is validated.
+ * Compiles the CEL expressions of admission webhooks and policies, and declares the variables that they can use. This
+ * is part of the kinds, because an expression is compiled when its object is validated.
  * Models apiserver pkg/admission/plugin/cel/compile.go.
  */
 

@@ -1,5 +1,6 @@
 /**
- * The variables of a policy: named expressions. Each expression can use the variables before it.
+ * Compiles the `variables` of an admission policy, which are named CEL expressions. Each expression can use the
+ * variables before it.
  * Models apiserver pkg/admission/plugin/cel/composition.go.
  */
 import type { ExpressionAge } from '../../api/cel/compile.ts';

@@ -1,6 +1,6 @@
 /**
- * The types of built-in kinds for the type checks of expressions. Models apiserver pkg/cel/common/schemas.go
- * SchemaDeclType.
+ * The CEL types of built-in kinds, for type-checking the expressions of admission policies. Models apiserver
+ * pkg/cel/common/schemas.go SchemaDeclType.
  */
 
 import { dyn, listOf, mapOf, objectOf, type StaticType, simpleType, string } from '../../api/cel/types.ts';

@@ -1,7 +1,8 @@
 /**
  * Tables of objects, as kubectl prints them. The columns come from a string table with one line for each resource:
- * `group|version|resource|Name:type[:format][*priority]…`. The cells come from one function for each kind. A kind
- * without such a function has only the columns Name and Age.
+ * `group|version|resource|Name:type[:format][*priority]…`, such as
+ * `apps|v1|deployments|Name:string:name|Ready:string|Images:string*1`. The cells come from one function for each kind.
+ * A kind without such a function has only the columns Name and Age.
  * Models kubernetes pkg/printers/internalversion/printers.go.
  */
 

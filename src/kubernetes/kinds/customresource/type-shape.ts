@@ -1,6 +1,6 @@
 /**
- * The shape of a custom kind for field ownership, made from its structural schema. A list is atomic unless the schema
- * defines how its items are identified.
+ * Derives the server-side apply schema (the *shape*) of a custom resource from its structural schema. A list is atomic
+ * unless the schema defines how its items are identified.
  * Models kube-openapi pkg/schemaconv and the x-kubernetes-* extensions.
  */
 import { deducedShape, type ListShape, type MapShape, type TypeShape } from '../../api/managed-fields/type-shape.ts';

@@ -1,4 +1,7 @@
-/** Reads a JSONSchemaProps tree, which may be invalid. */
+/**
+ * Helpers that walk the OpenAPI schema (JSONSchemaProps) of a CustomResourceDefinition before it is known to be valid.
+ * A *junctor* is one of `allOf`, `anyOf`, `oneOf` and `not`.
+ */
 import { at, child, type FieldError, invalid, required } from '../../api/field-error.ts';
 import { entriesOf, fieldOf, isJsonObject, itemsOf, type Json, type JsonObject } from '../../api/json/json.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Validates the defaults in a schema. Each default must be a value that a client could send. A default inside metadata
- * is validated as a part of a whole object, because the rules for metadata are the same for all objects.
+ * Validates the defaults in the schema of a CustomResourceDefinition. Each default must be a value that a client could
+ * send. A default inside metadata is validated as a part of a whole object, because the rules for metadata are the same
+ * for all objects.
  * Models apiextensions-apiserver pkg/apiserver/schema/defaulting/validation.go.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Validates the expressions of x-kubernetes-validations. They must compile, they can use `oldSelf` only where the old
- * value can be found, and they must not be too expensive. The schema must be structural, because types and sizes
+ * Validates the CEL expressions of x-kubernetes-validations. They must compile, they can use `oldSelf` only where the
+ * old value can be found, and they must not be too expensive. The schema must be structural, because types and sizes
  * depend on it.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation.
  */

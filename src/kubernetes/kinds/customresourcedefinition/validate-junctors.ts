@@ -1,6 +1,7 @@
 /**
- * Validates the contents of allOf, anyOf, oneOf and not. They can restrict values, but not define the structure of
- * objects. An integer or string can repeat its two types there, because many generators write this.
+ * Validates the *junctors* (allOf, anyOf, oneOf and not) in the schema of a CustomResourceDefinition. They can restrict
+ * values, but not define the structure of objects. An `x-kubernetes-int-or-string` field may list its two types there,
+ * because many generators write this.
  * Models apiextensions-apiserver pkg/apiserver/schema/{validation,complete}.go.
  */
 import { at, child, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';

@@ -1,6 +1,7 @@
 /**
- * Validates the schema of a version. The functions walk the JSONSchemaProps tree as the client sent it. Defaults are
- * checked only in a structural schema, and expressions only if the defaults are valid, too.
+ * Validates the OpenAPI schema of one version of a CustomResourceDefinition. The functions walk the JSONSchemaProps
+ * tree as the client sent it. Defaults are checked only in a structural schema, and expressions only if the defaults
+ * are valid, too.
  * Models apiextensions-apiserver pkg/apis/apiextensions/validation validateCustomResourceDefinitionValidation.
  */
 
@@ -30,7 +31,7 @@ export function* validateSchema(
   hasStatus = false,
   stored: ReadonlySet<string> = new Set(),
 ): Sliced<FieldError[]> {
-  // Each walk over the whole tree counts.
+  // The size of the schema is reported as the work done by each walk over it, so that the caller can pause in between.
   const { length } = jsonText(tree);
   const root = hasStatus ? validateRootWithStatus(tree, path) : [];
   if (tree['nullable'] === true)

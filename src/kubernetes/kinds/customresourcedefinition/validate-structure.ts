@@ -1,5 +1,6 @@
 /**
- * Validates that a schema is structural: every field has a type, and allOf, anyOf, oneOf and not only restrict values.
+ * Validates that the schema of a CustomResourceDefinition is structural: every field has a type, and allOf, anyOf,
+ * oneOf and not only restrict values.
  * Models apiextensions-apiserver pkg/apiserver/schema/validation.go.
  */
 import { at, child, type FieldError, forbiddenField, invalid, required } from '../../api/field-error.ts';

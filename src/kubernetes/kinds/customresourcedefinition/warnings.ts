@@ -1,6 +1,6 @@
 /**
- * Warns about formats that have no effect. Models apiextensions-apiserver
- * pkg/registry/customresourcedefinition/strategy.go.
+ * Warns about `format` values in the schema of a CustomResourceDefinition that have no effect. Models
+ * apiextensions-apiserver pkg/registry/customresourcedefinition/strategy.go.
  */
 import { type JsonObject, quoted } from '../../api/json/json.ts';
 import { isKnownFormat } from '../structural/formats.ts';

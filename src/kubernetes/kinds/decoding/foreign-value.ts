@@ -1,6 +1,6 @@
 /**
- * Reads objects that kube-apiserver has stored: protobuf for built-in kinds, and JSON for others. The result is JSON as
- * Threemaster stores it, in which only kind and apiVersion stand before metadata.
+ * Reads objects that a real kube-apiserver has stored in etcd: protobuf for built-in kinds, and JSON for others. The
+ * result is JSON as Threemaster stores it, in which only kind and apiVersion stand before metadata.
  */
 import { utf8, utf8Text } from '../../../base/bytes.ts';
 import { parseApiVersion } from '../../api/group-version.ts';

@@ -7,6 +7,7 @@
  *   d duration, x number or string, j any JSON, []T list, {}T map, @Struct or @package.Struct, T|@Struct either;
  *   #number in protobuf, p pointer in Go, o omitempty, ? optional, ! required, L list type, K list map keys,
  *   M map type, S patch strategies, k merge key, =JSON declared default.
+ * For example, `protocol s o ? ="TCP"` is an optional string with omitempty and the default TCP.
  * The table contains the protobuf number of a field only if it does not follow that of the previous field. `#2/1` is
  * field 1 in message 2, and `#-` means that there is no number. A line is parsed when it is first needed, so a thread
  * only parses the kinds that it uses. Threads that need no schemas only import registry.ts.

@@ -1,7 +1,7 @@
 /**
- * The shapes of built-in kinds for field ownership, made from the schema table. A list is atomic unless its Go type
- * defines how items are identified or merged. Shapes are created when they are first needed and then cached, because
- * structs can contain themselves.
+ * Derives the server-side apply schemas (*shapes*) of built-in kinds from the schema table. A list is atomic unless its
+ * Go type defines how items are identified or merged. Shapes are created when they are first needed and then cached,
+ * because structs can contain themselves.
  * Models kube-openapi pkg/schemaconv.
  */
 

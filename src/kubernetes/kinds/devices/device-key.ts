@@ -1,4 +1,4 @@
-/** The names of devices across all drivers. */
+/** Cluster-wide keys for the devices of Dynamic Resource Allocation, made from driver, pool and device name. */
 
 export interface DeviceAddress {
   readonly driver: string;

@@ -1,6 +1,7 @@
 /**
- * Selects devices with an expression such as `device.attributes["gpu.example.com"].model == "a"`. If a device has
- * nothing in a domain, the domain is an empty map, so that the expression does not fail.
+ * Selects devices for Dynamic Resource Allocation with a CEL expression such as
+ * `device.attributes["gpu.example.com"].model == "a"`. If a device has nothing in a domain, the domain is an empty map,
+ * so that the expression does not fail.
  * Models k8s.io/dynamic-resource-allocation/cel/compile.go.
  */
 

@@ -1,6 +1,6 @@
 /**
- * The endpoints of a server that registers its own address for its Service: an EndpointSlice, and the same as
- * Endpoints.
+ * Builds the EndpointSlice and the equivalent Endpoints object for a server that is not a pod and publishes its own
+ * address for a Service, such as the cluster's DNS server.
  */
 
 import { serviceNameLabel, skipMirrorLabel } from '../endpointslice/labels.ts';

@@ -1,7 +1,7 @@
 /**
- * Keeps the events of one component few. Many similar events about an object, such as the names of 500 new pods, are
- * combined into one, and an object has a limited number of writes of each type in a time. Without this, the events of a
- * large change cost as much as the change itself. Models client-go tools/record (events_cache.go).
+ * Aggregates and rate-limits the Events of one component. Many similar events about an object, such as those for 500
+ * new pods, are combined into one, and the writes for each object and event type are rate-limited. Without this, the
+ * events of a large change cost as much as the change itself. Models client-go tools/record (events_cache.go).
  */
 import type { WallMs } from '../../../base/brand.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../api/object-meta.ts';
@@ -81,8 +81,8 @@ function regainedBy({ countedMs }: Budget, nowMs: WallMs): number {
 }
 
 /**
- * Makes an entry the most recent one. Forgets the least recent ones, if there are too many or if they are as good as
- * new ones. Most are about objects that are long gone.
+ * Inserts into an LRU cache. Evicts the oldest entries while the cache is full, or while their state equals that of a
+ * fresh entry (`isAsNew`), because most are about objects that are long gone.
  */
 function remember<Value>(map: Map<string, Value>, key: string, value: Value, isAsNew: (value: Value) => boolean): void {
   map.delete(key);

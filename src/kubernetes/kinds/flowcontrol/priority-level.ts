@@ -96,7 +96,7 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
   const fieldPath = child(path, 'handSize');
   if (handSize > queues)
     return [...errors, invalid(fieldPath, handSize, `should not be greater than queues (${queues})`)];
-  // A hash must have enough bits to deal a hand of queues.
+  // Shuffle sharding picks `handSize` of the queues from one hash, which must have enough bits for that.
   const bits = queues > 0 ? Math.ceil(Math.log2(queues) * handSize) : 0;
   if (bits <= hashBitsMax) return errors;
   const need = `required entropy bits of deckSize ${queues} and handSize ${handSize}`;

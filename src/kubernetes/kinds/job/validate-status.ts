@@ -122,7 +122,7 @@ function validateIndexes(spec: JobSpec, { completedIndexes = '', failedIndexes }
   return errors;
 }
 
-/** What a Job has reached cannot be taken back. */
+/** Checks that a Job's progress is not undone, for example by removing the condition `Complete`. */
 function validateProgress(spec: JobSpec, status: JobStatus, former: JobStatus): FieldError[] {
   const [has, had] = [status, former].map(
     ({ conditions }) =>

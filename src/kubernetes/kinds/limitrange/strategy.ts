@@ -64,7 +64,10 @@ function setContainerDefaults(item: Mutable<LimitRangeItem>): void {
   item.defaultRequest = { ...item.min, ...item.default, ...item.defaultRequest };
 }
 
-/** The first field must not exceed the second. The error stands at the third, and shows the value of the fourth. */
+/**
+ * Each row is: the lower field, the upper field, the field at which the error is reported, the field whose value it
+ * shows, and the message.
+ */
 const orders: readonly (readonly [AmountField, AmountField, AmountField, AmountField, string])[] = [
   ['min', 'max', 'min', 'min', 'min value % is greater than max value %'],
   ['min', 'defaultRequest', 'defaultRequest', 'defaultRequest', 'min value % is greater than default request value %'],

@@ -94,7 +94,8 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
  * remains above the current capacity. The other fields cannot change.
  */
 function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  // The groups of data sources were not always checked, and are not once a claim has one.
+  // Older releases did not validate the `apiGroup` of a data source, so it is not validated if the claim already has
+  // one.
   const hasGroup = (old.spec.dataSource?.apiGroup ?? old.spec.dataSourceRef?.apiGroup) !== undefined;
   const errors = validateClaimSpec(next.spec, 'spec').filter(({ field }) => !hasGroup || !field.endsWith('.apiGroup'));
   const isBound = old.status?.phase === 'Bound';

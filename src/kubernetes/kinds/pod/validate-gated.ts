@@ -1,6 +1,6 @@
 /**
  * The rules of a pod spec that depend on the flags of the API server. The other rules are those of the newest release
- * with its default gates; this file adds to their errors and takes from them.
+ * with its default gates; this file adds errors to their result, and removes those that a feature gate allows.
  * Models the PodValidationOptions of kubernetes pkg/api/pod/util.go.
  */
 

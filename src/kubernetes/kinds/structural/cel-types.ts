@@ -1,5 +1,5 @@
 /**
- * The types and maximum sizes of a custom resource's fields. The types are used to check validation rules, and the
+ * The CEL types and maximum sizes of a custom resource's fields. The types are used to check validation rules, and the
  * sizes to estimate their costs. If a schema sets no limit, it is the maximum size of a request, divided by the minimum
  * size of an item in JSON.
  * Models apiserver pkg/cel/common/schemas.go and pkg/cel/limits.go.

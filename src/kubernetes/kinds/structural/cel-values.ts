@@ -1,5 +1,6 @@
 /**
- * Converts custom resources to values for validation rules. Field names that are not valid identifiers are escaped.
+ * Converts custom resources to CEL values for their validation rules. Field names that are not valid identifiers are
+ * escaped.
  * Models apiserver pkg/cel/{escaping,common/valuesunstructured}.go.
  */
 

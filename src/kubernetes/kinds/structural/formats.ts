@@ -1,6 +1,7 @@
 /**
- * The formats that are checked. Other formats are only documentation. Models kube-openapi pkg/validation/strfmt and
- * apiextensions-apiserver pkg/apiserver/validation/formats.go.
+ * The values of `format` in a CustomResourceDefinition's schema that are validated, such as `date-time`. Other formats
+ * are only documentation. Models kube-openapi pkg/validation/strfmt and apiextensions-apiserver
+ * pkg/apiserver/validation/formats.go.
  */
 
 import { isAddressV4, isAddressV6 } from '../../../base/ip-address.ts';

@@ -1,5 +1,6 @@
 /**
- * The checks of a single value: type, enum, and the limits of strings and numbers. Each function appends to `errors`.
+ * The checks of a single value in a custom resource against its schema: type, enum, and the limits of strings and
+ * numbers. Each function appends to `errors`.
  * Models k8s.io/kube-openapi pkg/validation/validate {type,validator,values}.go.
  */
 import { child, type FieldError, invalid, notSupported, tooLong, typeInvalid } from '../../api/field-error.ts';

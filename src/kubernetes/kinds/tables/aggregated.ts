@@ -1,6 +1,7 @@
 /**
- * Resources that Kubernetes has from servers behind its own, in the syntax of resources.ts and columns.ts. Nothing of them is stored: what they
- * say is made when it is asked for. Facts of metrics-server; and the columns of scales, which are parts of other objects.
+ * The resources and printer columns of aggregated APIs, which in Kubernetes come from extension API servers such as
+ * metrics-server, in the syntax of resources.ts and columns.ts. Their objects are computed on request and never stored.
+ * The columns of the `scale` subresource are here too.
  */
 export const aggregatedResourceTable = `metrics.k8s.io|v1beta1|nodes|NodeMetrics|C||||gl|
 metrics.k8s.io|v1beta1|pods|PodMetrics|N||||gl|`;

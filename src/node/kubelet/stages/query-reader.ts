@@ -1,6 +1,7 @@
 /**
- * A recursive-descent parser for the jq subset that KWOK Stages use, such as `.status.conditions.[] | select(.type ==
- * "Ready") | .status`. It compiles an expression to a filter function. A "word" is a token.
+ * A recursive-descent parser for the jq subset that KWOK Stages use, such as
+ * `.status.conditions.[] | select(.type == "Ready") | .status`. It compiles an expression to a filter function.
+ * A "word" is a token.
  */
 
 import type { Json } from '../../../kubernetes/api/json/json.ts';
