@@ -5,7 +5,7 @@
  */
 import { noPodFaults, type PodFaults, type RealPod } from '../kubernetes/ports/pod-faults.ts';
 
-/** Puts faults in force, and then resolves with the pods of the port. Never rejects. */
+/** Applies the faults, and resolves with the pods running real programs that this enforcer covers. Never rejects. */
 type Enforcer = (faults: PodFaults) => Promise<readonly RealPod[]>;
 
 const enforcers = new Set<Enforcer>();

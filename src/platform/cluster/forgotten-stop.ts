@@ -60,12 +60,15 @@ function isProgramIdle(clusters: readonly WatchedCluster[]): boolean {
   return others.every((type) => streamTypes.has(type)) && !hasActiveStream();
 }
 
-/** Node.js lists the standard streams as soon as they exist, although they keep it running only while it reads. */
+/**
+ * Returns whether a pipe or terminal keeps the process running. Node.js lists stdin, stdout and stderr as active
+ * resources as soon as they exist, so they are not counted, except for stdin while the program reads it.
+ */
 function hasActiveStream(): boolean {
   const listed = (): number => process.getActiveResourcesInfo().filter((type) => streamTypes.has(type)).length;
   const outputs = [process.stdout, process.stderr].filter((stream) => stream instanceof Socket).length;
   if (listed() <= outputs) return false;
-  // The first access creates the stream, so it comes last.
+  // The first access to `process.stdin` creates that stream, so it is only touched if the counts above require it.
   const { stdin } = process;
   const isReading = stdin.readableFlowing === true || stdin.listenerCount('readable') > 0;
   return listed() > outputs + (stdin instanceof Socket && !isReading ? 1 : 0);

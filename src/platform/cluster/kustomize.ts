@@ -1,4 +1,4 @@
-/** Builds a kustomization with a program that the user has installed. */
+/** Renders a kustomization folder to YAML with the `kustomize` or `kubectl` that the user has installed. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { ClusterOptionsError } from '../../cluster/options/options-error.ts';
@@ -8,7 +8,7 @@ const builders = [
   ['kubectl', 'kustomize'],
 ] as const;
 
-/** See `OperatingSystem.kustomize`. */
+/** Resolves with the rendered manifests, or with null if neither program is installed. */
 export async function kustomize(folder: string): Promise<string | null> {
   for (const [program, verb] of builders) {
     const built = await promisify(execFile)(program, [verb, folder], { maxBuffer: 256 * 1024 * 1024 }).catch(

@@ -22,7 +22,7 @@ import { commonOptions } from './machines/join-configuration.ts';
 import type { AcceptedJoinConfiguration } from './machines/read-join-configuration.ts';
 import { nodeSystem } from './node-system.ts';
 
-/** The first ports to try for a cluster of several machines. */
+/** The first ports to try for the API and for the pod tunnel, which all machines of a cluster must have in common. */
 const apiPort = 6_443;
 const tunnelPort = 10_249;
 
@@ -31,7 +31,7 @@ export interface IdentitySource {
   readonly savedInFolder: string | null;
   /** Absent on the machine that has started the cluster. */
   readonly joinConfiguration?: AcceptedJoinConfiguration | undefined;
-  /** The number of this machine. */
+  /** The index of this machine in its cluster. The machine that started the cluster has 0. */
   readonly machine: number;
   /** Other machines have joined, and expect the saved ports. */
   readonly hasOthers: boolean;
@@ -58,7 +58,10 @@ export async function openIdentity(
   return { ...identity, ports, adminToken: options.adminToken ?? identity.adminToken };
 }
 
-/** Only the balancer needs the port of a gateway, so a gateway whose saved port is taken can choose another one. */
+/**
+ * Resets the saved port of each gateway (the HTTPS server of one API server) to 0 if another program has taken it. Any
+ * port will do, because clients connect to the load balancer, and only that connects to the gateways.
+ */
 async function withoutTakenGatewayPorts(saved: ClusterIdentity['ports']): Promise<ClusterIdentity['ports']> {
   const ports = { ...saved };
   for (const [path, port] of Object.entries(saved)) {

@@ -1,6 +1,6 @@
 /**
- * Prepares a server in the user's own process that API servers connect to: its manifests, a port, and a certificate
- * that the certificate authority of the cluster has signed.
+ * Prepares a server that runs in the user's own process and that API servers call, such as an admission webhook. It
+ * gets a free port and a serving certificate from the cluster's CA, and its manifests are read from the user's files.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

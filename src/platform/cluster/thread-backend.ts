@@ -159,7 +159,7 @@ async function serve(cluster: RunningCluster, folder: DataFolder, clock: Starvat
   const others = [...(options.registry === null ? [] : [registryPath]), ...(options.kubernetes ? [balancerPath] : [])];
   await listeners.openAll(roster.members(), others, await status.maxWaitMs(), clock);
   const endpoints = (): readonly string[] => etcdUrls(cluster.parts);
-  // Only now can the proxies learn the ports.
+  // The proxies that route to etcd's API need the listening ports, which are only known now.
   if (options.serveEtcd) await launcher.reconfigure('masters');
   const etcd = options.serveEtcd ? await openEtcdAccess(folder.path, identity, endpoints) : null;
   cluster.access = options.kubernetes

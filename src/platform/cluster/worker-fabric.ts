@@ -1,7 +1,9 @@
 /**
- * The fabric (src/runtime/fabric/fabric.ts) for real threads: it starts, links, pauses and kills the threads that run a
- * cluster's actors. Each thread is a Worker, except for the main thread, which can run actors too. The mesh
- * (threads/mesh.ts) connects the threads that run the actors of users.
+ * Starts, links, pauses and kills the real threads that run a cluster's actors. `Cluster` does all this through the
+ * `ClusterFabric` interface, which the simulator implements too. Each thread is a Worker, except for the main thread,
+ * which can run actors too.
+ * Built-in actors are started by RPC calls to their thread. Actors that users spawn run on the threads of the mesh,
+ * which connects those threads to each other and takes commands as one-way messages.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -33,7 +35,7 @@ import { nodeEnvironment } from './node-system.ts';
 
 export interface WorkerFabricOptions extends FabricEvents {
   readonly clusterSeed: number;
-  /** The known bugs that the masters have. */
+  /** The known bugs that the lab has switched on in the masters, to check that it finds them. */
   readonly bugs: readonly BugName[];
   /** The name of the main thread, and the roles that its actors can have. */
   readonly ownThread: string;
@@ -44,12 +46,12 @@ export interface WorkerFabricOptions extends FabricEvents {
 const inspectTimeoutMs = 500;
 
 /**
- * A thread that needs longer than this for a link, new arguments or a fault gets them later, in the order of its
- * messages. The actor of a user may never yield, and must not keep the rest of the cluster from going on.
+ * How long to wait for a thread to apply a link, new actor arguments or a fault. After that the caller continues, and
+ * the thread applies them later, in order. A user's actor may block its thread forever, and must not block the cluster.
  */
 const maxWaitMs = 1_000;
 const namedActorsMax = 10;
-/** A node waits for its programs and for the packet filter, each within a limit of its own. */
+/** Pod faults get more time, because a node first waits for its pods' processes and for the packet filter. */
 const podFaultsWaitMs = 5_000;
 
 /**
@@ -173,7 +175,8 @@ export class WorkerFabric implements ClusterFabric {
     if (this.#podFaults !== noPodFaults) await worker.call((control) => control.setPodFaults(this.#podFaults));
     if (this.#isObserving) await worker.call((control) => control.observe(true));
     if (entry !== spawnedEntry) return;
-    // Children can start as soon as the thread has links, so it gets its faults and the placements first.
+    // Actors can spawn children on this thread as soon as it joins the mesh. So it first gets its faults and subscribes
+    // to the placements, which say on which thread each actor runs.
     await worker.call((control) => control.followPlacements(this.#placements));
     await worker.joinMesh(this.#mesh.join(name, expected));
   }
@@ -267,7 +270,7 @@ export class WorkerFabric implements ClusterFabric {
     for (const [name, worker] of this.#workers) if (!this.#paused.has(name)) worker.resume();
   }
 
-  /** The limit is in real time, because `pauseAll` stops that of the cluster. */
+  /** Waits until the threads have paused. The timeout is in real time, because `pauseAll` stops the cluster's clock. */
   async whenThreadsPaused(threads: readonly string[]): Promise<void> {
     const taken = Promise.all(threads.map((name) => this.#workers.get(name)?.whenPaused()));
     await Promise.race([taken, lateValue(maxWaitMs, null)]);
@@ -383,7 +386,8 @@ export class WorkerFabric implements ClusterFabric {
 
   async close(): Promise<void> {
     this.#unwatch();
-    // A worker that would still get calls cannot be kept for the next cluster.
+    // `finish` keeps a worker for reuse by the next cluster. One that is still being set up is killed instead, because
+    // calls of this cluster could still reach it.
     const end = (worker: WorkerThread): Promise<void> => (this.#starting.has(worker) ? worker.kill() : worker.finish());
     await Promise.all([...this.#workers.values()].map(end));
     this.#world.close();
@@ -438,7 +442,7 @@ export class WorkerFabric implements ClusterFabric {
     void called.catch(() => {});
   }
 
-  /** Does the same, but waits only for a limited time. */
+  /** Like `#command`, but waits for at most `maxWaitMs`. */
   #notify(thread: string, use: (control: ThreadControl) => void | Promise<void>): Promise<void> {
     return withinTime(this, this.#command(thread, use), maxWaitMs, undefined);
   }

@@ -1,7 +1,8 @@
 /**
- * Writes the first logs of a new cluster, before any actor starts. Then `cluster.json` records that the cluster is
- * founded, which means bootstrapped, and only after that can it serve. If a process is killed during its first start,
- * it leaves either no acknowledged write, or logs that the next start uses.
+ * Writes the initial Raft log of each store replica of a new cluster, before any actor starts. Afterwards
+ * `cluster.json` in the data directory marks the cluster as founded (bootstrapped), and only then does it serve. So a
+ * process that is killed during its first start leaves either no acknowledged write, or logs that the next start can
+ * use.
  */
 import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

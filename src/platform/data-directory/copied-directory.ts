@@ -1,7 +1,9 @@
 /**
- * Lets a cluster start from a copy of its data directory that was made while it ran. The log of a single master is
- * whole up to the time at which it was copied, but the lengths of its segments were copied later. Several masters need
- * their lengths: their logs were copied one after another, and together might have forgotten an acknowledged write.
+ * Lets a cluster start from a copy of its data directory that was made while it ran.
+ * A replica records the length of each write-ahead log segment, to detect lost writes at its next start. In a live
+ * copy, the lengths may have been copied later than the segments, which looks like such a loss. With a single master
+ * the log is still a valid prefix, so the lengths are deleted. With several masters they are kept, because the logs
+ * were copied at different times and a majority might lack an acknowledged write.
  */
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,7 +26,8 @@ export async function acceptLiveCopy(
   const files = [join(path, only, segmentLengthsFile), watermarkPath(path, only)];
   for (const file of files) {
     const lengths = decodeSegmentLengths(await readFile(file).catch(() => null));
-    // A running replica begins the next segment when the last one is full or a snapshot has replaced it.
+    // A replica starts a new segment only when the last one is full or a snapshot has replaced it. If neither is the
+    // case and a later segment is recorded, that segment was really lost.
     if (lengths.has(last + 1) && (lengths.get(last) ?? segmentBytesMax) < segmentBytesMax) return;
   }
   for (const file of files) await rm(file, { force: true });

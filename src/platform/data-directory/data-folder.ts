@@ -55,13 +55,16 @@ interface ClusterFile {
   readonly store?: 'etcd';
   /** The inode of the data directory, by which a copy of it is recognized. Absent in files of earlier versions. */
   readonly inode?: number;
-  /** The quota for entries that record none. Null: the logs never had such entries. Absent: not chosen yet. */
+  /**
+   * The store quota, in bytes, with which to replay log entries of earlier versions, which do not record the quota they
+   * were written under. Null: the logs never had such entries. Absent: not chosen yet.
+   */
   readonly formerQuotaBytes?: number | null | undefined;
   /** Each start creates `contentFolders`, so one that is missing was lost. Absent in files of earlier versions. */
   readonly hasContentFolders?: true;
   /** The directory itself did not exist before the cluster, so it is removed with it. */
   readonly ownsFolder?: boolean;
-  /** See FormerHostPaths. Absent in files of earlier versions. */
+  /** Host paths that stay shared with the nodes because an earlier version used them. Absent in its files. */
   readonly formerHostPaths?: readonly string[] | undefined;
 }
 
@@ -99,7 +102,7 @@ export interface FolderOptions {
 
 /** The etcd that has the data of the cluster, and the cluster whose data it has. */
 export interface DataElsewhere {
-  /** For messages. */
+  /** Describes the etcd and its key prefix in error messages. */
   readonly place: string;
   readonly owner: EtcdOwner | null;
 }

@@ -113,7 +113,7 @@ export class EtcdClaim {
     }
   }
 
-  /** Returns false if another process has changed the key in the meantime. */
+  /** Writes the owner record with a compare-and-swap. Returns false if it has changed since the last `examine`. */
   async #record(owner: EtcdOwner): Promise<boolean> {
     const { modRevision } = must(this.#examined, 'the etcd was examined');
     const key = this.#space.outside(ownerKey);
@@ -164,7 +164,7 @@ export class EtcdClaim {
   }
 }
 
-/** Returns the addresses of the machines, of which each has only its latest one. */
+/** Returns the map from address to machine number, with `address` replacing the previous address of `machine`. */
 function withAddress(owner: EtcdOwner | null, address: string, machine: number): Record<string, number> {
   const others = Object.entries(owner?.addresses ?? {}).filter(([, number]) => number !== machine);
   return Object.fromEntries([...others, [address, machine]]);

@@ -1,7 +1,8 @@
 /**
- * Makes sure that only one process at a time runs the masters of a cluster whose data are in an etcd. The process holds
- * a key there with a lease, as the lock of a data directory does for data on the disk. If the process is killed, the
- * next one can start at once on the same machine, and after the end of the lease on another machine.
+ * Makes sure that only one process at a time runs a given set of masters of a cluster that uses an external etcd. The
+ * process holds the key `/threemaster/processes/<its first master>` with a lease, which takes the place of a data
+ * directory's lock file. If the process is killed, the next one can start at once on the same machine, where it sees
+ * that the holder is gone. On another machine, it waits for the lease to expire.
  */
 import { hostname } from 'node:os';
 import { must } from '../../base/assert.ts';
@@ -127,12 +128,13 @@ export class EtcdLock {
   async #renew(): Promise<void> {
     const reply = await this.#ask({ type: 'leaseKeepAlive', id: this.#lease });
     if (reply.type !== 'failed' || reply.error.code !== 'leaseNotFound') return;
-    // The etcd was out of reach for too long. No other process can have started without it.
+    // The lease expired while the etcd was unreachable. No other process could start in that time either, so the key is
+    // acquired again with a new lease.
     this.#lease = noLease;
     await this.#campaign().catch(() => {});
   }
 
-  /** Asks one member after another. */
+  /** Sends a request to the etcd members in turn, until one has neither lost its leader nor timed out. */
   async #ask(request: StoreRequest): Promise<StoreReply> {
     let reply: StoreReply | null = null;
     for (const endpoint of this.#etcd.endpoints) {

@@ -1,7 +1,7 @@
 /**
- * Small JSON files that must survive the process. They are written atomically and with a checksum. A damaged file is
- * never used or overwritten: the error names the file and says what the user can do. Files of earlier versions have no
- * checksum.
+ * Reads and writes the small JSON files of a data directory, such as `cluster.json` and `identity.json`. They are
+ * written atomically, with an extra field `checksum`, which is optional on reading. A damaged file is never used or
+ * overwritten: the error names the file and says what the user can do.
  */
 
 import { createHash } from 'node:crypto';

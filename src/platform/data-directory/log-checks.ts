@@ -1,7 +1,9 @@
 /**
- * Compares the logs of a data directory with each other before the masters start. Each replica checks its own folder
- * against its watermark, a copy of its segment lengths that is stored outside that folder. That is not enough if the
- * watermarks are from another time, or if an earlier version wrote none. Only then are the logs read here.
+ * Compares the Raft logs in a data directory before the masters start, to detect a replica folder that was replaced by
+ * an older copy and so lacks acknowledged writes.
+ * Normally each replica detects that itself with its watermark, a copy of its segment lengths that is stored outside
+ * its folder. The logs are only read here if a watermark is missing or differs from its folder, or if the former quota
+ * is still unknown. That is the store quota for replaying entries of earlier versions, which do not record one.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
@@ -57,7 +59,8 @@ export async function checkLogs(
     );
   }
   const { bytes, note, isDoubtful } = chooseFormerQuota(formerQuotaBytes, options.store, logs);
-  // Otherwise the start fails, and a recovery makes the choice.
+  // The former quota is only recorded if a majority of the logs could be read. Without a majority the start fails
+  // anyway, and `threemaster recover` chooses the quota.
   const voters = stores.filter(({ phase, isLearner }) => phase === 'member' && isLearner !== true);
   const isFinal = formerQuotaBytes === undefined && (logs.length * 2 > voters.length || options.cutDamagedLog);
   if (note === null || !isFinal) return { formerQuotaBytes: bytes, isFinal, notes: [] };
@@ -88,8 +91,9 @@ async function hasOwnWatermark(path: string, master: string): Promise<boolean> {
 }
 
 /**
- * Makes a data directory with the logs as they are. It gets its name only when it is complete. One that an interrupted
- * upgrade has made is kept, because the user may have started it. Resolves with a sentence about it.
+ * Backs up the logs into a data directory of their own, in case the former quota was guessed wrongly. The backup is
+ * renamed into place when it is complete. An existing one is kept, because the user may have started a cluster on it.
+ * Resolves with a sentence that tells the user about the backup.
  */
 async function keepCopy(path: string, masters: readonly string[]): Promise<string> {
   const copy = join(path, upgradeCopyFolder);

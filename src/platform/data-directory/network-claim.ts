@@ -1,7 +1,7 @@
 /**
- * Keeps the clusters of a Linux machine from having the same addresses, which follow from their ids. Otherwise a
- * connection to a Service of one could reach the other. A running cluster claims each of its networks with an abstract
- * socket, which the kernel releases when the process ends.
+ * Keeps two clusters on one Linux machine from using the same pod, node or Service networks, which are derived from the
+ * cluster id. Otherwise a connection to a Service of one could reach the other. A running cluster claims each of its
+ * networks by listening on an abstract Unix socket, which the kernel releases when the process ends.
  */
 import { randomUUID } from 'node:crypto';
 import { createServer, type Server } from 'node:net';

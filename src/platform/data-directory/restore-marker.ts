@@ -33,7 +33,7 @@ export async function interruptedRestore(path: string, hasClusterFile: boolean):
   return `${restoreCommand} FILE --data-dir ${typedWord(path)}`;
 }
 
-/** Earlier versions wrote no marker. */
+/** Detects a restore that left no marker, as in earlier versions, by the Raft index of the snapshot that it wrote. */
 async function hasRestoredLog(path: string): Promise<boolean> {
   for (const name of (await readdir(path)).filter((entry) => replicaFolder.test(entry))) {
     const { snapshots } = readDirectory(await readdir(join(path, name)));

@@ -1,4 +1,7 @@
-/** Keeps a new cluster out of a folder in which the user has files with the names that a data directory has. */
+/**
+ * Refuses to turn a folder into a data directory if it has user files that the cluster would overwrite or delete, such
+ * as a `cluster.json` or `kubeconfig` of their own.
+ */
 import { clusterFileName, identityFileName, isOwnName, lockFiles } from '../../base/data-layout.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { isDataDirectory } from '../io/files/output-file.ts';

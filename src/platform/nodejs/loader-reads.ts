@@ -1,6 +1,7 @@
 /**
- * Tells the file calls of a module loader from those of the program. In the thread of a container, only a loader can
- * find code on the machine outside of the project, such as a package of the same workspace.
+ * Marks file system calls as coming from a module loader, as opposed to the program. A container that runs on a worker
+ * thread can only see its own project. The loader is exempt, so that it can find code elsewhere on the machine, such as
+ * another package of the same workspace.
  */
 let depth = 0;
 

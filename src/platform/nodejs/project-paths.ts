@@ -1,4 +1,8 @@
-/** The paths at which a container sees its project, on a thread and in simulation. */
+/**
+ * Translates paths between the machine and a container that runs the user's project, on a worker thread or in a
+ * simulation. The container sees the project folder under an alias: with the alias /app, `/app/main.ts` means
+ * `/home/me/shop/main.ts`. `copies` map further paths in the container to their sources on the machine.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 

@@ -1,4 +1,7 @@
-/** Recovers a cluster that has lost its majority, in its data directory. */
+/**
+ * Implements `threemaster recover`: disaster recovery for a stopped cluster that has lost its Raft majority. It reads
+ * the surviving logs in the data directory, and replaces the old masters with a new one that continues from them.
+ */
 
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -52,8 +55,9 @@ export async function recoverDataDirectory(
     const folders = (await readdir(path)).filter((name) => replicaFolder.test(name));
     const next = Math.max(record.next, ...folders.map(replicaIdOf));
     const isTrusted = unlisted.length === 0 && record.masters.length > 0;
-    // A guessed roster must not start, because it can mix masters from before and after an earlier recovery. So it is
-    // saved only when the new master has replaced them all.
+    // The roster is the list of masters. One that was guessed from folder names can mix masters from before and after
+    // an earlier recovery, so a cluster must never start from it. It is saved only once the new master has replaced
+    // them.
     const keep = async (changed: MemberListRecord): Promise<void> => {
       if (isTrusted || changed.replaced !== record.replaced) await saveRoster(changed);
     };

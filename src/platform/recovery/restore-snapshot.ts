@@ -113,7 +113,7 @@ async function found({ dataDirectory, isCreated, masters, clusterId, ...backup }
       await writeLog(join(dataDirectory, name), restoredLog(log, membership, inherited));
     }
     const { services } = networksOf(folder.clusterId, system.hasLoopbackNetwork);
-    // An interrupted restore of another file may have left one for other addresses.
+    // An interrupted restore of another snapshot may have left an identity with certificates for other addresses.
     await rm(join(dataDirectory, identityFileName), { force: true });
     await loadIdentity(dataDirectory, undefined, apiServerAddress(services));
     await folder.found(roster, membership);

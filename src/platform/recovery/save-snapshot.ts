@@ -80,7 +80,10 @@ async function read(store: StoreClient, survivor: string | null): Promise<Backup
   return step.value;
 }
 
-/** An etcd lists only the ids of leases. A lease that has ended since the revision is saved with the shortest time. */
+/**
+ * Returns the leases that keys refer to but that the backup lacks, as with an external etcd, which lists only lease
+ * ids. A lease that has expired since the backup's revision is saved with the minimum TTL.
+ */
 async function unlistedLeases(store: StoreClient, { keyValues, leases }: Backup): Promise<readonly Lease[]> {
   const listed = new Set([noLease, ...leases.map(({ id }) => id)]);
   const found: Lease[] = [];

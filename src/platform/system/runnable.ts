@@ -1,4 +1,7 @@
-/** Tells a program that has nothing to do from one that computes, or that waits for a CPU or a disk. */
+/**
+ * Tells an idle process from one that is computing or waiting for a CPU or a disk, by the thread states R and D in
+ * /proc.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { system } from './system.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Posts encoded batches of actor messages to another thread over a MessagePort. A small one travels as a string,
- * because a transferred buffer costs more than the copy: it is allocated, detached, and freed by the garbage collector
- * of the other thread.
+ * Posts encoded batches of actor messages to another thread over a MessagePort. A small batch is sent as a Latin-1
+ * string, because copying it is cheaper than transferring a buffer, which has to be allocated, detached, and freed by
+ * the receiving thread's garbage collector.
  */
 import { Buffer } from 'node:buffer';
 import type { MessagePort } from 'node:worker_threads';

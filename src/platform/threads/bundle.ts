@@ -1,6 +1,8 @@
 /**
- * Loads the bundles of actors. A bundle is one script, because V8 can cache the compiled code of scripts, but not that
- * of modules. Bundles share the files of their parts; see scripts/bundle-parts.ts.
+ * Loads a bundle, which is the built code of the actors for one type of thread, such as `master` or `node`. Bundles
+ * share code, so NAME.json lists the part files of a bundle, and they are concatenated here (see
+ * scripts/bundle-parts.ts). The result runs as one script, because V8's code cache works for scripts but not for ES
+ * modules.
  */
 import { isAscii } from 'node:buffer';
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
@@ -10,7 +12,7 @@ import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
 import { codeCachePath, writeCodeCache } from './code-cache.ts';
 
-/** For `importModule` see src/platform/io/user-modules/load-module.ts. */
+/** The function that wraps a bundle. `importModule` stands in for `import()`, which a cached script cannot use. */
 type Start = (
   parts: Record<string, unknown>,
   require: NodeJS.Require,

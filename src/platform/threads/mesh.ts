@@ -1,8 +1,8 @@
 /**
  * The mesh connects the threads that run spawned actors, which are the actors of users. These threads are all linked
- * with each other, and each has a copy of the directory, which maps actor paths to threads. They get links, routes and
- * commands for their actors over a port of their own, which they read before each turn. So a change applies as soon as
- * it is posted, and nobody has to wait for a thread that is paused or busy.
+ * with each other, and each has a copy of the directory, which maps actor paths to threads. The main thread posts
+ * links, routes and actor commands to a separate port for each thread, which reads it before it processes any actor
+ * messages. So a change is in force as soon as it is posted, and nobody waits for a thread that is paused or busy.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
@@ -80,7 +80,7 @@ export class Mesh {
     return true;
   }
 
-  /** See Fabric.unlinkThread. */
+  /** Disconnects a thread from all others. Returns false and does nothing if child actors are still placed on it. */
   unlink(thread: string): boolean {
     this.#placements.catchUp();
     if (this.#directory.hasChildrenOn(thread)) return false;
@@ -95,7 +95,7 @@ export class Mesh {
     if (member !== undefined) post(member, withArgs(command, member.scripts));
   }
 
-  /** See Directory.set. */
+  /** Routes these actor paths to `thread` in all directories. Null removes the routes. */
   setRoutes(thread: string | null, paths: readonly string[]): void {
     for (const member of this.#members.values()) post(member, { type: 'routes', thread, paths });
     this.#directory.set(thread, paths);

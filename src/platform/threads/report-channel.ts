@@ -1,7 +1,8 @@
 /**
- * Carries the events of a worker thread to the main thread, in batches. Different ports have no common order. So a
- * thread of spawned actors flushes its events before it sends messages, and the main thread catches up with them before
- * a turn. When a message shows the program that an actor has started, crashed or ended, the cluster knows that too.
+ * Carries a worker thread's events, such as "actor started" or "actor crashed", to the main thread in batches.
+ * Actor messages use other ports, and ports have no common order. So a thread of users' actors flushes its events
+ * before it sends messages, and the main thread reads them before it processes messages. That way, the cluster already
+ * knows of an actor's start or crash when the program learns of it from a message.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';

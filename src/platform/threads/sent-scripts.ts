@@ -1,4 +1,8 @@
-/** Sends each compiled script to a thread once, although the arguments of thousands of actors can contain it. */
+/**
+ * Deduplicates the compiled code of users' modules on its way to a worker thread. The arguments of each spawned actor
+ * contain its module's script, and thousands of actors can have the same one. The sender transmits a script once and
+ * then only its name, and the receiver puts it back.
+ */
 import { must } from '../../base/assert.ts';
 import type { ModuleScript, ModulesArgs } from '../../runtime/ports/modules-port.ts';
 

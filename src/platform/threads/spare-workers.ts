@@ -33,12 +33,12 @@ interface Spare extends ControlledWorker {
   readonly renew: () => void;
 }
 
-/** The modules of users' actors stay in their threads, so those threads are not used again. Few others are worth it. */
+/** The bundles whose threads are reused. Threads of users' actors are not, because their modules stay loaded. */
 const reusable: ReadonlySet<string> = new Set(['api', 'balancer', 'control', 'master', 'masters', 'node', 'store']);
 
 /** Enough for the threads of three masters and some nodes. */
 const sparesMax = 12;
-/** Between two tests, less time passes. Afterwards the process has its memory back. */
+/** How long a spare worker is kept: longer than the pause between two tests, but not for good, to free its memory. */
 const idleMs = 10_000;
 
 const require = createRequire(import.meta.url);

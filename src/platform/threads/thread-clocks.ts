@@ -1,6 +1,7 @@
 /**
- * Assigns each thread of a cluster a slot in the shared `ProcessClock`, which measures the time in which the process
- * really runs. It also stops that clock while the whole cluster is paused.
+ * Assigns each thread of a cluster a slot in the `ProcessClock`, a clock in shared memory that leaves out the time in
+ * which the process was suspended. Each thread notes in its slot when its next timer is due, and overdue timers reveal
+ * a suspension. This class also stops the clock while the whole cluster is paused on purpose.
  */
 import { ProcessClock, processClockMemory } from '../../runtime/host/process-clock.ts';
 import type { ClockShare } from './thread-control.ts';
@@ -29,8 +30,8 @@ export class ThreadClocks {
   }
 
   release({ thread }: ClockShare): void {
-    // The timer of the ended thread never fires. Without this call, other threads would take that for a pause of the
-    // process.
+    // The slot may still announce a timer, which will never fire now that the thread has ended. Other threads would
+    // take that overdue timer for a suspension of the process.
     new ProcessClock(this.#memory, thread).noteIdle();
     this.#taken.delete(thread);
   }

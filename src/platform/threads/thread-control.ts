@@ -33,9 +33,9 @@ export interface ThreadControl {
   connect(peer: string, paths: readonly string[], port: MessagePort): void | Promise<void>;
   /** Closes the link to a thread that cannot close it itself. */
   unlink(peer: string): void | Promise<void>;
-  /** Must precede `joinMesh`; see placement-channel.ts. */
+  /** Subscribes to the broadcasts that say on which thread each child actor runs. Must precede `joinMesh`. */
   followPlacements(address: PlacementAddress): void | Promise<void>;
-  /** Makes this a thread of spawned actors; see mesh.ts. */
+  /** Links this thread with the others that run users' actors. Their links and commands then arrive through `end`. */
   joinMesh(end: MeshEnd): void | Promise<void>;
   /** Applies all changes of the mesh that were posted before. */
   catchUp(): void | Promise<void>;

@@ -28,7 +28,7 @@ export interface ThreadWorldOptions extends Omit<HostOptions, 'world'> {
   /** Default: a clock for this thread alone. */
   readonly clock?: ClockShare;
   readonly report: (event: ThreadEvent) => void;
-  /** A worker thread has the first, and the main thread the second; see report-channel.ts. */
+  /** Worker threads flush their events, and the main thread catches up with them, so that events precede messages. */
   readonly flushReports?: () => void;
   readonly catchUpWithReports?: () => void;
   /** A shared cell with one of `threadStates`. Absent on the main thread, which is never paused. */
@@ -76,7 +76,7 @@ export class ThreadWorld implements HostWorld {
   #mesh: MeshMember | undefined;
   #placements: PlacementChannel | undefined;
   #slowProcessors: readonly ProcessorFault[] = [];
-  /** The true time until which a slow processor runs after its last rest. */
+  /** With a slow-CPU fault, the thread alternates between running and sleeping. This is when it must sleep next. */
   #runsUntilMs = 0;
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -346,8 +346,8 @@ export class ThreadWorld implements HostWorld {
   }
 
   /**
-   * Blocks while the slow processor of the thread rests. The time to run counts from the wake-up, because a busy
-   * machine can wake the thread so late that it would miss the whole period.
+   * Sleeps for the idle part of a slow-CPU fault's cycle. The running part counts from the actual wake-up, because a
+   * busy machine can wake the thread so late that it would miss that part completely.
    */
   #blockWhileThrottled(): void {
     const state = this.#state;

@@ -1,4 +1,7 @@
-/** The platform of browsers. It runs simulated clusters, with the same result for a seed as Node.js. */
+/**
+ * Implements `Platform`, the interface through which a cluster uses its JavaScript runtime, for browsers. It only
+ * supports simulated clusters, and a seed gives the same run as on Node.js.
+ */
 
 import type { Platform } from '../../cluster/lifecycle/platform.ts';
 import { needed } from '../../cluster/options/environment.ts';

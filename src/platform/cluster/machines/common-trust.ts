@@ -14,7 +14,7 @@ type Owner = EtcdClaim['owner'];
 
 const joinAgain = 'run `threemaster token` on a running machine, and the `join` command that it prints on this one';
 
-/** Returns the hash by which the etcd names the CA of its cluster. */
+/** Returns the hash of the cluster's CA, in the form that the owner record stores. */
 export function authorityHashOf({ certificates }: ClusterIdentity | SharedIdentity): string {
   return hashOfAuthority(certificates.authority).toString('hex');
 }

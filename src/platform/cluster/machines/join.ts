@@ -52,7 +52,7 @@ export async function joiningStart(options: JoinOptions, identityFolder: string 
   return startFromConfiguration(own, joinConfiguration, identityFolder);
 }
 
-/** Returns how a machine that has joined starts again. Null if there is no identity of such a machine. */
+/** Returns the start options for a machine that joined earlier and now restarts. Null if it has no saved identity. */
 export async function rejoiningStart(
   options: ClusterOptions,
   identityFolder: string | null = null,
@@ -88,7 +88,7 @@ export async function makeToken({ parts, api }: RunningCluster): Promise<string>
   }
   const { authority, authorityKey } = identity.certificates;
   const token = makeJoinToken(authority, certificateKeyOf(identity));
-  // A machine that has joined with a runtime of its own passes on that of the cluster.
+  // A joined machine may have overridden the container runtime. New machines get the cluster's default instead.
   const runtime = identity.joined?.runtime ?? options.runtime;
   const joinConfiguration = { ...commonOptions(options), runtime, identity: sharedOf(identity) };
   const url = `https://${bind}:${identity.ports[balancerPath]}`;

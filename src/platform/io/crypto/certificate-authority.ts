@@ -32,7 +32,7 @@ export function openCertificateAuthority(
   };
 }
 
-/** Returns the authority with its key. */
+/** Returns the CA with its private key. On a machine that has joined, the key arrives encrypted, as `sealedKey`. */
 function opened(authority: Authority, sealedKey: string | undefined): Authority {
   if (sealedKey === undefined) return authority;
   return { ...authority, key: unseal(sealedKey, Buffer.from(authority.secret ?? '', 'base64')) };

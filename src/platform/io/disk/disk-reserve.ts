@@ -1,6 +1,7 @@
 /**
- * Reserves disk space for logs, which must grow even if the disk is full. The reserve is a file that is deleted when a
- * write finds no space. While files are written, the free space is checked regularly, and notable changes are reported.
+ * Keeps a 4 MiB file in a store replica's folder and deletes it when a write finds the disk full, so that the
+ * write-ahead log can still grow for a while. The Disk port (file-disk.ts) has one reserve for each folder. The class
+ * also polls the free space and reports notable changes.
  */
 import { randomFillSync } from 'node:crypto';
 import { existsSync, rmSync, statSync } from 'node:fs';
@@ -81,7 +82,7 @@ export class DiskReserve {
 
   async #check(): Promise<void> {
     if (this.#isClosed) return;
-    // Nobody relies on the files of a cluster that ends with its process.
+    // A deleted folder only matters if the data is meant to be durable, which is when a reserve is wanted.
     if (this.#isWanted && !existsSync(this.#folder)) return this.#onGone();
     this.#isCheckSoon = false;
     const freeBytes = await this.#freeBytes();

@@ -92,7 +92,7 @@ class FileDisk {
     this.#isDurable = isDurable;
     this.#emit = emit;
     const tellFree = (freeBytes: number): void => emit({ type: 'space', freeBytes });
-    // Writes to open files would still succeed, and be lost at the end.
+    // If the folder is deleted, writes to its open files would still succeed but be lost, so they are made to fail.
     this.#reserve = new DiskReserve(folder, isDurable, tellFree, () => {
       this.#broken = new Error(`the folder ${folder} was deleted`);
     });
@@ -152,7 +152,8 @@ class FileDisk {
       return events;
     } catch (error) {
       this.#broken ??= brokenError;
-      // A second sync could succeed without having written anything, so this one does not wait for space.
+      // After a failed fsync, a retry could report success without writing the data. So the appends fail, even if the
+      // cause is a full disk.
       return group.map(({ id }) => failed(id, isNoSpace(error) ? fullMessage(this.#folder) : error));
     }
   }
@@ -212,7 +213,7 @@ class FileDisk {
     }
   }
 
-  /** Replaces a file in parallel to the log. No other write may depend on this file. */
+  /** Writes an optional file, such as a snapshot, outside the queue. No other write may depend on this file. */
   async #carryOutBeside(command: Replace): Promise<void> {
     const { id, chunks } = command;
     try {

@@ -1,4 +1,7 @@
-/** The server's side of one gRPC call on a stream of HTTP/2. Follows PROTOCOL-HTTP2.md of gRPC. */
+/**
+ * The server side of one gRPC call on an HTTP/2 stream: message framing, flow control, deadline and status trailers.
+ * The server for etcd's API (grpc-server.ts) creates one for each stream. Follows gRPC's PROTOCOL-HTTP2.md.
+ */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { unzipSync } from 'node:zlib';
 import { timerMsMax } from '../../../base/timer-limit.ts';
@@ -46,7 +49,7 @@ export class GrpcCall {
   #writer: PieceWriter | undefined;
   /** The large messages that the client has not taken yet. */
   #largeWrites = 0;
-  /** The number of messages that may be passed on. */
+  /** The number of further request messages that may be delivered before `allow` is called again. */
   #credit = receiveWindow;
   /** True while the call waits to be admitted by its connection's `RequestGate`. */
   #isHeld = false;
@@ -205,7 +208,7 @@ export class GrpcCall {
     this.#events.ended();
   }
 
-  /** Fails the call and returns null if that is not possible. */
+  /** Decompresses a request message. If that is not possible, fails the call and returns null. */
   #decompress(bytes: Buffer, bytesMax: number): Buffer | null {
     if (!encodings.includes(this.#encoding)) {
       this.fail(statusCodes.unimplemented, `The encoding ${this.#encoding} is not supported; use gzip or deflate`);

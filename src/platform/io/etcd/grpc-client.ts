@@ -31,10 +31,10 @@ const reasonMs = 100;
 const options: ChannelOptions = {
   'grpc.max_receive_message_length': -1,
   'grpc.max_send_message_length': -1,
-  // A proxy of the machine is for other programs. kube-apiserver does not use it for etcd, either.
+  // Ignores `http_proxy` and similar variables, as kube-apiserver does for etcd.
   'grpc.enable_http_proxy': 0,
   'grpc.service_config_disable_resolution': 1,
-  // etcd disconnects clients that send more than one of these in five seconds.
+  // etcd disconnects clients that send more than one keepalive ping in five seconds.
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 5_000,
   'grpc.initial_reconnect_backoff_ms': 100,
@@ -89,7 +89,8 @@ export class GrpcClient {
   }
 
   /**
-   * Runs `send` when the endpoint is connected. Otherwise the call certainly has no effect, and another can be asked.
+   * Runs `send` once the endpoint is connected. If it cannot connect, the call fails as not sent, so the caller can
+   * safely retry it at another member.
    */
   #begin({ call, endpoint }: CallCommand | OpenCommand, send: (client: Client) => OpenCall): void {
     const client = this.#clientOf(endpoint);
@@ -142,13 +143,13 @@ export class GrpcClient {
     const { ca, cert, key } = this.#credentials;
     const pem = (text: string): Buffer | null => (text === '' ? null : Buffer.from(text));
     return credentials.createSsl(pem(ca), pem(key), pem(cert), {
-      // The name may be the one of nameOverride, but the certificate must be for the real one.
+      // `_name` may be the placeholder from `nameOverride`, so the certificate is checked against the real host.
       checkServerIdentity: (_name, certificate) => checkServerIdentity(withoutBrackets(hostname), certificate),
     });
   }
 }
 
-/** Node.js warns if the name of a server is an address, so the server gets another name. */
+/** Node.js warns if the TLS server name (SNI) is an IP address, so a placeholder name is sent instead. */
 function nameOverride(hostname: string): ChannelOptions {
   return isIP(withoutBrackets(hostname)) === 0 ? {} : { 'grpc.ssl_target_name_override': 'etcd' };
 }
@@ -169,7 +170,7 @@ function whenConnected(client: Client, endMs: number, done: (isConnected: boolea
   });
 }
 
-/** Finds out why there is no connection. The library tells it only to calls, so one without effect is made. */
+/** Finds out why connecting failed. grpc-js only reports that in the error of a call, so this sends a Status call. */
 function reasonOf(client: Client, done: (reason: string) => void): void {
   const deadline = Date.now() + reasonMs;
   const method = '/etcdserverpb.Maintenance/Status';

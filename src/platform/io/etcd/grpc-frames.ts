@@ -1,4 +1,7 @@
-/** The framing of gRPC messages: a byte that says whether the message is compressed, its length, and its bytes. */
+/**
+ * Encodes and decodes gRPC's length-prefixed messages: a compression flag byte, a 32-bit big-endian length, and the
+ * payload. For example, the uncompressed payload `08 01` is sent as `00 00 00 00 02 08 01`.
+ */
 
 const prefixBytes = 5;
 

@@ -1,6 +1,7 @@
 /**
- * The HTTP/2 server for one connection of a gRPC client. Each cancelled call resets a stream, and Node.js closes a
- * connection after 1,000 resets. That limit is meant for anonymous clients, whereas these have shown a certificate.
+ * Creates the HTTP/2 server for one client connection to etcd's gRPC API, without the rapid-reset protection of
+ * Node.js. Each cancelled gRPC call resets a stream, and Node.js closes a connection after 1,000 resets. That limit is
+ * meant for anonymous clients, whereas these have shown a certificate.
  */
 import { constants, createServer, type Http2Server, type Http2Stream } from 'node:http2';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
@@ -16,7 +17,10 @@ const options = {
 };
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-/** Earlier versions lack the two options. There the resets bypass the session, and the server closes the streams. */
+/**
+ * Node.js before 22.10 lacks the two `streamReset` options. There, RST_STREAM frames are filtered out before the
+ * session sees them, and the server closes those streams itself.
+ */
 const hasResetOptions = major > 22 || (major === 22 && minor >= 10);
 
 export function createSessionServer({ setTimeout }: Timers): Http2Server {

@@ -16,7 +16,7 @@ export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcComma
   return { handle: (command) => server.handle(command), close: () => server.close() };
 }
 
-/** Clients of gRPC offer only HTTP/2, so every client that can speak HTTP/1.1 wants a page. */
+/** Dispatches by ALPN: gRPC clients offer only HTTP/2, so one that offers HTTP/1.1 wants a page such as /health. */
 function listen(command: ListenCommand, { session, page, report }: ConnectionHandlers): Server {
   const { certificate: cert, key, authority: ca } = command;
   const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };

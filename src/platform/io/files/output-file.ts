@@ -1,4 +1,7 @@
-/** Prepares the files that users name for output. */
+/**
+ * Prepares a path to which the user wants output written, such as a snapshot or a report. It creates the parent folder,
+ * and refuses paths that would overwrite a file of a cluster's data directory.
+ */
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {

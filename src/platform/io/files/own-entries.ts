@@ -1,4 +1,7 @@
-/** Removes our own files from a folder in which users can keep theirs. */
+/**
+ * Removes the files that Threemaster has written from a folder, such as a data directory, and leaves the user's files
+ * there alone. An `OwnEntry` has a pattern for names to remove and, for a subfolder, the entries to remove inside it.
+ */
 import { readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OwnEntry } from '../../../base/data-layout.ts';

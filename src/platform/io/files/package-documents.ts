@@ -1,7 +1,7 @@
 /**
- * Implements the Documents port, through which an actor reads the large documents that come with this package. They are
- * compressed files (NAME.br) next to the bundles. They are read when they are first needed, on the thread of the actor,
- * which takes a few milliseconds.
+ * Implements the Documents port, through which an actor reads large files that ship with this package, such as the
+ * OpenAPI schemas. They are Brotli files (NAME.br) next to the bundles. Each is read synchronously on the actor's
+ * thread when it is needed, which takes a few milliseconds.
  */
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';

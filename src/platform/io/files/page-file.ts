@@ -1,4 +1,7 @@
-/** Makes a page of src/additions/pages/browser into one HTML file that loads nothing else. */
+/**
+ * Builds a self-contained HTML file for the dashboard, the playground, a lab report or a trace viewer. The page's
+ * bundled script and style sheet (from src/additions/pages/browser) and its data are inlined.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

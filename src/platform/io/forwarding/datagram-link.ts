@@ -1,6 +1,7 @@
 /**
- * Exchanges datagrams with an endpoint: directly, or through the tunnel of the machine that has it. A tunnel takes
- * them as capsules after an upgrade to `connect-udp` (RFC 9298).
+ * A UDP connection from the Service proxy to one endpoint. An endpoint on this machine gets a connected UDP socket. One
+ * on another machine is reached through that machine's tunnel, an HTTPS server that carries datagrams as capsules after
+ * an upgrade to `connect-udp` (RFC 9298).
  */
 import { createSocket } from 'node:dgram';
 import { request } from 'node:https';
@@ -28,7 +29,7 @@ export interface DatagramEvents {
 export const datagramProtocol = 'connect-udp';
 const pathForm = /^\/\.well-known\/masque\/udp\/([\d.]+)\/(\d+)\/$/;
 
-/** Returns `HOST:PORT`; null if the path is none for datagrams. */
+/** Returns `HOST:PORT` from a path such as `/.well-known/masque/udp/10.0.0.5/53/`, or null for any other path. */
 export function datagramTarget(path: string): string | null {
   const [, host, port] = pathForm.exec(path) ?? [];
   return host === undefined ? null : `${host}:${port}`;
@@ -117,7 +118,7 @@ export function readCapsules(socket: Socket, first: Uint8Array, received: (bytes
   if (first.length > 0) read(first);
 }
 
-/** Loses the datagram if too many wait, as a full network does. */
+/** Sends a datagram as a capsule. Drops it if the socket's buffer is full, as a congested network does. */
 export function writeCapsule(socket: Socket, datagram: Uint8Array): void {
   if (socket.writable && socket.writableLength < waitingBytesMax) socket.write(datagramCapsule(datagram));
 }

@@ -1,6 +1,7 @@
 /**
- * Exchanges datagrams between programs that can only reach addresses of this machine and pods of other machines. Each
- * datagram names its pod (`src/node/network/relayed-datagram.ts`), so all programs of a node share one relay.
+ * A local UDP relay through which the programs of a node reach pods on other machines, whose addresses are not routable
+ * from here. A program prefixes each datagram with the address of the target pod, so all programs of a node can share
+ * one relay. The relay forwards the payload through the tunnel of the pod's machine, and prefixes replies likewise.
  */
 import { createSocket } from 'node:dgram';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';

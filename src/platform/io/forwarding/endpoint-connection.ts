@@ -12,7 +12,10 @@ import { portTable } from '../../nodejs/sockets/port-mapping.ts';
 import { isPrivatePort } from '../../nodejs/sockets/private-ports.ts';
 import { dialerHost, endpointConnectMs } from './limits.ts';
 
-/** If the port `isPrivate`, only a client of the cluster's own user may get the connection. */
+/**
+ * `isPrivate` marks a port, such as a database's, that only processes of the OS user who runs the cluster may use. The
+ * caller has to check its client.
+ */
 type Connected = (socket: Socket, isPrivate: boolean) => void;
 type Failed = (reason: string) => void;
 
@@ -20,7 +23,7 @@ type Failed = (reason: string) => void;
 interface DirectOptions {
   /** The address from which it comes. */
   readonly source?: string | undefined;
-  /** Takes the function that gives up the attempt, which then has no time limit but that of the system. */
+  /** Receives a function that aborts the attempt. With this option, only the OS limits the time to connect. */
   readonly onAttempt?: (giveUp: () => void) => void;
 }
 
@@ -118,7 +121,7 @@ function connectThrough(asked: ClientRequest, connected: Connected, failed: Fail
   asked.end();
 }
 
-/** Returns a function that carries out only its first argument. */
+/** Returns a function that runs the callback of its first call, and ignores later calls. */
 function once(): (outcome: () => void) => void {
   let isDecided = false;
   return (outcome) => {

@@ -1,7 +1,8 @@
 /**
- * Joins two connections. The data of each is forwarded to the other, with its back-pressure, its end and its reset. All
- * connections share the same listener functions, and each socket has a reference to the other one. This matters for
- * short connections, whose cost is mostly the creation of objects.
+ * Pipes two TCP sockets into each other, for the proxies and relays that forward connections. Data, back-pressure, FIN
+ * and reset are passed on in both directions, and injected network faults can delay them. All connections share the
+ * same listener functions and find their peer on the socket, because allocating closures dominates the cost of a short
+ * one.
  */
 import type { Socket } from 'node:net';
 import { isHealthy, type Link, type PacketFault } from '../../../kubernetes/ports/pod-faults.ts';
@@ -26,8 +27,8 @@ export function disturbSockets(client: Socket, link: Link): void {
 }
 
 /**
- * Closes a socket whose machine has vanished behind a cut. What it has sent since the cut is lost, and the other side
- * learns nothing until it sends something, which is answered with a reset.
+ * Closes a socket as if its machine had died during a network partition. Data held back by the partition is lost, and
+ * the peer learns nothing until it sends something, which is answered with a reset.
  */
 export function abandonSocket(gone: Socket): void {
   const socket = gone as JoinedSocket;

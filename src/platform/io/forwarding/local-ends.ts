@@ -1,7 +1,7 @@
 /**
- * Hands a connection of this thread to a program on another one. Threads cannot pass sockets, so the program connects
- * to a port at which only that connection waits, and the two are joined. Ports are used again, because opening one
- * costs as much as a connection.
+ * Hands an open TCP connection to a pod's program that runs on another thread. Threads cannot pass sockets, so this
+ * opens a local end: a loopback port that accepts exactly one connection from the program, and pipes it to the waiting
+ * socket. Idle local ends are reused, because opening a port costs as much as a connection.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { SocketAddress } from '../../../kubernetes/ports/routes.ts';
@@ -13,7 +13,7 @@ import { dialerHost, idleLocalEndsMax } from './limits.ts';
 
 interface Waiting {
   readonly remote: Socket;
-  /** True if `remote` leads to a private port. */
+  /** True if `remote` leads to a port, such as a database's, that only the OS user who runs the cluster may use. */
   readonly isPrivate: boolean;
   readonly joined: (client: Socket) => void;
 }
@@ -83,7 +83,7 @@ export class LocalEnds {
     // The peer has reset the connection in the meantime.
     if (waiting.remote.destroyed) return reset(client);
     joinSockets(client, waiting.remote);
-    // Or it has ended its side without sending anything.
+    // If the peer has already sent its FIN, no `end` event will follow, so it is passed on here.
     if (waiting.remote.readableEnded) client.end();
     return waiting.joined(client);
   }

@@ -33,7 +33,10 @@ interface Connection {
   readonly pod: string | null;
   backend: string;
   server: Socket | null;
-  /** `connected`: the backend has accepted it, but was silent by then. */
+  /**
+   * `connected`: the backend has accepted, but a fault has kept the sockets from being joined. `held`: they are joined,
+   * and a fault holds back their data.
+   */
   phase: 'connecting' | 'connected' | 'joined' | 'held';
 }
 

@@ -1,6 +1,6 @@
 /**
- * A timeout for responses, outside of actors. If this thread itself was stopped, for example because the process was
- * paused, the response may have arrived without being read. Then the timeout is extended by that time.
+ * A timeout for HTTP responses, for code that runs outside of actors. If the timer fires late because this thread was
+ * stalled or paused, the response may have arrived without being read. The timeout is then extended by the delay.
  */
 import { timerDelayMs } from '../../../base/timer-limit.ts';
 

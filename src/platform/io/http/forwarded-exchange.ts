@@ -1,7 +1,7 @@
 /**
- * A request that is forwarded to the port of a pod with the HTTP client of Node.js. Bodies are piped in both directions
- * with back-pressure. If the pod's response is interrupted, the response to the client is aborted, too, so that no
- * client takes an incomplete body for a complete one.
+ * One HTTP request that an API server proxies to a pod's port, as for the `proxy` subresource of pods and Services.
+ * Bodies are piped in both directions with back-pressure. If the pod's response is interrupted, the response to the
+ * client is aborted too, so that the client does not take an incomplete body for a complete one.
  */
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';

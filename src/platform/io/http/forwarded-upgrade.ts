@@ -1,4 +1,7 @@
-/** An upgrade request that is forwarded to the port of a pod, through a session with its kubelet. */
+/**
+ * An HTTP upgrade request, such as a WebSocket handshake, that an API server proxies to a pod's port for the `proxy`
+ * subresource. The bytes travel through the pod's kubelet, or through the API server of the machine that has the pod.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { returnedHeaders } from '../../../kubernetes/http/forwarding.ts';

@@ -112,7 +112,7 @@ class HttpsListener {
       case 'unlisten':
         return this.close();
       case 'drain':
-        // The balancer stops at the same time, and still sends connections that it has accepted.
+        // The load balancer stops at the same time, but still forwards the connections that it has already accepted.
         setTimeout(() => this.#drain(), lingerMs);
         return;
       default:
@@ -180,7 +180,7 @@ class HttpsListener {
     return this.#borrowed?.isGivenBack === true && response.socket?.localPort === this.#borrowed.port;
   }
 
-  /** Ends a watch on such a connection, because the balancer could not move its client to another master. */
+  /** Ends a watch on a port that was given back, so that its client reconnects through the load balancer. */
   #endWatchOnReturnedPort(exchange: number, response: Http2ServerResponse): void {
     if (!this.#isOnReturnedPort(response) || !response.headersSent || response.writableEnded) return;
     if (parseTarget(response.req.method, response.req.url).info.verb === 'watch')
@@ -298,7 +298,7 @@ class HttpsListener {
     const all = Object.assign({}, headers, { 'content-length': body.length }) as OutgoingHttpHeaders;
     const { stream } = response;
     if (stream === undefined) {
-      // The sessions of HTTP/2 are closed instead.
+      // HTTP/1.1 asks the client to reconnect with `Connection: close`. HTTP/2 sessions get a GOAWAY instead.
       const isLast = this.#isDraining || this.#isOnReturnedPort(response);
       response.writeHead(status, isLast ? Object.assign(all, { connection: 'close' }) : all);
     } else if (!respondAtOnce(stream, Object.assign(all, { ':status': status }))) return;

@@ -41,7 +41,7 @@ class Backend {
   /** Calls `connected` or reports that the endpoint was not reached, unless the exchange is closed by then. */
   connect(endpoint: SocketAddress, connected: (socket: Socket) => void): void {
     const take = (socket: Socket, isPrivate: boolean): void => {
-      // No server with a private port speaks HTTP.
+      // A private port belongs to a database that only the cluster's OS user may reach, so it is never exposed.
       if (this.#isClosed || isPrivate) socket.destroy();
       if (this.#isClosed) return;
       if (isPrivate) return this.#unreached('an Ingress cannot lead to a database');

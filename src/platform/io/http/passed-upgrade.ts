@@ -1,6 +1,7 @@
 /**
- * An upgrade request that is forwarded to another server. If the server accepts, the bytes of both sides are forwarded
- * unchanged. If it refuses, the client gets its response.
+ * Proxies one HTTP upgrade request, such as a WebSocket handshake, for the Ingress and for the API server's proxies. If
+ * the upstream server accepts, the bytes of both sides are piped unchanged. If it refuses, the client gets its
+ * response.
  */
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';

@@ -1,6 +1,7 @@
 /**
- * The request of the HTTP client of Node.js to the port of a pod. Before the response begins, the first error is
- * reported as `unreached`.
+ * Sends one HTTP request to a pod's port for the API server's `proxy` subresource. It uses the HTTP client of Node.js
+ * on a `PortSocket`, a stream whose bytes travel as actor messages. The first error before the response begins is
+ * reported to the gateway actor, which serves the client, as an `unreached` event.
  */
 import { type ClientRequest, type OutgoingHttpHeaders, request as openRequest } from 'node:http';
 import type { ListenerCommand, ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';

@@ -1,4 +1,7 @@
-/** Writes the bodies of an API server's responses, for HTTP/1.1 and HTTP/2. */
+/**
+ * Keeps one `PieceWriter` for each API server response. It writes a large body in pieces and emits `progressed` as the
+ * client reads them, so that the server can tell a slow client from one that has stopped reading.
+ */
 import type { Writable } from 'node:stream';
 import type { ListenerEvent } from '../../../kubernetes/ports/listener-port.ts';
 import { PieceWriter } from '../sockets/piece-writer.ts';

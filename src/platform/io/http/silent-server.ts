@@ -9,7 +9,7 @@ import { must } from '../../../base/assert.ts';
 
 export class SilentServer {
   readonly #sockets = new Set<TLSSocket>();
-  /** Begin the handshakes that wait. */
+  /** Each function starts a TLS handshake that was held back while the server was silent. */
   #waiting: (() => void)[] = [];
   #isSilent = false;
   /** The sockets that `holdInput` has paused. Null while input flows. */

@@ -1,7 +1,7 @@
 /**
- * A connection that a client wants to upgrade, either to a WebSocket, whose messages are forwarded unchanged, or to a
- * stream of bytes. Data is only read if there is credit, so that a slow cluster slows the client down. The connection
- * can also be joined with a connection to another server.
+ * A connection to the API server that a client wants to upgrade, as `kubectl exec` and `kubectl port-forward` do. The
+ * gateway actor decides whether it becomes a WebSocket, a raw byte stream, or a proxy to another server. The socket is
+ * only read while that actor has granted credit for more messages, so that a slow cluster slows the client down.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

@@ -1,8 +1,7 @@
 /** Limits of the cluster's DNS server (name-server.ts). A question is one DNS query. */
 
 /**
- * The maximum size of a UDP response: for clients that ask for nothing else (RFC 1035), and for clients that ask for
- * more.
+ * The maximum size of a UDP response: without EDNS (RFC 1035), and for clients that announce a larger one with EDNS.
  */
 export const datagramBytesMin = 512;
 export const datagramBytesMax = 4_096;

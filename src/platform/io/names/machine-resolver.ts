@@ -1,4 +1,4 @@
-/** Finds the name servers of this machine. */
+/** Reads the DNS resolver settings of this machine, such as its name servers, for pods that use the node's DNS. */
 
 import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ export function machineResolver(): ResolverSettings {
   try {
     return parseResolverFile(readFileSync('/etc/resolv.conf', 'utf8'));
   } catch {
-    // The address of a server with another port than the usual one is no line of resolv.conf.
+    // resolv.conf cannot name a port, so servers of the form `address:port` are left out.
     const servers = system.hasPosixShell ? [] : getServers().filter((server) => isIP(server) !== 0);
     return { ...parseResolverFile(''), servers };
   }

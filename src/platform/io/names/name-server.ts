@@ -25,7 +25,7 @@ export function openNameServer(emit: Emit): Port<NameServerCommand> {
   return nameServerWith({ hostsFile: system.hostsFile }, emit);
 }
 
-/** Opens the port with other options for the names of the machine. */
+/** Opens the port with a given hosts file and upstream name servers. */
 export function nameServerWith(machine: MachineNamesOptions, emit: Emit): Port<NameServerCommand> {
   const server = new NameServer(new MachineNames(machine), emit);
   return { handle: (command) => server.handle(command), close: () => server.close() };

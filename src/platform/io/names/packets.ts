@@ -1,6 +1,6 @@
 /**
- * DNS messages as bytes (RFC 1035, RFC 6891). Reads questions, refuses invalid ones, and writes responses that are not
- * larger than the client accepts.
+ * Encodes and decodes the DNS wire format (RFC 1035, with EDNS from RFC 6891) for the cluster's DNS server. It parses
+ * queries, builds the error response for invalid ones, and truncates responses to the size that the client accepts.
  */
 import { type Answer, type DecodedPacket, decode, encode, type OptAnswer } from 'dns-packet';
 import type { NameAnswer, NameRecord, Question } from '../../../kubernetes/ports/name-server-port.ts';
@@ -29,7 +29,7 @@ const codes = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REF
 type Code = keyof typeof codes;
 
 const flags = { response: 0x8000, authoritative: 0x0400, truncated: 0x0200, recursion: 0x0100, available: 0x0080 };
-/** A pointer to the name in the question. */
+/** A compression pointer to the name in the question section, which begins right after the header. */
 const questionPointer = Buffer.from([0xc0, headerBytes]);
 /** A question can be followed by EDNS options and a signature. */
 const additionalsMax = 2;
@@ -77,8 +77,8 @@ function decoded(bytes: Buffer): DecodedPacket | null {
 }
 
 /**
- * Returns the end of the first question. Returns null if its name is invalid; it cannot be a pointer, because there is
- * no name before it.
+ * Returns the offset after the first question, or null if its name is invalid. A compression pointer is invalid here,
+ * because there is no earlier name to point to.
  */
 function endOfQuestion(bytes: Buffer): number | null {
   let at = headerBytes;
@@ -129,7 +129,7 @@ function header(id: number, sent: number, code: number, counts: readonly number[
 }
 
 function recordBytes(record: NameRecord, asked: string): Uint8Array {
-  // The library changes the strings of the record in place.
+  // dns-packet converts the strings of a TXT record to buffers in place, so it gets a copy.
   const copy = (record.type === 'TXT' ? { ...record, data: [...record.data] } : record) as Answer;
   if (record.name !== asked) return encodedRecord(copy);
   return joined(questionPointer, encodedRecord({ ...copy, name: '.' }).subarray(1));

@@ -24,7 +24,7 @@ export class WorkerPool {
   constructor(entry: string, threadsMax: number) {
     this.#entry = entry;
     this.#threadsMax = threadsMax;
-    // Each waiting task listens.
+    // Each queued task adds an abort listener to this signal, so the default limit would cause a warning.
     setMaxListeners(0, this.#end.signal);
   }
 

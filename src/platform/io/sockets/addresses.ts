@@ -1,4 +1,7 @@
-/** Finds the addresses at which programs can listen on this machine. */
+/**
+ * Chooses the IP address on this machine at which a pod's programs listen and are reached: the pod's own IP where that
+ * is usable, and otherwise 127.0.0.1.
+ */
 
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';

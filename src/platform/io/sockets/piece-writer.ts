@@ -1,6 +1,7 @@
 /**
- * Writes large replies in pieces. So the server can tell a slow client from one that reads nothing, and TLS does not
- * encrypt a whole reply in one turn.
+ * Writes large HTTP and gRPC replies to a stream in pieces of 256 KiB, each after the previous one was flushed. That
+ * lets the server tell a slow client from one that reads nothing, and keeps TLS from encrypting a whole reply in one
+ * turn of the event loop.
  */
 import type { Writable } from 'node:stream';
 

@@ -13,7 +13,7 @@ import { isEsModule, settingsOf, versionOf } from './project.ts';
 import { type ImportKind, resolveLink } from './resolve.ts';
 import { asPlainCommonJs, type Transformed, transformFile } from './transform.ts';
 
-/** The versions of files, by path. */
+/** For each path that a compilation depends on, a string that changes when the file does (its ctime and size). */
 export type Versions = ReadonlyMap<string, string>;
 
 export interface FileCompilation {
@@ -35,7 +35,7 @@ export function* compileFile(url: string): Transforming<FileCompilation> {
   return { file: linkedFile(url, transformed, () => sourceOf(url)), versions };
 }
 
-/** Compiles a file that the machine does not have. */
+/** Compiles source text that is not on the machine's disk, such as a file in a simulated container's volume. */
 export function* compileSource(url: string, source: string): Transforming<CompiledFile> {
   const path = pathOf(url);
   return plainFile(url, () => source) ?? linkedFile(url, yield* transform(path, source), () => source);

@@ -1,4 +1,8 @@
-/** Runs work that needs esbuild, with or without blocking the thread. esbuild is loaded on first use. */
+/**
+ * Calls esbuild for the loader of user modules. Compilation is written once, as a generator that yields each source
+ * that it needs transformed. `transformAsync` drives it for `import`, and `transformSync` for `require`, which cannot
+ * wait. esbuild is loaded on first use.
+ */
 
 import { createRequire } from 'node:module';
 import type { TransformOptions, TransformResult } from 'esbuild';

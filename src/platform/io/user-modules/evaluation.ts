@@ -10,7 +10,10 @@ interface Tracker {
   current?: Evaluation | undefined;
   /** Instances with a top-level await can interleave. */
   readonly awaiting: AsyncLocalStorage<Evaluation>;
-  /** The main loop of a service never finishes, and must not keep its simulation in memory. */
+  /**
+   * The evaluations that are still in a top-level await. The set is weak, because a module whose top level is an
+   * endless loop never finishes, and must not keep its simulation in memory.
+   */
   readonly unfinished: WeakSet<Evaluation>;
   unfinishedCount: number;
 }

@@ -20,7 +20,7 @@ export class FileInstance implements Evaluation {
   readonly #scope: FileScope;
   readonly #imports: Record<string, Exports> = {};
   readonly #steps: Steps | undefined;
-  /** Whether Node.js itself would load this file, and not tsx. */
+  /** Whether to follow the ESM/CommonJS interop rules of Node.js. Otherwise those of tsx apply. */
   readonly #followsNode: boolean;
   #nodeNamespace: Exports | undefined;
   #required: unknown;

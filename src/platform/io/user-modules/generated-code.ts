@@ -1,18 +1,19 @@
 /**
- * Lets `import()` work in the code that a file passes to `Function` or `eval`. Node.js calls back for such an import
- * only with a flag, so the code is changed to call the loader of the file, as the file's own imports are.
+ * Makes `import()` work in code that a user's file passes to `Function` or `eval`, as in `new Function('name', 'return
+ * import(name)')`. Our module loader runs files as scripts, for which Node.js supports `import()` only with a flag. So
+ * these calls are rewritten to `__load`, the loader function that the file's own imports use.
  */
 
 type Load = (specifier: unknown) => Promise<unknown>;
 type Generate = (...args: unknown[]) => (...args: unknown[]) => object;
 
-/** The members of `__host` that `withGeneratedImports` refers to. */
+/** The replacements for `Function` and for the argument of `eval`, which rewritten code gets from `__host`. */
 export interface Generators {
   readonly Function: unknown;
   readonly code: (code: unknown) => unknown;
 }
 
-/** The real imports of a compiled file are gone, so this is one in a string. */
+/** Compilation has already replaced the file's own `import()` calls, so any remaining match is inside a string. */
 const quotedImport = /import(?=\s*\()(?<=(?:['"`;=(]|\breturn|\bawait|=>)\s*import)/;
 const importCall = /(?<![\w$.])import(?=\s*\()/g;
 const evalCall =

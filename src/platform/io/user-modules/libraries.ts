@@ -1,4 +1,7 @@
-/** Loads the libraries of the compiler on first use, because most threads only run files that are already compiled. */
+/**
+ * Loads the third-party libraries that compile users' modules (an ESM lexer, a tsconfig reader and a resolver) on first
+ * use, because most threads only run files that are already compiled.
+ */
 import { createRequire } from 'node:module';
 
 let loaded: typeof import('./libraries-entry.ts') | undefined;

@@ -1,4 +1,8 @@
-/** Takes `import` and `export` out of the code that esbuild has printed. Nothing else changes its line or column. */
+/**
+ * Finds the imports and exports in the JavaScript that esbuild has produced for a user's file, so that our module
+ * loader can wrap the code in a function. The statements are overwritten with spaces, and `import(` becomes `__load(`.
+ * All other code keeps its line and column, so the source map stays valid.
+ */
 import type { ImportSpecifier } from 'es-module-lexer';
 import { libraries } from './libraries.ts';
 

@@ -1,4 +1,7 @@
-/** Loads packages and built-in modules through Node.js, once for each thread. */
+/**
+ * Loads npm packages and built-in modules for users' code through Node.js itself, once for each thread. Our own module
+ * loader uses this for imports that it does not evaluate anew on each actor start.
+ */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
@@ -15,7 +18,10 @@ const imported = new Map<string, Exports>();
 const views = new Map<string, Exports>();
 let provided: Exports | undefined;
 
-/** Offers exports of `threemaster` that this thread already has. A file that imports no others does not load it. */
+/**
+ * Registers exports of `threemaster` that this thread has already loaded. A file that imports only these names gets
+ * them without loading the whole library again.
+ */
 export function provideExports(exports: Exports): void {
   provided = exports;
 }
@@ -45,8 +51,9 @@ export function requiredNamespace(link: Link): Exports {
 }
 
 /**
- * A package outlives the actor that happens to load it, so its timers and errors must not belong to that actor. But the
- * globals that it keeps, as `V1MicroTime` of @kubernetes/client-node does with `Date`, must follow its later callers.
+ * Loads a package outside the current actor's scope, because it outlives the actor and its timers and errors must not
+ * belong to that actor. An empty scope is used instead of none, so that a global which the package captures, such as
+ * the `Date` that `V1MicroTime` of @kubernetes/client-node extends, is still simulated for later callers.
  */
 function outsideOfActors<T>(load: () => T): T {
   return scopes.getStore() === undefined ? startContext(load) : startContext(() => scopes.run(emptyScope, load));

@@ -1,4 +1,7 @@
-/** Reads what `package.json` and `tsconfig.json` say about a file. */
+/**
+ * Reads the `package.json` and `tsconfig.json` that apply to a user's file, for our module loader: whether the file is
+ * an ES module, its compiler options and its path aliases. Results are cached until those files change.
+ */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
@@ -61,7 +64,10 @@ export const settingsOf = asLoader((path: string): readonly string[] => {
   return [...tsconfigFiles(path), manifestOf(dirname(path))].filter((file) => file !== undefined);
 });
 
-/** tsx reads only the one of the working directory. The nearest one also serves a program that runs elsewhere. */
+/**
+ * Returns the tsconfig.json files to try, in order. tsx reads only that of the working directory. The one nearest to
+ * the file is tried first, so that a program also works when it is started from another folder.
+ */
 function tsconfigFiles(path: string): readonly string[] {
   const { findTsconfig } = libraries();
   const chosen = process.env['TSX_TSCONFIG_PATH'];

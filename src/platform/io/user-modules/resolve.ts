@@ -1,4 +1,8 @@
-/** Finds the file that a specifier names, as tsx does, and tells the files of the user from packages. */
+/**
+ * Resolves import specifiers for our module loader, by the rules of tsx. The resulting `Link` has the URL and says who
+ * loads it. The user's files (`own`) are evaluated anew on each actor start. Packages are loaded once for each thread,
+ * real or simulated, except for shared packages, which outlive a simulation.
+ */
 
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
@@ -19,7 +23,7 @@ interface Found {
   readonly isInPackage: boolean;
 }
 
-/** The library exchanges objects with these packages. */
+/** Threemaster exchanges objects with these packages, so it and the user's code must use the same instance. */
 const alwaysShared = ['threemaster', 'rxjs', 'vitest', '@kubernetes/client-node'];
 const importConditions = new Set(['node', 'import', 'module-sync', 'node-addons']);
 const impliedExtensions = ['.ts', '.tsx', '.jsx', '.js', '.json'];
@@ -65,7 +69,7 @@ function isAmong(packages: readonly string[], name: string, path: string): boole
   return packages.some((shared) => [name, installed].some((each) => `${each}/`.startsWith(`${shared}/`)));
 }
 
-/** Returns whether a file belongs to a package that no simulated thread has for itself, although nobody lists it. */
+/** Returns whether a file belongs to Threemaster or to `alwaysShared`, which need no entry in `sharedPackages`. */
 export function isAlwaysShared(path: string): boolean {
   return isThreemasterFile(path) || isAmong(alwaysShared, '', path);
 }

@@ -4,7 +4,7 @@
  */
 import type { ClockReading } from '../../../runtime/actor/input.ts';
 
-/** Ordinary code reads the clock less often at one moment, and sees exact times. */
+/** This many readings at one virtual instant take no time, so that ordinary code sees exact times. */
 const freeReadings = 1_000;
 const readingMs = 0.001;
 

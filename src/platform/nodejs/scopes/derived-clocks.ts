@@ -1,4 +1,8 @@
-/** Simulates the functions that read a clock natively, without going through `Date` or `performance.now`. */
+/**
+ * Gives simulated code virtual time in the APIs that read the clock natively, without going through `Date` or
+ * `performance.now`: `Intl.DateTimeFormat`, `Temporal.Now`, `os.uptime`, performance marks, and the timestamps of
+ * events and files.
+ */
 import os from 'node:os';
 import { type PerformanceEntry, performance } from 'node:perf_hooks';
 import { original } from '../../../waiting/real-timers.ts';

@@ -24,7 +24,10 @@ interface WebAssemblyApi {
   instantiate(bytes: ArrayBuffer, imports: unknown): Promise<unknown>;
 }
 
-/** The read of a pipe can wait for ever. Such a call has had its warning, so the simulation may go on without it. */
+/**
+ * The longest real time to wait for a file callback, because reading a pipe can block forever. The call has already
+ * been reported as a leak, so the simulation may continue without it.
+ */
 const callbackWaitMaxMs = 2_000;
 
 /** The functions that end the waits for callbacks, by the ID of the resource. */
@@ -73,13 +76,13 @@ export function adoptZlibHandle(resource: object): void {
   };
 }
 
-/** V8 compiles without a resource of Node.js. */
+/** WebAssembly compilation creates no async resource that a hook could see, so its functions are patched instead. */
 export function adoptWebAssembly(): readonly Restore[] {
   const { WebAssembly } = globalThis as { readonly WebAssembly?: WebAssemblyApi };
   if (WebAssembly === undefined) return [];
   return (['compile', 'instantiate'] as const).flatMap((name) => [
     patch(WebAssembly, name, (simulated, _, real) => inOrder(simulated, real() as Promise<unknown>)),
-    // The response can depend on virtual time.
+    // The response may only arrive after some virtual time, so time is not held while it is awaited.
     patch(WebAssembly, `${name}Streaming`, async (_, [response, imports]) =>
       WebAssembly[name](await ((await response) as Response).arrayBuffer(), imports),
     ),

@@ -1,4 +1,7 @@
-/** Finds the call of the user's code that has made Node.js create an asynchronous resource. */
+/**
+ * Finds the line of the user's code that made Node.js create an asynchronous resource, such as a real timer or socket.
+ * Warnings about code that escapes a simulation name this line.
+ */
 import { isAbsolute, relative } from 'node:path';
 import { isThreemasterFile } from '../../system/library-files.ts';
 import { type CallFrame, type CapturedStack, framesOf, isUserFrame } from '../../system/stack-frames.ts';
@@ -18,8 +21,8 @@ const plumbing = /^node:internal\/(modules\/|console\/|bootstrap\/switches\/|wor
 const testRunner = /[/\\]node_modules[/\\](@?vitest|vite|vite-node|tinypool)[/\\]/;
 
 /**
- * `stacks` are that of the creation, and those that have scheduled the ticks before it. Returns null if Node.js, this
- * library or the test runner needs the resource for itself.
+ * `stacks` has the stack at the resource's creation, followed by those of the `nextTick` calls that led to it. Returns
+ * null if Node.js, this library or the test runner created the resource for itself.
  */
 export function originOf(stacks: readonly CapturedStack[]): Origin | null {
   const frames = stacks.flatMap(framesOf).filter((frame) => !isTransparent(frame));

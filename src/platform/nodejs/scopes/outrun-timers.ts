@@ -1,6 +1,7 @@
 /**
- * Notices the real timers of a program that virtual time has left behind. An operator in the body of a test waits five
- * real seconds for its retry, while minutes pass in its simulated cluster.
+ * Detects real timers that a simulated cluster has outrun, so that the user can be told why a test fails. For example,
+ * an operator that runs directly in a test's body waits five real seconds before a retry, while minutes of virtual time
+ * pass in its cluster. The timer is then still pending, long after it was due in virtual time.
  */
 import { createHook, type HookCallbacks } from 'node:async_hooks';
 import type { TimerWatch } from '../../../runtime/ports/actor-scopes.ts';

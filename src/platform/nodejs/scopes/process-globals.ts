@@ -1,6 +1,8 @@
 /**
- * Gives each simulated process the globals that its code adds or replaces. Its files get a view as `globalThis`. Bare
- * names are served by a prototype of the real global object, which a lookup reaches only for an unknown name.
+ * Isolates global variables between simulated processes (threads and containers), which all share one real global
+ * object. The files of a process get a proxy as `globalThis`, so `globalThis.cache = …` is stored for that process
+ * alone. A bare `cache` bypasses that proxy. It is served by a second one, which is installed as the prototype of the
+ * real global object and so is only asked for names that this lacks.
  */
 import type { Restore } from '../patch.ts';
 import { currentSimulation, unscoped } from './scope.ts';

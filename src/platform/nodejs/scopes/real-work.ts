@@ -1,14 +1,16 @@
 /**
- * Tracks the work that takes real time and ends by itself, such as loading a module or hashing a password. Virtual time
- * stands still for it, so that the speed of the machine has no effect on a run.
- *
- * A result is free if it takes no virtual time.
+ * Tracks work that takes real time and ends by itself, such as loading a module or hashing a password. A simulation
+ * does not advance virtual time while such work is pending, and delivers the results in the order of the calls. So the
+ * speed of the machine has no effect on a run.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { setImmediate } from '../../system/real-immediates.ts';
 import { attempt, type Simulated, unscoped } from './scope.ts';
 
-/** A loop of work that waits for a timer would never end, so further results at one moment take a little time. */
+/**
+ * How many results are free, which means that they are delivered without advancing virtual time. Further ones at the
+ * same instant take a little time, because a loop that repeats such work until a timer fires would never end.
+ */
 const freeResults = 1_000;
 
 const underway = new Set<Promise<unknown>>();

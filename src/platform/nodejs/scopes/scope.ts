@@ -1,6 +1,8 @@
 /**
- * A scope says to whom running code belongs: to an actor, or to a client of a test. Node.js carries it across awaits
- * and callbacks, so the rest of the process has none. See docs/internals/adr/0035-actor-scopes.md.
+ * A scope says to whom the running code belongs: to an actor, or to a client of a test. It is kept in an
+ * AsyncLocalStorage, so it follows awaits and callbacks. The patched globals of Node.js read it to decide who gets an
+ * uncaught error, and whether a caller gets virtual time and seeded randomness. All other code has no scope, and gets
+ * the real behaviour. See docs/internals/adr/0035-actor-scopes.md.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../../base/random.ts';
@@ -68,7 +70,10 @@ export class ProcessExit extends Error {
 
 export const scopes = new AsyncLocalStorage<Scope | undefined>();
 
-/** Code in this scope has the real world, but the globals that it keeps follow the scope of their later callers. */
+/**
+ * A scope that simulates nothing. Unlike code without a scope, it sees the patched globals. So a reference that it
+ * captures, such as `Date`, is still simulated when code in a simulation calls it later.
+ */
 export const emptyScope: Scope = {};
 
 export function currentSimulation(): Simulated | undefined {

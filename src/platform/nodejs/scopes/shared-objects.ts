@@ -1,8 +1,10 @@
 /**
- * Simulated containers share one JavaScript heap. This file keeps the changes that one of them makes to a built-in
- * class or prototype from outliving it. Those objects cannot be copied, because Node.js creates their instances. So
- * they are compared before and after the code that is likely to change them: the loading of a file, and code that has
- * just taken a class from a built-in module. Later changes are undone after the run.
+ * Undoes the monkey patches of simulated containers. They all share one JavaScript heap, so a change to a built-in
+ * class or prototype would otherwise reach the other containers and later runs.
+ * Built-ins cannot be copied for each container, because Node.js creates their instances. Instead, their members are
+ * compared before and after code that is likely to patch them: the loading of a file, and code that has just taken a
+ * class from a built-in module. Where possible, a patched member becomes an accessor with a value for each container.
+ * All changes, including those that were not noticed earlier, are undone after the run.
  */
 import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
@@ -166,7 +168,10 @@ function changesSince(before: ReadonlyMap<object, Members>): readonly Change[] {
   return changes;
 }
 
-/** The test can have made changes, too. So a function only goes if its text is in a file of a container. */
+/**
+ * Undoes the changes that no comparison noticed during the run. The test may have made some of them, so a function is
+ * only removed if its source text occurs in a file that a container has loaded.
+ */
 function undoLateChanges(): void {
   const objects = seen.splice(0).flatMap((each) => [each.deref()].filter((object) => object !== undefined));
   const before = new Map(objects.map((object) => [object, originalMembers.get(object) as Members]));
@@ -191,7 +196,8 @@ function takeChange(process: SimulatedProcess, { holder, key, former, now }: Cha
   // Node.js replaces the getter of a lazy member with its value.
   if (former?.get !== undefined && now.get === undefined && known === undefined) return;
   const undo = (): void => putBack(holder, key, former);
-  // A package that adds a member only if it is missing would skip that in all other containers.
+  // An added member stays visible to all containers. If it were private to one, a package that adds it only when it is
+  // missing would skip that in the others, and then find it undefined.
   const isAdded = former === undefined && !(key in Object(Object.getPrototypeOf(holder)));
   const changed = intrinsicObjects.get(holder);
   if (changed === undefined && isAdded) return afterRun(undo);
@@ -199,7 +205,7 @@ function takeChange(process: SimulatedProcess, { holder, key, former, now }: Cha
     undo();
     (known ?? separate(holder, key, former, now)).set(process, now);
   } else if (!changed.has(key)) {
-    // A later change would keep the code of a dead container in memory.
+    // Only the first change of a key is recorded. Undoing a later one would keep a dead container's code in memory.
     changed.add(key);
     restores.push(undo, () => changed.delete(key));
   }

@@ -1,4 +1,8 @@
-/** Replaces the globals of this thread while it runs simulated code. All other callers get the real ones. */
+/**
+ * Installs and removes the patches that give simulated code virtual time, seeded randomness and its own `process` and
+ * globals. They are reference-counted and stay in place while any simulation on this thread is open. Each patch checks
+ * whether its caller is simulated, and all other callers get the real behaviour.
+ */
 import { requireInternals } from '../internals.ts';
 import { publishPatches, type Restore, restoreAll, whileUsed } from '../patch.ts';
 import { simulateDerivedClocks } from './derived-clocks.ts';
@@ -30,7 +34,10 @@ const patches: readonly Install[] = [
   separateGlobals,
 ];
 
-/** Patches the globals, and returns a release function. A search holds them across runs, because patching is slow. */
+/**
+ * Patches the globals and returns a release function. A search over many seeds holds them across its runs, because
+ * patching is slow.
+ */
 export const holdGlobals = whileUsed(() => {
   requireInternals('crypto jobs');
   requireInternals('zlib handles');

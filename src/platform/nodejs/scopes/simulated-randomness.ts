@@ -1,6 +1,6 @@
 /**
- * Gives code in a simulation the random numbers of its scope. The real functions still run first, so that invalid
- * arguments fail as ever.
+ * Patches `Math.random` and the random functions of `node:crypto`, so that simulated code draws from a seeded generator
+ * and a seed repeats its run. The real functions still run first, so that invalid arguments throw the usual errors.
  */
 import crypto from 'node:crypto';
 import type { Random } from '../../../base/random.ts';

@@ -87,7 +87,7 @@ class SimulatedScope implements ActorScope {
           thread.exit();
         }
       },
-      // The simulation waits for all that a module does while it loads.
+      // Virtual time waits while a module loads, so real timers and files cannot affect the run and are not reported.
       onLeak: (leak) => (this.#isLoading && leak.type === 'timing' ? undefined : simulation.onLeak(leak)),
       simulated: {
         realm: simulation,

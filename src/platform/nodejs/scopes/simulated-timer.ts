@@ -1,4 +1,7 @@
-/** A timeout, an interval or an immediate in virtual time, with the methods of those of Node.js. */
+/**
+ * The object that `setTimeout`, `setInterval` and `setImmediate` return to simulated code. It has the methods of a
+ * Node.js timer, such as `ref` and `refresh`, but its owner schedules it in virtual time.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import type { Callback, StartTimer, Timer, TimerKind } from './timer-functions.ts';
 
@@ -131,7 +134,10 @@ export class SimulatedTimer implements Timer {
     return this.#updateWait();
   }
 
-  /** A timeout that would keep a process alive is awaited by somebody. */
+  /**
+   * While the timer is pending and referenced, it keeps its owner's process alive. In an owner without a process, such
+   * as a test, a pending timeout lets virtual time pass instead, because somebody is presumably waiting for it.
+   */
   #updateWait(): this {
     if (this.#cancel !== null && this.#hasRef) {
       this.#stopTime ??=

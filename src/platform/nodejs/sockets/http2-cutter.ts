@@ -1,11 +1,10 @@
 /**
- * Splits the data of an HTTP/2 client, so that no piece contains both the headers that open a stream and data of a
- * stream.
- *
- * Otherwise Node aborts the whole process if a thread ends between the two (`onread->IsFunction()`, nodejs/node 38418).
- * It has opened the stream natively, but the thread can no longer run the JavaScript that adds the stream's reader, and
- * then the data have no reader. A thread that has ended takes no more pieces. So data in a separate piece never arrive
- * at a stream without a reader.
+ * Splits the bytes that an HTTP/2 server receives, so that no piece contains both a HEADERS frame that opens a stream
+ * and the payload of a later DATA frame.
+ * This avoids a crash of Node.js (`onread->IsFunction()`, nodejs/node issue 38418). If a worker thread is terminated
+ * between the two frames of one piece, the stream exists natively, but the JavaScript that attaches its reader can no
+ * longer run, and delivering the data aborts the whole process. A terminated thread takes no further pieces, so data in
+ * a separate piece is never delivered.
  */
 import { assert } from '../../../base/assert.ts';
 

@@ -1,7 +1,8 @@
 /**
- * Makes HTTP/2 servers safe in threads that can end at any time. Node.js would abort the process if such a thread ended
- * while it reads the body of a request; http2-cutter.ts explains the reason. So sessions do not read
- * from their sockets themselves, but receive the data in safe pieces. This costs about 10 us for each request.
+ * Makes HTTP/2 servers safe in worker threads that can be killed at any time. Node.js aborts the whole process if a
+ * thread ends between a request's HEADERS and DATA frames that arrived in one read. So sessions do not read their
+ * sockets natively, but get the data from JavaScript, split between those frames. This costs about 10 µs for each
+ * request.
  */
 import http2, { type Http2SecureServer, type Http2Server, type Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -139,7 +140,7 @@ function describeAs(session: Http2Session, socket: Socket): void {
     Object.defineProperty(seen, name, { get, configurable: true });
   }
   if (!(socket instanceof TLSSocket)) return;
-  // It stays the same, and Node.js takes as long to read it as to respond to a small request.
+  // The peer certificate is cached, because reading it takes as long as responding to a small request.
   const certificates = new Map<boolean, unknown>();
   const getPeerCertificate = (isDetailed = false): unknown => {
     if (!certificates.has(isDetailed)) certificates.set(isDetailed, socket.getPeerCertificate(isDetailed));

@@ -1,6 +1,7 @@
 /**
- * Keeps the other users of the machine away from a port whose clients can act as the cluster's user, as those of a
- * database can. The server checks its peers, and so must each proxy, because it connects as that user itself.
+ * Restricts a pod's port to the OS user who runs the cluster. Such a private port belongs to a server, such as a
+ * database, whose clients could act as that user. The owner of a connecting socket is looked up in /proc/net/tcp. Each
+ * proxy in front of the port must check its own clients too, because the server only sees the proxy's user.
  */
 import { readFileSync } from 'node:fs';
 import { isIPv4, type Socket } from 'node:net';
@@ -44,7 +45,7 @@ export function peerOf(socket: Socket, pod?: string): 'own' | 'closed' | 'strang
   return 'stranger';
 }
 
-/** Returns an end as the operating system has it. */
+/** Returns the real address and port of one end of a connection, given those that a pod sees. */
 function endOf(address = '', port = 0, pod?: string): PodPort | null {
   const host = address.replace('::ffff:', '');
   if (host === machineHost && pod !== undefined)

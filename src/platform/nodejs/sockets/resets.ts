@@ -1,7 +1,7 @@
 /**
- * Ends connections at once, so that the other side gets an error. While the system sends the end of the data, a reset
- * fails. Then Node.js would never close the socket, and its thread could not end. So such a connection is closed
- * instead.
+ * Aborts TCP connections with a reset (RST), so that the peer gets an error. `resetAndDestroy` fails while a socket is
+ * sending its FIN, and Node.js then never closes that socket, which keeps its thread from ending. Such a socket is
+ * destroyed instead.
  */
 import { Socket } from 'node:net';
 import { replace } from '../patch.ts';
@@ -13,7 +13,7 @@ export function reset(socket: Socket): void {
   else socket.resetAndDestroy();
 }
 
-/** Does this for all connections that programs of this thread reset. */
+/** Patches `resetAndDestroy` with the same fallback, for all code on this thread. */
 export function closeFailingResets(): void {
   const { resetAndDestroy } = Socket.prototype;
   replace(Socket.prototype, 'resetAndDestroy', function resetOrClose(this: Socket): Socket {

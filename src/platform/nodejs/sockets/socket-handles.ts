@@ -1,4 +1,7 @@
-/** The objects with which Node.js passes the calls of sockets on to the operating system. */
+/**
+ * Types and helpers for libuv's TCP and UDP handles, the private objects behind the sockets of Node.js. Threemaster
+ * patches their prototypes to translate pod addresses, and implements the same interfaces for simulated sockets.
+ */
 
 import type { Socket } from 'node:net';
 import { getSystemErrorMap } from 'node:util';

@@ -15,7 +15,7 @@ const staticImport = /await __vite_ssr_import__\("(?:[^"\\]|\\.)*"(?:, \{.*?\})?
 const dynamicImport = /__vite_ssr_dynamic_import__\("([^"\\]+)"/g;
 const inlineMap = /\/\/# sourceMappingURL=data:application\/json;.*?base64,(.*)/;
 
-/** Follows the code, because the space before it is limited. */
+/** The variables that Vite's code expects. They are declared after the code, because it must keep its offset. */
 const viteScope = `
   const __vite_ssr_exports__ = (__host.exports = { __proto__: null }), __vite_ssr_import_meta__ = __host.meta;
   const __vite_ssr_exportName__ = (name, get) => Object.defineProperty(__vite_ssr_exports__, name, { get, enumerable: true });
@@ -43,7 +43,10 @@ export async function coveredFile(file: CompiledFile, vitest: VitestWorker): Pro
   }
 }
 
-/** Gives the code the form that transform.ts describes. The first import ends the first step. */
+/**
+ * Wraps Vite's code in a two-step generator, as transform.ts does: the first step ends at the first import, and the
+ * second runs the module body. Replacements are padded so that no character moves.
+ */
 function wrap(original: string, { format, imports }: CompiledFile, startOffset: number): string {
   let count = 0;
   const body = original.replace(staticImport, (call) =>

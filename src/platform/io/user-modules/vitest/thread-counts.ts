@@ -1,4 +1,7 @@
-/** Vitest measures only the thread of the test. Other threads count for themselves, and report when an actor ends. */
+/**
+ * Adds the code that actors run on worker threads to Vitest's coverage report. Vitest measures only the test's own
+ * thread, so each worker collects V8's coverage counts itself and broadcasts them when an actor ends.
+ */
 
 import type { Session } from 'node:inspector';
 import { createRequire } from 'node:module';
