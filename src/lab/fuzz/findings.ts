@@ -28,9 +28,7 @@ export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShor
 
 type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
 
-/**
- * A single fault has at most this many steps. In a longer plan, some steps often only shift the timing of another one.
- */
+/** The most steps that one kind of fault needs. In a longer plan, some steps often only shift the timing of another. */
 const plainStepsMax = 2;
 
 export class Findings {
@@ -113,7 +111,9 @@ export class Findings {
     this.#reduced.catch(() => {});
   }
 
-  /** The file always has the smallest plan so far, because the process can end at any moment. */
+  /**
+   * Shrinks the first failure of a kind. Each smaller plan is saved at once, because the process can end at any moment.
+   */
   async #reduceFirst(kind: string, first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     let saved = { failed: first, found: firstFound };
     const reduced = await this.#reduce(first, (runs, failed) => {

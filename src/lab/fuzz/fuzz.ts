@@ -161,7 +161,7 @@ export async function fuzzWith(
     if (result.verdict.outcome === 'violated') findings.add(task.trial, result, counts.runs);
     return result;
   };
-  // A failure has reruns of its own.
+  // The determinism check is skipped after a failure, because shrinking reruns that trial anyway.
   const checked = findings.violated.size > 0 || isHalted || signal?.aborted ? undefined : first;
   const divergence = checked === undefined ? [] : await checkDeterminism(checked, rerun).catch(unlessAborted(signal));
   await findings.reduced();

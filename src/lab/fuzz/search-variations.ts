@@ -53,7 +53,7 @@ export async function searchVariations(
   rerun?: RecordedTrial,
 ): Promise<VariationSearch> {
   const random = new Random(saved.seed ?? 1, 'again');
-  // A test that has failed under its own faults need not survive others.
+  // A failure without saved faults came from the test's own ones, and such a test need not survive random faults.
   const wider = test === null || saved.steps.length === 0 ? null : generatorOf(test, saved, random);
   const fuzzer = new Fuzzer(new NearbyGenerator(saved, wider, random));
   const failed: (readonly [Trial, RecordedTrial])[] = [];

@@ -27,7 +27,7 @@ export type LabTest = TestOptions | CrashOptions;
 const secondsUsual = 4;
 /** The search chooses the faults itself. */
 const searched = { faults: null, endsEarly: true };
-/** With so little history, caches and informers that were cut off must list again. */
+/** Store options with so little watch history that caches and informers must relist after they were cut off. */
 const forgetful = { ...clusterWithNodes.store, historyMs: 500 };
 
 /** Controllers, scheduler and kubelets need no replication to be tested. Faults of the API server stand in for it. */
@@ -45,14 +45,14 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
   {
     ...bareCluster,
     threadsPerMaster: 1,
-    // Leases take seconds to end.
+    // The runs are long, because leases take seconds to expire.
     seconds: 10,
     workloads: paced(['registers', 'transfers', 'locks', 'elections', 'leases', 'replicas', 'ranges']),
   },
   { ...bareCluster, workloads: paced(['objects', 'counters', 'pages', 'finalizers', 'races', 'watchers', 'reads']) },
-  // The start and the final checks cost the same for any load, and a dense one has more races.
+  // Starting a cluster and the final checks cost the same for any load, so a short, dense run gives the most races.
   { ...oneMaster, share: 2.5, seconds: 1.5, workloads: [{ run: 'apps', clients: 16, rate: 100 }] },
-  // Nodes take seconds to count as dead.
+  // The runs are longer, because it takes seconds until a silent node counts as lost.
   { ...oneMaster, seconds: 6, workloads: [{ run: 'apps', clients: 4, rate: 12 }] },
   {
     ...bareCluster,
@@ -61,7 +61,7 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
     workloads: paced(['owners', 'quotas', 'reads']),
   },
   { ...oneMaster, nodes: 2, share: 0.5, workloads: ofPods },
-  // Only a whole cluster has former leaders of controllers, and API servers that disagree.
+  // Only a replicated control plane has deposed controller leaders, and API servers whose caches disagree.
   { ...clusterWithNodes, share: 0.7, nodes: 3, store: forgetful, seconds: 8, workloads: paced(['apps', 'reads']) },
   { ...clusterWithNodes, share: 0.3, workloads: ofPods },
   // With little load, the same processor time is enough for many more elections.
@@ -71,7 +71,7 @@ const builtIn: readonly (TestOptions & Pick<Setup, 'share'>)[] = [
     seconds: 12,
     workloads: [{ run: 'registers', clients: 4, rate: 20 }, ...paced(['handovers'])],
   },
-  // The longest runs begin each spec once.
+  // A run of the full length starts each conformance spec once.
   { ...oneMaster, nodes: 5, seconds: 1.5, workloads: paced(['conformance']) },
   { ...clusterWithNodes, share: 0.3, seconds: 6, workloads: paced(['service']) },
   { ...bareCluster, threadsPerMaster: 1, share: 0.2, workloads: paced(['masters', 'registers']) },

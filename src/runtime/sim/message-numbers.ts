@@ -12,7 +12,7 @@ export interface SimulatedTime {
   readonly nowMs: MonotonicMs;
 }
 
-/** Is added to the time that replaces a message, so that it comes after all other events of that time. */
+/** Added to a time that stands in for a message number, so that it comes after all other events at that time. */
 const afterMs = 1e-6;
 
 export class MessageNumbers {
@@ -39,7 +39,10 @@ export class MessageNumbers {
     return this.#last;
   }
 
-  /** Returns the delay until the time that replaces this message in a changed run, or null. */
+  /**
+   * When a run is repeated with a change, later messages get other numbers, so a wait for one of them uses its original
+   * time instead. Returns the delay until that time, or null if the number still applies.
+   */
   delayInsteadOf(number: number): number | null {
     const atMs = this.#inspector?.momentOf(number) ?? null;
     return atMs === null ? null : atMs - this.#time.nowMs + afterMs;

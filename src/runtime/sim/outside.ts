@@ -1,12 +1,10 @@
 /**
- * Records the calls that the user's program makes into a universe, which is one deterministic simulation (universe.ts):
- * it starts threads, asks actors, breaks links and waits. Each call is recorded with its moment, which is a logical
- * clock. A cluster is forked by replaying these calls at the same moments in another universe with the same seed, which
- * then reaches the same state.
- *
- * Code outside runs between two events, or inside one if the universe calls it. So a new moment begins with the end of
- * each event, with each call to outside, and with the end of each recorded call. Between two of these points, only code
- * outside can have acted.
+ * Records the calls that the user's program makes into a universe, which is one deterministic simulation. The program
+ * is "outside" of it, and its calls start threads, ask actors, break links or wait. A cluster is forked by replaying
+ * these calls in a new universe with the same seed, which then reaches the same state.
+ * Each call is recorded with its moment, a logical clock that says exactly where to replay it. The program runs between
+ * two simulation events, or within one if the universe calls back. So the moment advances after each event, at each
+ * callback, and after each recorded call. Between two of these points, only the program can have acted.
  */
 import { assert } from '../../base/assert.ts';
 import { journalActsMax } from './limits.ts';
@@ -41,7 +39,7 @@ type Reply =
   | { readonly type: 'threw'; readonly error: unknown };
 
 interface Wait<Task> {
-  /** Null: only the code outside that waits knows what to do. */
+  /** What to do after the wait, as data that a fork can take over. Null if only the waiting caller knows that. */
   readonly task: Task | null;
   readonly run: () => void;
 }
@@ -52,7 +50,7 @@ export class Outside<World, Task = unknown> {
   readonly #world: World;
   /** Null if there were too many calls. */
   #acts: RecordedAct<World, Task>[] | null = [];
-  /** The number of calls of another universe that were repeated here. Null if no universe is repeated any more. */
+  /** While another universe's calls are replayed here, the number replayed so far. Otherwise null. */
   #followed: number | null = null;
   #replies: Reply[] = [];
   /** The number of replies of another universe that were repeated here. */

@@ -174,7 +174,7 @@ export class SimulatedDisk {
         this.#replace(command);
         return { type: 'done', id };
       case 'renew':
-        // If the bytes before are not durable, they stay so.
+        // Rewriting from `from` on cannot make earlier unsynced bytes durable, so nothing is synced if there are any.
         return this.#durableBytes(command.file) < command.from ? { type: 'done', id } : this.#sync(command.file, id);
       case 'truncate': {
         const file = must(this.#fileOf(command.file), 'a file to cut');
@@ -228,7 +228,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Its time stands still, so that an actor can never rely on the kernel's writeback. */
+/** The volume's clock stands still, so the kernel's periodic writeback never happens and actors cannot rely on it. */
 function emptyVolume(): Volume {
   return new Volume({ device: 1, medium: 'disk', nowMs: () => 0, createdAtMs: 0 });
 }

@@ -1,7 +1,7 @@
 /**
- * This file is part of `fuzz`. Draws the faults that test a protocol among the user's actors: rounds of the partitions
- * that Jepsen uses, with kills, an unreliable network and skewed clocks. Each run has only some of these, so that the
- * protocol still makes progress.
+ * Draws random fault plans with which `fuzz` tests a protocol among the user's actors, such as a leader election. A
+ * plan has rounds of Jepsen-style partitions, where a round is one fault and its healing, plus kills, an unreliable
+ * network and skewed clocks. Each run gets only some of these, so that the protocol still makes progress.
  */
 
 import type { Random } from '../../../base/random.ts';
@@ -17,7 +17,7 @@ type Peers = readonly string[];
 /** Builds one fault from a shuffled list of actors. The first actor is the victim. */
 type Shape = (peers: Peers, lasts: { readonly for: string }, random: Random) => FaultAction;
 
-/** What a protocol may take for granted, by the fault that breaks it. */
+/** The assumptions on which a protocol may legitimately rely, by the fault that breaks each. Reports name them. */
 export const assumptions: Readonly<Partial<Record<FaultName, string>>> = {
   duplicate: 'at-most-once delivery',
   reorder: 'ordered delivery',
@@ -26,7 +26,7 @@ export const assumptions: Readonly<Partial<Record<FaultName, string>>> = {
 
 const oneAgainstRest: Shape = (peers, lasts) => ({ partition: split(peers, 1), ...lasts });
 const halves: Shape = (peers, lasts) => ({ partition: split(peers, peers.length >> 1), ...lasts });
-/** The last actor still reaches both sides. */
+/** A bridge partition: two halves that cannot reach each other, and one actor that still reaches both. */
 const bridge: Shape = (peers, ...rest) => halves(peers.length > 2 ? peers.slice(0, -1) : peers, ...rest);
 const oneWay: Shape = (peers, lasts, random) => {
   const sides = split(peers, random.integer(1, peers.length >> 1));

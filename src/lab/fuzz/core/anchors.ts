@@ -1,6 +1,8 @@
 /**
  * Makes a saved failure survive edits of the tested code, which shift all times and message numbers. `fuzz` records
  * which request each fault has hit (its anchor), and rewrites the fault plan so that these requests trigger the faults.
+ * For example, `{ at: '812ms', kill: … }` can become `{ when: 'client-0 sends put seat', skip: 3, at: '2ms', kill: …
+ * }`.
  */
 
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';

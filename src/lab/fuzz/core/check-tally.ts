@@ -61,7 +61,7 @@ export function checkLines(checks: readonly AppliedCheck[]): readonly string[] {
   const never = checks.filter(({ applied }) => applied === 0).length;
   const skipped = `${always} evaluated in every run, ${checks.length - always - never} skipped in some, ${never} skipped in all`;
   const head = `${countText(checks.length, 'check')} (invariants and final checks): ${always === checks.length ? 'none was skipped' : skipped}`;
-  // Crashes and parts that did not run are always shown.
+  // The checks of pods come first, so that crashes and parts that did not run are not cut off the list.
   const ordered = partial.toSorted((one, other) => Number(isAboutPods(other)) - Number(isAboutPods(one)));
   const lines = ordered.slice(0, checksShown).map(({ claim, runs, applied, notApplied }) => {
     const [[reason, count] = ['', 0]] = Object.entries(notApplied).toSorted((one, other) => other[1] - one[1]);
@@ -81,7 +81,7 @@ function isAboutPods({ claim }: AppliedCheck): boolean {
   return claim.startsWith('pods: ');
 }
 
-/** The claim of linearizability has the number of operations, and that of a controller has its faults. */
+/** Removes what varies between runs from a claim, such as the count in `120 operations …`, so that runs add up. */
 function withoutFigures(claim: string): string {
   return claim.replace(/^\d+ operations/, 'operations').replace(/^it survives '.*'$/, 'it survives faults');
 }

@@ -111,7 +111,9 @@ export class ControllerGenerator implements FuzzGenerator {
   }
 }
 
-/** Old replies of different ages, and crashes that last past a step, count as different types. */
+/**
+ * Returns the key by which faults are balanced: their type, how stale a read is, and whether a crash has a downtime.
+ */
 function typeOf({ type, behind = 0, downMs }: CrashPoint): string {
   return `${type} ${behind} ${downMs !== undefined}`;
 }

@@ -15,7 +15,7 @@ export interface DrawnCluster {
   readonly steps: readonly FaultStep[];
 }
 
-/** The chance of each difference. */
+/** The probability of each deviation from the default cluster. */
 const chance = 0.15;
 /** The profile `kubernetes`, but with short timeouts. With the real ones, a run would end before its first failover. */
 const withoutShortcuts = {
@@ -45,7 +45,7 @@ const tests: Readonly<Record<string, (options: Trial['options']) => boolean>> = 
   'masters with chosen parts': hasChosenParts,
 };
 
-/** The differences in the words of a report. */
+/** The names of these deviations in reports. */
 export const clusterLabels: readonly string[] = Object.keys(tests);
 
 export function labelsOfCluster(options: Trial['options']): readonly string[] {
@@ -78,8 +78,8 @@ export function drawCluster(size: DrawnCluster['options'], seconds: number, rand
 }
 
 /**
- * Returns the options with other timings and sizes. A short grace lets a node be lost and return within a run, and a
- * late eviction keeps the pods that show how it has recovered.
+ * Returns the options with random timings and store sizes. A short node grace period lets a node be declared lost and
+ * return within one run. With a long eviction delay, its pods are still there afterwards and show how it has recovered.
  */
 export function withDrawnTimings(options: Trial['options'], random: Random): Trial['options'] {
   const timing = {

@@ -10,8 +10,9 @@ import { faultKinds, faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep } from '../../../cluster/faults/core/plan.ts';
 
 /**
- * The names of the possible targets in a cluster. For `part` and `controller`, the ends of the names, such as `store`.
- * The names of children can differ from run to run, so `child` has a selector.
+ * The names of the possible fault targets in a cluster, by type. For `part` (a component of a master) and `controller`,
+ * only the last segment, such as `store`. The names of child actors can differ from run to run, so `child` has a
+ * selector.
  */
 export type TargetNames = Readonly<Record<TargetType, readonly string[]>> & {
   /** Not every master has every part. */
@@ -39,7 +40,7 @@ export const faultChoices: readonly FaultChoice[] = faultNames.flatMap((fault) =
 const leaderChance = 0.5;
 /** The chance that each new leader fails, before it has repaired what its predecessor left behind. */
 const newLeadersChance = 0.3;
-/** The last faults of a run need time to have an effect. */
+/** Faults begin within this fraction of a run, because the last ones need time to have an effect. */
 const faultyPart = 0.85;
 const gapsMs = [300, 600, 1_200];
 /** Faults that are repeated are shorter than an election, about as long as one, or longer. */
@@ -50,7 +51,7 @@ const lengthsMs = [
 ];
 const stepsMax = 20;
 const gapChance = 0.5;
-/** The faults that the other members can get around. */
+/** The faults of one member that the rest of the cluster can work around, even if they never end. */
 const lastingFaults: ReadonlySet<FaultName> = new Set([
   'kill',
   'pause',
@@ -160,8 +161,8 @@ function repeated(chosen: readonly FaultChoice[], names: TargetNames, seconds: n
 }
 
 /**
- * A member misses changes, and no API server has them in its history when the member returns. So its informers must
- * list again. The gap is shorter than the lease of the controllers.
+ * Returns faults that force informers to relist: a member is isolated and misses changes, and the API servers restart
+ * and lose their watch history before it returns. The isolation is shorter than the controllers' leader lease.
  */
 function watchGap({ node }: TargetNames, seconds: number, random: Random): readonly FaultStep[] {
   const atMs = Math.round(random.fraction() * seconds * 1_000 * 0.7);
@@ -208,7 +209,10 @@ function drawTarget({ fault, target }: FaultChoice, names: TargetNames, shareOfL
   return `${names.hasChosenParts ? 'random master' : random.pick(names.master)}/${part}`;
 }
 
-/** Old replies only show if one master lags behind the others. A slow leader would slow down all of them. */
+/**
+ * Delays one follower for the whole run, because stale reads only show if a master lags behind the others. Delaying the
+ * leader would slow down all of them alike.
+ */
 export function oneBehind(seconds: number): FaultStep {
   return { delay: 'follower', to: 'every master', by: '50ms', for: `${seconds}s` };
 }
@@ -218,7 +222,7 @@ function slowLinks(seconds: number, minMs: number, maxMs: number): FaultStep {
   return { delay: 'every master', by: [`${minMs}ms`, `${maxMs}ms`], for: `${seconds}s` };
 }
 
-/** Messages of different actors then overtake each other, and a fault more often hits work that is half done. */
+/** Delays all actors, so that their messages overtake each other and a fault more often hits half-done work. */
 function slowActors(seconds: number, maxMs: number): FaultStep {
   return { delay: 'every actor', by: ['1ms', `${maxMs}ms`], for: `${seconds}s` };
 }

@@ -57,7 +57,9 @@ const fileHoldMs = 50;
 const handlingMs = { unknown: 5, max: 500 };
 /** A watcher is cut off for at least this long, so that the store can elect a leader and accept further writes. */
 const unwatchedMs = 2_500;
-/** Three of these outages in a row are shorter than the silence after which the default profile evicts pods. */
+/**
+ * The longest node outage that causes no eviction: even three in a row are shorter than the default profile's limit.
+ */
 const unevictedMs = 1_600;
 const skew = '30s';
 /** A plan that names the Deployment still applies after a change of the manifest. Generated names have no vowels. */
@@ -122,7 +124,8 @@ const requestColumns: readonly Column[] = [
     fits: (place) => hasReceivers(place) && !isOfClients(place) && !isToCluster(place),
     pattern: 'series',
     weight: 2,
-    // All receivers have replied by then. The rivals are paused too, so that their next requests come in any order.
+    // The kill comes when all receivers have replied. Competing senders may be paused at the same time, so that their
+    // next requests arrive in any order.
     actions: (context) => [
       { ...pauseSender(context), overlap: true },
       { laterMs: repliedMs(context.place), overlap: false, kill: context.place.members, ...lasting(killMs) },
@@ -132,7 +135,8 @@ const requestColumns: readonly Column[] = [
     name: 'cut off the sender',
     at: messages,
     outlasts: 'each timeout',
-    // The messages of an isolated client are only held. A sender goes on sending, which must not prolong the fault.
+    // Isolating a client only holds its messages back, so they are dropped instead. `overlap: false` keeps the sender's
+    // further requests from triggering the fault again and prolonging it.
     actions: ({ place, forMs }) => [
       {
         overlap: false,
@@ -240,7 +244,8 @@ const memberColumns: readonly Column[] = [
     at: ['watcher'],
     pattern: 'once',
     weight: 2,
-    // The restart of its servers ends the watch, which would otherwise deliver its events when the link is back.
+    // The servers are restarted to end the watch, which would otherwise deliver the missed events once the link is
+    // back.
     actions: ({ place, usualMs }) => {
       const forMs = Math.max(unwatchedMs, usualMs / 2);
       return [
@@ -275,7 +280,7 @@ const memberColumns: readonly Column[] = [
     pattern: 'once',
     actions: ({ place, usualMs }) => [{ refuseWrites: place.members, chance: 0.5, ...lasting(usualMs / 2) }],
   },
-  // Force would break the guarantee of a StatefulSet that a name has at most one process.
+  // A forced deletion would break the guarantee of a StatefulSet that at most one pod with a given name runs.
   {
     name: 'delete',
     at: ['pod'],
@@ -284,7 +289,7 @@ const memberColumns: readonly Column[] = [
   },
 ];
 
-/** No request may fail during these if a test has `zeroDowntime`. */
+/** Planned maintenance, as opposed to failures. If a test sets `zeroDowntime`, no request may fail during it. */
 export const maintenance: readonly Column[] = [
   {
     name: 'rollout',
@@ -305,7 +310,10 @@ export const maintenance: readonly Column[] = [
   },
 ];
 
-/** A test that cannot lose pods must not lose them to an eviction either. */
+/**
+ * Returns all columns. Without `mayEvict`, node outages are kept too short to cause an eviction, because a test that
+ * excludes the deletion of pods must not lose them in that way either.
+ */
 export function columnsFor(mayEvict: boolean): readonly Column[] {
   const shortened = ({ outlasts: _, actions, ...column }: Column): Column => ({
     ...column,
@@ -343,7 +351,10 @@ function cutPower(context: FaultContext, laterMs: number): readonly Action[] {
   ];
 }
 
-/** After a pause, the timeout of a pod's request fires before its reply is read. So this waits for the reply. */
+/**
+ * Pauses the sender of a request. A pod is only paused once the reply has arrived, because after an earlier pause its
+ * request timeout would fire before it reads the reply.
+ */
 function pauseSender({ place, forMs }: FaultContext): Action {
   return { laterMs: place.type === 'socket' ? repliedMs(place) : 0, overlap: false, pause: sender, ...lasting(forMs) };
 }

@@ -30,7 +30,7 @@ export interface Row {
   readonly tally: { tries: number; runs: number };
 }
 
-/** Containers restart within seconds, so a test of pods that has not chosen its length gets this one. */
+/** The run length for a test of pods that sets none. It leaves time for container restarts, which take seconds. */
 const usualOfPodsMs = 8_000;
 /** A longer run or fault would cost more than several usual runs. */
 const lengthMaxMs = 60_000;
@@ -67,7 +67,7 @@ export class FaultTable {
   /** Adds the places that a run has revealed. A run with faults adds only requests and container starts. */
   learn(trial: Trial, { places, ttlsMs, isTruncated }: SeenPlaces): void {
     const isFaultFree = trial.steps.length === 0;
-    // TTLs count only without faults, because an election asks for longer leases once it has lost one.
+    // TTLs are only taken from runs without faults, because an election asks for longer leases once it has lost one.
     if (isFaultFree) for (const ttlMs of ttlsMs) this.#ttlsMs.add(ttlMs);
     this.#isTruncated ||= isFaultFree && isTruncated;
     for (const place of places) {

@@ -28,7 +28,7 @@ const leaderOutage: MarkPlan = (context) => [
   { ...outageUntil('leader', 'leaderElected', context), times: 3, every: '1s' },
 ];
 
-/** The leader takes writes that it cannot commit. */
+/** Isolates the leader, so that it accepts writes that it cannot commit. */
 const leaderCutOff: MarkPlan = ({ at }) => [{ at: at(), isolate: 'leader', for: '700ms', times: 2, every: '1500ms' }];
 
 const powerLoss: MarkPlan = ({ at, random }) => [
@@ -51,7 +51,7 @@ const cacheBehind: MarkPlan = ({ at }) => [
   { at: at(1_300), compact: 'history' },
 ];
 
-/** No API server has the changes that the watches of a part have missed. */
+/** Makes a controller, scheduler or kubelet miss changes that no API server can replay, so that it must relist. */
 const watchesBehind: MarkPlan = ({ at, node, random }) => [
   { at: at(), isolate: random.pick(['controllers leader/controllers', 'scheduler leader/scheduler', node]), for: '1s' },
   { at: at(800), compact: 'history' },

@@ -46,7 +46,9 @@ export class NearbyGenerator implements FuzzGenerator {
     if (this.#ofWider.delete(trial)) this.#wider?.learn(trial, feedback);
   }
 
-  /** After a small edit, the same requests mostly happen a little later. */
+  /**
+   * Returns the saved trial with longer faults, because after a small edit the same requests mostly come a bit later.
+   */
   #longer(): Trial {
     const { seed, subject, module, options } = this.#saved;
     return { seed, subject, module, options, steps: this.#anchored.map((step) => lengthened(step, 1.25)) };
@@ -70,7 +72,7 @@ export class NearbyGenerator implements FuzzGenerator {
     return { seed, subject, module, options, steps: [...faults, ...crashGrammar.stepsOf(points)] };
   }
 
-  /** Saved faults were shortened until they only just caused the failure, so they become longer and later. */
+  /** Shifts a step in time and may lengthen it, because shrinking had cut the saved faults to the bare minimum. */
   #moved(step: FaultStep): FaultStep {
     const random = this.#random;
     const shift = 0.5 + 1.5 * random.fraction();

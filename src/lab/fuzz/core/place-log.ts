@@ -57,9 +57,12 @@ const repliesMax = 20;
 const rivalsMax = 10;
 const readRequest = /^(?:GET|etcd Range|etcd Watch|get|list|watch)\b/;
 const watchRequest = /^(?:etcd Watch|watch)\b|^GET \S*[?&]watch=(?:true|1)\b/;
-/** A crash before these shows a file that is half rewritten, not yet durable, or replaced but still there. */
+/**
+ * The file operations worth a fault: a crash just before one leaves a file half rewritten, unsynced or not yet
+ * replaced.
+ */
 const aimedFileOperations: ReadonlySet<string> = new Set(['write', 'rename', 'sync', 'truncate', 'delete']);
-/** The suffixes that controllers give to the names of their pods have no vowels. */
+/** Matches generated pod name suffixes, such as `-7d4b9c8f6-x2k9p`. Kubernetes uses no vowels in them. */
 const generatedSuffix = /(?:-[^\Waeiou]{6,10})?-[^\Waeiou]{5}(?= |$)/;
 const ordinal = /-\d+(?= |$)/;
 
@@ -203,7 +206,7 @@ export class PlaceLog {
     ];
   }
 
-  /** The names of most pods depend on the seed, so their places are numbered. */
+  /** Returns a name that is the same for every seed, such as `pod/web-* #2`, because generated pod names are not. */
   #nameOf(member: string): string {
     if (!this.#pods.has(member) || !generatedSuffix.test(member)) return member;
     const patternOf = (pod: string): string => pod.replace(generatedSuffix, '-*');

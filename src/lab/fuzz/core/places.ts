@@ -5,12 +5,15 @@
  */
 
 /**
- * The ways in which a request can travel. `tell` means that it may be duplicated, so a tell that may not counts as
- * `ask`.
+ * The ways in which a request can travel. `tell` is for messages that a fault may duplicate. A tell that must arrive at
+ * most once, such as one between an actor and its children, counts as `ask`.
  */
 const requestTypes = ['ask', 'tell', 'socket', 'file'] as const;
 
-/** A `workload` is the pods of one controller. Any member can be a `watcher`, or the `holder` of a lease. */
+/**
+ * A `workload` is the pods of one controller, and `start` is the time just after a pod's container has started. Any
+ * member can also be a `watcher`, or the `holder` of a lease.
+ */
 type MemberType = 'pod' | 'workload' | 'node' | 'actor' | 'client' | 'master' | 'start' | 'watcher' | 'holder';
 
 export type PlaceType = (typeof requestTypes)[number] | MemberType;

@@ -11,7 +11,7 @@ import { isFromOutside, isRequest, roleOf } from './places.ts';
 
 /** The most untried rows that share a run. */
 const sharedMax = 4;
-/** The brief faults of members seldom show more than those of their requests, so all of them are one group. */
+/** Brief faults of members seldom reveal more than faults at their requests, so they all share one group's turns. */
 const ofMembers = { group: 'members', weight: 3 };
 
 export class RowOrder {

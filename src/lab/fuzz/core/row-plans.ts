@@ -30,9 +30,11 @@ interface Burst {
 }
 
 const aftermathMs = 2_000;
-/** A retransmission or a retry with backoff comes this much later than the end of an outage, as a share of it. */
+/** After an outage, a retransmission or a retry with backoff can take this fraction of the outage's length to come. */
 const backoffShare = 0.3;
-/** A brief fault lasts for a share of the run. It must make a request out of date without a timeout. */
+/**
+ * The length of a brief fault, as a fraction of the run: enough to make a request stale, but meant to hit no timeout.
+ */
 const briefShare = { min: 0.1, max: 0.2 };
 /** The fraction of a run in which faults begin. When a row is retried, some faults also last until the run ends. */
 const widths = { early: 0.35, usual: 0.7, again: 0.95 };
@@ -45,7 +47,7 @@ const inRow = { usual: 3, connections: 6, max: 40 };
 /** The time after a start in which a fault comes: during the recovery, or when work has followed it. */
 const afterStartMs = { min: 20, max: 4_000 };
 
-/** Gives each row a part of the run of its own. */
+/** Returns a plan in which the rows take turns, each in its own time slot of the run. */
 export function planInTurn(rows: readonly Row[], usualMs: number, random: Random): RowFaultPlan {
   const bursts = rows.map((row, slot) => burstsOf(row, slot, rows.length, random));
   return planOf(rows, bursts, usualMs, random);
@@ -74,8 +76,8 @@ export function triedRows({ uses = [] }: Pick<RowFaultPlan, 'uses'>, happened: r
 }
 
 /**
- * Most faults come once, so that the requests after it can build on the damage or notice it, and later several times in
- * a row, so that they also hit the retries and the successor of a leader.
+ * Chooses when the fault of a row occurs. Most faults first come singly, so that later requests can build on the damage
+ * or notice it, and then several times in a row, so that they also hit the retries and the successor of a leader.
  */
 function burstsOf(row: Row, slot: number, slots: number, random: Random): readonly Burst[] {
   const { place, column, timeoutMs, tally } = row;
@@ -110,9 +112,9 @@ function planOf(
   for (const [index, row] of rows.entries()) {
     const { place, column, timeoutMs } = row;
     const skips = new Set<number>();
-    // Without a connection of its own, a request waits behind the held one, and is only then held itself.
+    // An ask has no connection of its own, so it queues behind the held one before it is held itself, and waits twice.
     const waits = column === holding && place.type === 'ask' ? 2 : 1;
-    // The run that has shown the place can have had another length.
+    // The request count is scaled, because the run that revealed this place may have had a different length.
     const count = place.count * (isSingle(row) ? usualMs / 1_000 / Number(row.shownBy.options['seconds']) : 1);
     for (const { share, times } of bursts[index] ?? []) {
       const skip = Math.floor(share * count);

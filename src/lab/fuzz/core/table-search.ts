@@ -86,7 +86,7 @@ export class TableSearch implements FuzzGenerator {
     // The TTLs that the first run reveals can lengthen the usual run, and a longer run can reveal more places.
     if (this.#faultFreeMs < faultFree.neededMs) return this.#trialOf(faultFree);
     const rows = this.#table.rows();
-    // `zeroDowntime` judges only these, so they get every second run.
+    // `zeroDowntime` is only checked during rollouts and drains, so these get every second run.
     const ofMaintenance = this.#setup.zeroDowntime ? rows.filter(({ column }) => maintenance.includes(column)) : [];
     this.#wasMaintenance = !this.#wasMaintenance && ofMaintenance.length > 0;
     if (this.#wasMaintenance) return this.#leastTried(ofMaintenance);
@@ -173,14 +173,17 @@ export class TableSearch implements FuzzGenerator {
   }
 }
 
-/** The later requests of an actor wait behind a held one, unless it has timed out and they go to another replica. */
+/**
+ * Returns whether a row needs a replicated store. With one replica, an actor's later requests only queue behind a held
+ * one. With several, they can go to another replica after its timeout, and overtake it.
+ */
 function needsReplicas({ place, column, timeoutMs }: Row): boolean {
   return place.name === 'leader' || (column === holding && timeoutMs > 0 && place.senders.some(isActor));
 }
 
 /**
- * Most trials get a new seed. But the names of pods and the holder of a lease depend on it, and so may a request that
- * has not come in the first try.
+ * Returns whether a row must be tried with the seed of the run that revealed it, instead of a new one. The names of
+ * pods and the holder of a lease depend on the seed, and so may a request that did not occur in the first try.
  */
 function needsItsSeed(row: Row, steps: readonly FaultStep[]): boolean {
   const { type, members, nodes } = row.place;

@@ -11,14 +11,14 @@ const similarBy = 2;
 /** The time in which an expired timeout or lease is noticed, and a rival takes over. */
 export const takeoverMs = 300;
 
-/** The faults during which somebody waits in vain. */
+/** The faults that leave a caller waiting for a reply, and so can make its timeout expire. */
 const outages = ['kill', 'pause', 'isolate', 'partition', 'drop', 'delay'] as const;
 
 export class Timeouts {
   readonly ofProgramMs = new Set<number>();
   readonly ofClientsMs = new Set<number>();
 
-  /** With `ignoresSimilar`, the jitter of a backoff adds no timeouts. */
+  /** Adds the timeouts of a run. `ignoresSimilar` skips those close to a known one, such as a backoff with jitter. */
   learn(seen: SeenTimeouts | undefined, ignoresSimilar = false): void {
     for (const key of ['ofProgramMs', 'ofClientsMs'] as const)
       for (const timeoutMs of seen?.[key] ?? []) {

@@ -229,7 +229,7 @@ export class WorkloadGenerator implements FuzzGenerator {
     };
     const draw = (): readonly FaultStep[] =>
       this.#isSteered(corpus) ? this.#steering.aim(names, seconds) : this.#drawFaults(names, isOwn, seconds);
-    // Many bugs need no failure, and failures would only keep the clients from their work.
+    // The first run only has a lagging follower, because many bugs need no outage, and outages reduce the load.
     const faults = begun === 1 ? [oneBehind(seconds)] : draw();
     const steps = [...(drawn?.steps ?? []), ...faults, ...(setup.hasApiFaults ? drawApiFaults(seconds, random) : [])];
     const trial = { seed: random.integer(1, seedMax), subject: 'workloads', module, options, steps } as const;
@@ -272,7 +272,7 @@ export class WorkloadGenerator implements FuzzGenerator {
   #continued(corpus: Corpus, known: KnownRun): Trial | null {
     known.draws += 1;
     const { trial, marks, injectionPoints } = known;
-    // A fault before an earlier one at a message would change which message that is.
+    // The new fault must come after those that are tied to a message number, or else it would change their messages.
     const last = Math.max(0, ...(clusterFaults(trial)?.steps ?? []).map(({ message = 0 }) => message));
     const later = injectionPoints.filter(({ number }) => number > last);
     if (later.length === 0 || trial.steps.length >= stepsMax) return null;

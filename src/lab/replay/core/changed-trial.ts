@@ -26,7 +26,8 @@ export function changedTrial(
   messages: readonly Pick<RunMessage, 'atMs'>[],
 ): Trial {
   const from = Math.min(...changes.map(positionOfChange));
-  // After the first change, messages have other numbers. So faults that come later keep their times.
+  // A change renumbers all later messages, so a fault that waits for such a number would hit another moment. `moments`
+  // maps each of these numbers to the time that its message had in the original run, and the fault begins then instead.
   const later = (clusterFaults(trial)?.steps ?? []).flatMap(({ message = 0 }) => {
     const atMs = messages[message - 1]?.atMs;
     return message <= from || atMs === undefined ? [] : [[message, atMs] as const];

@@ -83,7 +83,9 @@ class Leases {
     held.key ??= key;
   }
 
-  /** The key of the last holder is gone, or else there could be no new one. */
+  /**
+   * Notes a new holder of a lock or election. That implies that the previous holder's key, and so its lease, is gone.
+   */
   #won(key: string, lease: string, reply: RunMessage): void {
     const lockOrElection = lockOrElectionOf(key) ?? '';
     const last = this.#holders.get(lockOrElection) ?? lease;

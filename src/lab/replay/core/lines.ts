@@ -40,7 +40,7 @@ export function messageText(message: RunMessage, topic: Pick<Topic, 'has'> | nul
   return [connectionLabel(message), head, content, ...fate].filter((text) => text !== '').join(' ');
 }
 
-/** A reply names its request, and the line of a message between two pods already has the client. */
+/** Returns a label such as `[connection 2]`. A reply gets none, because it names its request. */
 function connectionLabel({ connection, answers, traffic }: RunMessage): string {
   if (connection === undefined || answers !== undefined) return '';
   return `[${traffic === 'note' ? connectionText(connection) : `connection ${connection.number}`}]`;

@@ -1,8 +1,9 @@
 /** Recognizes the store keys of the cluster's locks and elections, so that traces can name them. */
 
 /**
- * Returns `lock printer` or `election shard` for a key of that lock or election, or for the range of its queue. Returns
- * null for other keys.
+ * Returns `lock printer` for the key `lock/printer/1a2b`, and `election shard` for `election/shard` or
+ * `election-queue/shard/1a2b`. A `*` in place of the hex suffix stands for the whole queue. Returns null for other
+ * keys.
  */
 export function lockOrElectionOf(key: string): string | null {
   const [, queue] = /^election-queue\/([^/]*)\/(?:[0-9a-f]+|\*)$/.exec(key) ?? [];

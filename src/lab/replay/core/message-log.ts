@@ -67,13 +67,13 @@ export class MessageLog extends Recorder {
   /** The body of the last message, if it was sent after the last effect. */
   #lastBody: unknown;
   readonly #events: RunEvent[] = [];
-  /** A killed actor can also come back by a new spawn, which is no event of a trace. */
+  /** The starts of the user's actors. Traces do not show them, but they tell that a killed actor was spawned again. */
   readonly #starts: RunEvent[] = [];
   readonly #lateness = new Lateness();
   readonly #versions = new KeyVersions();
   /** The attempts at each write that may have taken effect, by the first one. */
   readonly #attempts = new WeakMap<ApiRequest, readonly number[]>();
-  /** The numbers of messages that have not arrived, by their identity; see contentsOf. */
+  /** The numbers of the messages in flight, by the identity that `contentsOf` computes. */
   readonly #onTheirWay = new Map<string, number[]>();
   readonly #numbers = new WeakMap<object, number>();
   /** The last message that each actor has handled, also by the names in it. */

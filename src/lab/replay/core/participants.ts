@@ -13,7 +13,7 @@ export function clientPath(name: string): string {
   return `main/${name}`;
 }
 
-/** Faults name clients and the program without a member. */
+/** Returns the actor path for a fault target: `client-0` becomes `main/client-0`, and `program` the bridge. */
 export function pathOfTarget(target: string): string {
   if (target === 'program') return programPath;
   return isProgram(clientPath(target)) ? clientPath(target) : target;

@@ -33,10 +33,10 @@ const shownMax = 3;
 export function changesToTry(trace: Evidence): readonly Changes[] {
   return bySuspicion(trace).flatMap((message): readonly Changes[] => {
     const { number, from } = message;
-    // Without the requests of the program there would be no test.
+    // The test program's requests are only reordered, because losing one would remove the test itself.
     if (isProgram(from)) return [[{ first: number }]];
     const copies = trace.messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));
-    // A write is lost only if no other master gets it.
+    // The leader sends a write to all followers, so it is only lost if all these copies are.
     const together = copies.length > 1 && copies[0]?.lose === number ? [copies] : [];
     return [[{ lose: number }], ...together, [{ first: number }], [{ late: number, byMs: lateMs }]];
   });

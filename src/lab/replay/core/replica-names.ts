@@ -15,7 +15,10 @@ const replicaFieldsIf: Readonly<Record<string, RegExp>> = {
   to: /replica/,
 };
 
-/** Returns an error of a store with `master-0` for replica 1, and so on. */
+/**
+ * Replaces replica ids in a store error: `"leader":1` becomes `"leader":"master-0"`, and `replica 2` becomes
+ * `master-1`.
+ */
 export function withMasterNames(error: string): string {
   const isReplica = (field: string): boolean =>
     replicaFields.has(field) || (Object.hasOwn(replicaFieldsIf, field) && replicaFieldsIf[field]?.test(error) === true);

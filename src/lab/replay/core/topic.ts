@@ -17,7 +17,7 @@ export class Topic {
 
   constructor(names: readonly string[], messages: readonly RunMessage[]) {
     this.#messages = messages;
-    // The name of an object cannot have a slash. A test that uses an object as a key has a dash in its place.
+    // Object names cannot contain a slash, so a test that stores `seat/7` as an object calls it `seat-7`.
     this.#names = [...new Set(names.flatMap((name) => [name, name.replaceAll('/', '-')]))];
     const parts = messages.flatMap((message) =>
       message.parts.filter((part) => this.#isNamed(part) || this.#isOfController(message)),
@@ -54,7 +54,7 @@ export class Topic {
     return this.#linked.has(path) || this.#linked.has(path.slice(path.lastIndexOf('/') + 1));
   }
 
-  /** A small number is in too many values to be a name there. */
+  /** Numbers with fewer than three digits are not searched for in contents, because they occur in too many values. */
   #isNamed({ name, related, content = '' }: Part): boolean {
     const isIn = (each: string): boolean =>
       hasName(name, each) || related.includes(each) || (!(isNumber(each) && each.length < 3) && hasName(content, each));

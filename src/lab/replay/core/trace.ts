@@ -169,7 +169,8 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   if (messages.length === 0) return [];
   const members = new Set(messages.flatMap(({ from, to }) => [memberOf(from), memberOf(to)]));
   const names = new Set(messages.flatMap((message) => message.names));
-  // A contender that waits has a lease without a key.
+  // The loss of a lease is left out unless a shown message names it. A client that only waits for a lock has such a
+  // lease.
   const isIdle = (text: string): boolean =>
     /^loses lease \d+:/.test(text) && !names.has(text.slice('loses '.length, text.indexOf(':')));
   // No message shows that a fault has killed or paused a pod, or by how much one has delayed the link of a client.
@@ -197,7 +198,7 @@ function eventsOf({ events, messages: all }: RunRecord, selection: Selection): r
   return [...(leader === undefined ? [] : [leader]), ...(shown.length > eventsMax ? major : shown)];
 }
 
-/** The kill of a pod is only reported when it is done, which can be after the restart. */
+/** Moves a pod's kill event before its containers' exits. It is reported late, possibly even after their restart. */
 function beforeItsExits(event: RunEvent, messages: readonly RunMessage[]): RunEvent {
   if (event.text !== 'kill begins') return event;
   const targets = event.about.split(', ');

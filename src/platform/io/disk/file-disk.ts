@@ -213,7 +213,7 @@ class FileDisk {
     }
   }
 
-  /** Writes an optional file, such as a snapshot, outside the queue. No other write may depend on this file. */
+  /** Replaces an optional file, whose write may fail, outside the queue. No other write may depend on this file. */
   async #carryOutBeside(command: Replace): Promise<void> {
     const { id, chunks } = command;
     try {

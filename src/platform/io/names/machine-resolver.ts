@@ -1,4 +1,4 @@
-/** Reads the DNS resolver settings of this machine, such as its name servers, for pods that use the node's DNS. */
+/** Reads this machine's DNS resolver settings, such as its name servers. The cluster passes them to its nodes. */
 
 import { getServers } from 'node:dns';
 import { readFileSync } from 'node:fs';

@@ -52,7 +52,10 @@ export interface DataChange extends Recorded {
 /** A change of names or of attributes. It reaches the disk completely or not at all. */
 export interface MetadataChange extends Recorded {
   readonly type: 'metadata';
-  /** It cannot be on the disk without the earlier changes that provide what it needs. See journal.ts. */
+  /**
+   * The keys of the facts that this change builds on, such as `creation of 7` for a new file in the folder with inode
+   * 7. It only survives a crash together with the earlier changes that list these keys in `provides`.
+   */
   readonly needs: readonly string[];
   readonly provides: readonly string[];
   /** The file that a rename has put in the place of another one. */

@@ -30,7 +30,7 @@ export class DirtyFile {
   readonly file: FileInode;
   /** The latest change, even if that is on the disk. */
   latest: DataChange;
-  /** ext4 would have written what was appended before this sequence number. See power-failure.ts. */
+  /** On ext4, data appended before this sequence number would be on the disk, as after a rename over another file. */
   orderedBefore = 0;
   /** The last change before a descriptor that had emptied the file was closed. */
   lastOfRewrite: DataChange | undefined;

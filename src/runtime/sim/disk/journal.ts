@@ -1,8 +1,8 @@
 /**
  * The journal of a simulated file system (volume.ts): the changes of names and attributes that are not on the disk yet.
  * POSIX promises no order among them, and btrfs does reorder them. But a file system is consistent after a crash, so a
- * change cannot survive without those that it builds on: there is no file in a folder that was never created. Each
- * change lists such facts as keys.
+ * change cannot survive without those that it builds on. Each change states this with keys: `mkdir` provides `creation
+ * of 7` for the new folder's inode, and creating a file in that folder needs this key.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Entry, MetadataChange } from './change.ts';

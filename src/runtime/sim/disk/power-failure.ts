@@ -39,7 +39,10 @@ export interface Loss {
 
 /** The share of crashes that keep to the rules of ext4, so that a bug that is possible there usually shows there. */
 const ext4Chance = 0.6;
-/** The chances that a page is up to date. With only one, a large file would never be almost complete, or unchanged. */
+/**
+ * Each file draws one of these as the probability that a page was written back. With a single fixed probability, a
+ * large file would never end up almost complete or entirely unchanged.
+ */
 const writtenChances = [0, 0.5, 0.5, 0.9, 1];
 const tornPageChance = 0.25;
 

@@ -152,7 +152,8 @@ export class SystemCalls {
   }
 
   #enter(volume: Volume, change: Change, cutShort?: () => void): void {
-    // Nobody can see in which call a process has left its own layer.
+    // A container's writable layer is discarded when its process dies, so it does not matter in which call that
+    // happens.
     if (volume.medium === 'layer') return volume.complete(change);
     const { inProgress } = this.#machine;
     const forget = (): void => {

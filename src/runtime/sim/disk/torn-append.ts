@@ -1,6 +1,7 @@
 /**
- * Draws what a power failure leaves of a folder of logs, whose files only grow. It is meant for a write-ahead log,
- * whose recovery must cope with any cut: unlike a disk, it also tears an append within a sector. It reorders nothing.
+ * Draws what a power failure leaves of an actor's simulated disk, a folder of append-only files such as the store's
+ * write-ahead log. Each file keeps a random prefix of its unsynced bytes. This is stricter than a real disk, because
+ * the cut can be within a sector, so log recovery must cope with any cut. Writes are never reordered.
  */
 import { assert } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';

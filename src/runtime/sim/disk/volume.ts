@@ -47,7 +47,7 @@ export class Volume {
   /** How often a sync of each inode has failed, and up to which change a sync has been told to succeed. */
   readonly #syncs = new WeakMap<Inode, { readonly failures: number; readonly promised: number }>();
   #sequence = 0;
-  /** See `Unsynced.committed`. */
+  /** The sequence number up to which ext4 would have committed its journal. */
   #committed = 0;
   #writtenBackAtMs = 0;
 
@@ -151,7 +151,10 @@ export class Volume {
     return this.#syncs.get(inode)?.failures ?? 0;
   }
 
-  /** Must be called before a machine uses an inode. It can only see the changes of another one through the disk. */
+  /**
+   * Must be called before a machine uses an inode. Machines share no page cache, so the changes that another machine
+   * has made to the inode are made durable first.
+   */
   share(inode: Inode, machine: string): void {
     const latest = this.#latest.get(inode);
     if (latest === undefined || latest.machine === machine) return;

@@ -26,7 +26,7 @@ export interface Call {
   readonly outcome: 'done' | 'refused' | 'failed' | 'open';
   /** The parts with which it asks to write. */
   readonly writes: readonly Part[];
-  /** The names and values in its first message. Of a list that it writes back, only the entries that it changes. */
+  /** The names and values in its first message. If it writes back a list that it has read, only the changed entries. */
   readonly words: string;
   /** The parts that show its party a key or an object. */
   readonly reads: readonly Part[];
@@ -155,7 +155,10 @@ function callOf(
   };
 }
 
-/** A retry can go to another master with another lease, and the revision in a reply grows while a key is absent. */
+/**
+ * Returns a key that is equal for retries of a request with the same result. It leaves out what varies between them:
+ * the master, the lease id, and the store revision at which a key was found absent.
+ */
 function seriesOf(
   { from, to, type, watch, parts }: RunMessage,
   reply: RunMessage | undefined,

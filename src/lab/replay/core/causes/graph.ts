@@ -25,11 +25,11 @@ export interface Graph extends Calls {
   readonly overtaken: ReadonlyMap<Call, Call>;
 }
 
-/** What the first call of each class adds to a distance, and what each further one adds. */
+/** The distance that the first call of each class gets in a list, and the increase for each further one. */
 const steps = { suspect: [0, 0.4], disturbed: [0.3, 0.6], ordinary: [0.5, 1] } as const;
 /** What is added for a call about another thing than the violation names. */
 const unrelatedPenalty = 2.2;
-/** How many calls a party needs to react to a result. */
+/** How many of a party's next calls count as its reaction to a result. */
 export const reactionMax = 3;
 
 /**

@@ -25,7 +25,8 @@ export function holdLinks(call: Call, graph: Graph): readonly Link[] {
   const next = isLost ? others.find(({ number }) => number > call.number) : undefined;
   return [
     ...(last === undefined ? [] : ranked([last], graph.suspicions.has(last) ? 0.3 : 1.5, graph, true)),
-    // Without a distance, a chain of holders that all lose the lock would fill the trace.
+    // If the next holder lost the lock too, it gets some distance, or else a chain of such holders would fill the
+    // trace.
     ...(next === undefined ? [] : ranked([next], graph.suspicions.get(next) === 'suspect' ? 0.6 : 0, graph, true)),
     ...(isLost ? ranked(lastRenewals(call, graph), 0, graph, true) : []),
   ];

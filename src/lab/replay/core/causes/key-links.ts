@@ -30,11 +30,11 @@ function writers(call: Call, graph: Graph): readonly Link[] {
     keys.has(name) || (named.length === 0 && asked.some((part) => part.name !== '' && covers(part.name, name)));
   const before = graph.all.filter((other) => other.number < endOf(call) && other !== call && other.writes.some(isRead));
   const [only, second] = named.length > 0 ? named : reads;
-  // Of a long list, any entry can be the wrong one.
+  // If the read returned several entries, any of them can be the wrong one, so all their writes are candidates.
   if (second !== undefined) return ranked(before.toReversed(), named.length > 0 ? 0.7 : 1.2, graph);
   const writer = before.filter(({ revision }) => revision > 0 && revision === revisionOf(only));
   const others = before.filter(({ revision }) => only === undefined || revision <= revisionOf(only));
-  // A read that need not return the newest state can lack these.
+  // A read that is allowed to be stale may have missed these writes, although they had completed before it.
   const newer = before.filter((other) => only && other.revision > revisionOf(only) && endOf(other) < call.number);
   return [
     ...ranked(writer, 0.3, graph, true),

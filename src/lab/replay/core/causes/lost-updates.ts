@@ -75,7 +75,10 @@ function updatesAmong(ofTarget: readonly Exchange[], sessions: Sessions): readon
   return updates.sort((one, other) => endOf(one) - endOf(other));
 }
 
-/** A write repeats a parameter of its read. A read without any is of all rows, of which an insert overwrites none. */
+/**
+ * Returns whether a write is based on a read: it follows the read's reply and repeats one of its parameters. A read
+ * without parameters covers all rows, so it is the basis of any write except an INSERT, which overwrites none.
+ */
 function isReadFor([read, result]: Exchange, [write]: Exchange): boolean {
   const values = valuesOf(read);
   const isOfRow =

@@ -37,7 +37,10 @@ function earlierWork(call: Call, graph: Graph): readonly Link[] {
   });
 }
 
-/** A stream can deliver many items at once, so only the last one says something about the next call. */
+/**
+ * Keeps only the newest of the watch and stream items, which come first in `calls`. A stream can deliver a backlog at
+ * once, and only its last item says something about the next call.
+ */
 function withoutBacklog(calls: readonly Call[]): readonly Call[] {
   const item = calls.find(({ message }) => message.watch !== undefined);
   return calls.filter((call) => call === item || call.message.watch === undefined);

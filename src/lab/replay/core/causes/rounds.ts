@@ -16,9 +16,9 @@ interface Round {
 
 export type Rounds = ReadonlyMap<Call, Round>;
 
-/** Replies that are further apart can have something between them that matters. */
+/** Replies are only folded into one line if they arrive this close together, so that nothing relevant lies between. */
 const togetherMs = 10;
-/** A longer reply is no vote. */
+/** The most characters of a reply that counts as a vote, such as `true` or `{"granted":false}`. */
 const voteMax = 20;
 
 export function roundsOf(all: readonly Call[]): Rounds {

@@ -84,7 +84,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
   const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
     series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
-  // Where a series has a named exchange, that stands for the others.
+  // A series that has an exchange which the violation names is already represented by that one.
   const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
   const changes = unnamed.flatMap((same) => changesIn(same, firstFault)).filter((each) => !isImplied(each, named));
   const triggers = nearest(triggersIn(record, all), shownMax.triggers);
@@ -165,7 +165,10 @@ function newLogLinesIn(logs: readonly Exchange[], firstFault: number): readonly 
   );
 }
 
-/** A statement that the violation names stands for those of other replicas, and brings its own transaction along. */
+/**
+ * Returns whether an exchange adds nothing to the database statements that the violation names: it is the same
+ * statement from another replica, or a login, BEGIN or COMMIT, which are shown with their transaction anyway.
+ */
 function isImplied(exchange: Exchange, named: readonly Exchange[]): boolean {
   const statements = named.filter(([{ connection }]) => connection !== undefined);
   const kindOf = ([{ type }, reply]: Exchange): string => `${withoutNumbers(type)} ${outcomeOf(reply)}`;
@@ -226,10 +229,10 @@ function trafficUntil(record: RunRecord, violation: RunViolation, end: number): 
   return record.messages.filter((each, index) => (index < end ? each.traffic !== undefined : isLastCause(each)));
 }
 
-/** Returns the number of the last message before any fault. The death of a pod is no event of the cluster. */
+/** Returns the number of the last message before any fault. A container's crash counts too, but is no cluster event. */
 function beforeFirstFault({ events }: RunRecord, traffic: readonly RunMessage[]): number {
   const event = events.find(({ text }) => /begins|^killed|^paused/.test(text));
-  // Init containers and Jobs exit with 0.
+  // An exit with code 0 is no fault, because init containers and Jobs end that way.
   const exit = traffic.find(({ type, parts }) => type === 'exits' && parts[0]?.text !== 'with code 0');
   return exit === undefined ? (event?.after ?? 0) : Math.min(exit.number - 1, event?.after ?? Infinity);
 }
@@ -279,7 +282,8 @@ function namedIn(all: readonly Exchange[], violation: RunViolation): Named {
   const rare = names.filter(({ found }) => found.length < commonFrom);
   const groups = rare.some(({ term }) => isId(term)) ? rare.filter(({ term }) => isId(term)) : rare;
   const found = [...new Set(groups.slice(0, 2).flatMap((group) => group.found))];
-  // The bookkeeping of a library can fill the first places. A write that says little else is likely the user's own.
+  // A library's bookkeeping queries can use up the limit, so the shortest later writes are added: they are likely the
+  // user's own.
   const laterWrites = found
     .slice(shownMax.named)
     .filter(([{ type }]) => !isRead(type))
@@ -310,7 +314,10 @@ function changesIn(same: readonly Exchange[], firstFault: number): readonly Exch
   return isProgram(first.from) || /^GET (?!.*watch=)/.test(first.type) ? [] : same.slice(-1);
 }
 
-/** A reader must see what a receiver has written and synced before its reply, or has done without one. */
+/**
+ * Returns an exchange with the writes and syncs that its receiver made for it, which show what was durable at the
+ * reply.
+ */
 function withFileChanges([request, reply]: Exchange, traffic: readonly RunMessage[]): readonly RunMessage[] {
   if (request.traffic !== 'request') return [request];
   const later = traffic.filter(({ number, to }) => number > request.number && to === request.to);

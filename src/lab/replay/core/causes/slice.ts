@@ -13,15 +13,15 @@ import { partyLinks } from './party-links.ts';
 
 /** More messages would hide the cause. */
 const messagesMax = 36;
-/** Periodic tells have no replies, and a line stands for many of them, so fewer lines say as much. */
+/** The lower limit for a trace with periodic tells, because each of its lines then stands for many messages. */
 const foldedMessagesMax = 28;
 /** A call that is further than this from the nearest one is unlikely to matter. */
 const distanceMax = 3.2;
 /** Calls that a fault has affected start this far below that limit, even if no link leads to them. */
 const unlinked = 0.5;
-/** More equal calls than this are a poll, and no duplicate. */
+/** Up to this many equal calls count as duplicates and are all shown. More are polling, and are shown once. */
 const duplicatesMax = 3;
-/** A larger round is no vote of a quorum, and could fill the trace. */
+/** The most calls shown of a round (one ask to several peers). A larger round is hardly a quorum vote. */
 const roundMax = 7;
 
 /** Returns the calls, the likeliest causes first. `seen` are the symptoms of the violation. */

@@ -59,7 +59,7 @@ export function suspicionsOf(calls: Calls, events: readonly RunEvent[]): Readonl
   ]);
 }
 
-/** Returns the watches that a party opens again, unless that is its habit. */
+/** Returns the watches that a party has reopened, unless it reopens them so often that this is its normal behaviour. */
 function reopenedWatches(all: readonly Call[]): readonly Call[] {
   const watches = all.filter(({ message }) => isSubscription(message));
   const alike = groupBy(watches, ({ party, message }) => `${party} ${message.type} ${message.parts[0]?.name}`);
@@ -91,7 +91,7 @@ function aroundInterruptions({ ofParty }: Calls, events: readonly RunEvent[]): r
 /** Returns the events after which a party goes on with an outdated state, or with none. */
 export function interruptionsOf(party: string, events: readonly RunEvent[]): readonly RunEvent[] {
   const isOwn = (path: string): boolean => `${party}/`.startsWith(`${path}/`);
-  // The messages of an actor show these faults themselves.
+  // For actors, drops and delays are marked on the messages themselves, so only those of clients count here.
   const isOnLink = (text: string): boolean => isProgram(party) && /^(drop|delay) begins$/.test(text);
   return events.filter(
     ({ about, text }) => (interruption.test(text) || isOnLink(text)) && about.split(', ').some(isOwn),

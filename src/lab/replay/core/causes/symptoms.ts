@@ -41,7 +41,7 @@ export function unrelatedCallsOf(calls: Calls, terms: readonly string[]): Readon
   return new Set(others.filter((call) => !related.has(call) && lines.has(lineOf(call))));
 }
 
-/** Returns the calls about the rarest names of a violation. An amount is no name, because it matches by chance. */
+/** Returns the calls about the rarest names in a violation. Short numbers are ignored, because they match by chance. */
 function mostNamed({ all }: Calls, terms: readonly string[]): ReadonlySet<Call> {
   const names = terms.filter((term) => vaguenessOf(term) === 0 && (!isNumber(term) || idsIn(term).length > 0));
   const groups = names.map((name) => all.filter((call) => isAbout(call, name)));

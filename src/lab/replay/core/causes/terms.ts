@@ -21,12 +21,12 @@ export function termsOf(
   { names, values = [], text }: RunViolation,
   isKnown: (term: string) => boolean,
 ): readonly string[] {
-  // The lines of a diff without a sign are those in which both sides agree.
+  // In an assertion's diff, lines without `+` or `-` are equal on both sides, so they say nothing about the failure.
   const message = text.includes('+ actual - expected') ? text.replace(/^ .*/gm, '') : text;
   const words = message.replace(boilerplate, ' ').match(wordPattern) ?? [];
   const whole = new Set([...names, ...values, ...words].filter((word) => word.length > 2 || /\d/.test(word)));
   const terms = byVagueness(whole).flatMap((word) => {
-    // The name of an object cannot have a slash. A test that uses an object as a key has a dash in its place.
+    // Object names cannot contain a slash, so a test that stores `seat/7` as an object calls it `seat-7`.
     const known = [word, word.replaceAll('/', '-'), word.slice(word.indexOf('/') + 1)].find(isKnown);
     return known ?? idsIn(word).filter(isKnown);
   });

@@ -68,7 +68,7 @@ export function ofApiRequest(request: ApiRequest): Description {
 export function ofApiResponse({ status, bytes }: ApiResponse, request: ApiRequest): Description {
   if (request.type === 'nonResource') return described(`answer ${status}`);
   const object = documentOf(utf8Text(bytes));
-  // Without details, the status says that the server does not know the resource.
+  // A 404 without `details` means that the resource type is unknown, not that the object is absent.
   const isAbsent = status === 404 && object.details?.name === request.name;
   if (isAbsent && request.verb === 'get' && request.subresource === '' && isNewest(request)) {
     const name = pathOf(request, {});
@@ -170,7 +170,7 @@ function contentOf(object: Document, path: string): readonly string[] {
   ];
 }
 
-/** Only the names of custom resources have a dot in a group outside of k8s.io. */
+/** Returns the spec and status of a custom resource, which is recognized by an API group with a dot outside k8s.io. */
 function customFields({ spec, status }: Document, path: string): readonly string[] {
   if (!/^[^/]+\.[^/]+(?<!\.k8s\.io)\//.test(path)) return [];
   return Object.entries({ spec, status }).flatMap(([field, value]) =>

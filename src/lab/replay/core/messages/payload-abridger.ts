@@ -60,7 +60,7 @@ export class PayloadAbridger {
   }
 }
 
-/** The tag of a union says what the other fields mean. Of fields that have changed together, short ones come first. */
+/** Higher ranks are kept first: `type` and `kind`, which explain the other fields, then the most recently changed. */
 function rankOf({ path }: PayloadNode, { text, changedIn }: Field): number {
   return /^\/"(type|kind)":$/.test(path) ? Number.MAX_SAFE_INTEGER : changedIn - (text.length > valueMax ? 0.5 : 0);
 }

@@ -176,7 +176,10 @@ function standingOf({ success: [put], failure: [get] }: Transaction, result: Tra
   return standing(put.key, lockOrElection, lockOrElection.startsWith('lock') ? leads && isAlone : leads);
 }
 
-/** The first in the queue of a lock holds it. The first in that of an election still has to win. */
+/**
+ * Describes a waiting client's read of a queue. The first in a lock's queue holds the lock, whereas the first in an
+ * election's queue still has to win the election.
+ */
 function partsOfQueue({ keyValues: [own, ahead] }: RangeReply, { query, queuedAt }: RangeRequest): readonly Part[] {
   const name = nameOfRange(query.range);
   const lockOrElection = lockOrElectionOf(name) ?? name;
@@ -259,7 +262,7 @@ function aboutKey({ key, value, lease }: Pick<KeyValue, 'key' | 'value' | 'lease
   };
 }
 
-/** The messages of API servers show objects better than their stored form does. */
+/** Returns no text for a Kubernetes object, because the API server's messages show it better than its stored form. */
 function textOfValue(key: string, value: Uint8Array): string {
   return key.startsWith(objectsPrefix) ? '' : valueText(value);
 }

@@ -32,7 +32,10 @@ export function earlyEnds(evidence: Evidence): readonly Remark[] {
   });
 }
 
-/** Finds keys that still exist long after the time of their lease. Each new leader gives it its whole time again. */
+/**
+ * Finds keys that still exist long after their lease's TTL. Only time without elections and faults counts, because each
+ * new leader restarts the TTL.
+ */
 export function overdueLeases(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
   const renewals = byName(sentParts(evidence, 'renewal'));

@@ -40,7 +40,8 @@ export function raceOf(
       const isInterrupted = interruptionsOf(write.party, events).some(
         ({ after }) => after >= call.number && after < endOf(write),
       );
-      // That a write depends on another key or on an earlier write is a guess, which needs a fault or no better cause.
+      // That a write depends on another key, or on the party's own earlier write, is only a guess. It is made if the
+      // party was interrupted in between, or if no failed write offers a better explanation.
       const isGuess = index < suspectsMax && (isInterrupted || (isRead && !hasFailure));
       if (!isGuess && !(isRead && write.writes.some((part) => part.name === name))) continue;
       const missed = byRevision(rivals.filter((other) => isMissed(other, known, write, own))).at(-1);

@@ -112,7 +112,7 @@ function knowledge(
   return [{ about: number, cites: [], text }, ...(reopened ? [reopened] : [])];
 }
 
-/** A pod without a node can be waiting for any other pod to go. */
+/** For an unschedulable pod, points at the last pod deletion that the scheduler saw, which may have freed room. */
 function freedRoom(
   events: readonly SentPart<'event'>[],
   last: SentPart<'written' | 'event'>,
@@ -143,7 +143,9 @@ function otherChanges(all: readonly SentPart<'event'>[], messages: readonly RunM
   });
 }
 
-/** Without a request about the object, any other one shows until when the debtor has worked. */
+/**
+ * Describes the debtor's last request about the object. If there is none, its last other one shows when it was active.
+ */
 function lastRequest(
   messages: readonly RunMessage[],
   debtor: string,
@@ -173,7 +175,7 @@ function lastRequest(
   const repeated = alike > 1 && fate !== 'succeeded' ? `, ${countText(alike, 'time')} in a row` : '';
   const reason = reply?.reason === undefined ? '' : ` (${reply.reason})`;
   const silenceMs = (messages.at(-1)?.atMs ?? 0) - request.atMs;
-  // A back-off doubles each pause.
+  // A backoff doubles each pause, so the debtor may still be retrying if it has been silent for under three of them.
   const isTrying = repeated !== '' && silenceMs < 3 * (request.atMs - (own.at(-2)?.atMs ?? 0));
   const since = isTrying
     ? 'It keeps retrying, so the cause may be elsewhere'
@@ -202,7 +204,7 @@ function replyTo({ number }: RunMessage, messages: readonly RunMessage[]): RunMe
   return messages.find(({ answers }) => answers === number);
 }
 
-/** Events and heartbeats are written whatever is stuck. */
+/** Returns whether an object is an Event or a Lease. These are written all the time, even while something is stuck. */
 function isRoutine(path: string): boolean {
   return /^(events|coordination\.k8s\.io)[./]/.test(path);
 }

@@ -51,7 +51,7 @@ function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
   const causes = new Set([...(trace?.messages ?? []), ...(trace?.unsent ?? []), ...(trace?.events ?? [])]);
   const remarks = groupBy(trace?.remarks ?? [], ({ about }) => about);
   const replies = new Map(messages.map((message) => [message.answers, message]));
-  // Of a long list, a cause shows the same entries as the printed trace.
+  // For a long list in a cause's row, the viewer shows the same entries as the printed trace.
   const printed = { has: ({ text }: Part): boolean => trace?.text.includes(text) === true };
   return inOrder(withUnsent(record), events).map((each) => {
     if (!('number' in each))
