@@ -1,4 +1,8 @@
-/** The built-in shell, as fake containers use it. */
+/**
+ * Connects the built-in shell, a POSIX shell written in TypeScript, to the fake container runtime, whose containers run
+ * no process. The runtime uses it to predict what a container's command would do, and to serve `kubectl exec`. Each
+ * node has a `ShellOfNode`, which keeps the in-memory files of its containers and volumes.
+ */
 
 import type { ExecRequest } from '../../../kubernetes/protocol/runtime.ts';
 import type { FakeNode, FakeShell, NodeShell, ShellContainer } from '../../../node/containers/fake/fake-shell.ts';

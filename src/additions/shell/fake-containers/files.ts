@@ -1,4 +1,8 @@
-/** The files of a fake container, in memory: a nearly empty root file system with its volumes. */
+/**
+ * Builds the in-memory file system that `kubectl exec` sees in a fake container, which has no image and runs no
+ * process. It has a few empty standard folders, generated files such as /etc/hosts, and the pod's volumes at their
+ * mount paths.
+ */
 
 import { utf8 } from '../../../base/bytes.ts';
 import { textWithoutMachine } from '../../../kubernetes/ports/programs-port.ts';

@@ -1,4 +1,7 @@
-/** The network tools of a fake container. It cannot open connections, so they say why and what to do instead. */
+/**
+ * Placeholders for `curl`, `nslookup` and similar tools in a fake container, which runs no process and cannot open
+ * connections. They print why they are not available, and what to do instead.
+ */
 import type { Tool } from '../interpreter/tool.ts';
 
 const names: ReadonlySet<string> = new Set([

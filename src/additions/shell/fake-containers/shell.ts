@@ -158,7 +158,7 @@ export class SimulatedShell implements SessionProgram {
       random: (length) => Uint8Array.from({ length }, () => random.integer(0, 255)),
       tool: networkTool,
       unsupported: () => {},
-      // The profile of a fake container decides when it ends.
+      // Traps for SIGTERM are ignored, because the fake runtime alone decides when a container ends.
       onTerminate: () => {},
     };
   }

@@ -1,6 +1,6 @@
 /**
- * The files in the volumes of fake pods. They are in memory, and are created when a session first needs them.
- * Persistent volumes and paths of the node remain after the pod is deleted, until the runtime restarts.
+ * The in-memory files in the volumes of one node's fake pods, for `kubectl exec`. A volume's files are created when a
+ * session first needs them. Persistent volumes and hostPath volumes outlive their pod, until the runtime restarts.
  */
 import type { VolumeContent } from '../../../kubernetes/protocol/runtime.ts';
 import type { FakeNode } from '../../../node/containers/fake/fake-shell.ts';
@@ -22,7 +22,7 @@ export class VolumeFiles {
   readonly store = new MemoryStore(null, { ...boundless, bytesMax: nodeMemoryBytesMax });
   readonly content: FakeNode['volume'];
   readonly #pods = new Map<string, Map<string, Volume>>();
-  /** The folders of persistent volumes and of paths of the node. */
+  /** The root folders of persistent and hostPath volumes, by keys such as `claim HANDLE` and `node /var/data`. */
   readonly #lasting = new Map<string, MemoryFolder>();
 
   constructor(content: FakeNode['volume']) {

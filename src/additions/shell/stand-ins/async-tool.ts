@@ -1,7 +1,8 @@
 /**
- * Asynchronous commands of the built-in shell, for example those that use the network. They are written with Promises,
- * and the shell runs them as tasks. The built-in servers are such commands, too. So a container, a script and `kubectl
- * exec` can start them in the same way.
+ * Lets commands of the built-in shell be written as async functions, as network tools and servers need. The shell
+ * itself runs tasks, which are generators that yield while they wait. `asTask` wraps an `AsyncTool` in such a task, and
+ * gives it an `AsyncCall` with Promise-based streams. So a container, a script and `kubectl exec` all start it in the
+ * same way.
  */
 
 import type { Container } from '../../node-pods/container/container.ts';
@@ -54,7 +55,7 @@ export interface AsyncCall {
   run(argv: readonly string[], streams?: InnerStreams): Promise<number>;
 }
 
-/** The shell that runs asynchronous commands. */
+/** The shell that runs asynchronous commands. Ringing its `bell` makes it check whether a waiting task can continue. */
 export interface ToolHost {
   readonly tasks: Tasks;
   readonly bell: ConditionVariable;

@@ -1,4 +1,8 @@
-/** The programs of the built-in images, by the second part of the image name. */
+/**
+ * The entry points of the built-in images, which the `worker` runtime runs on a thread in place of a real image. They
+ * are keyed by the last part of the image name, such as `web` for `threemaster/web`. Some are stand-ins: small
+ * reimplementations of well-known programs such as nginx and Redis.
+ */
 import { must } from '../../../base/assert.ts';
 import { petImages, singleCommands } from '../../../kubernetes/ports/built-in-images.ts';
 import { entryPointOf } from '../../../kubernetes/ports/server-catalog.ts';
@@ -31,8 +35,8 @@ function usually(program: string, ...usual: readonly string[]): ContainerMain {
 const nginx = usually('nginx', '-g', 'daemon off;');
 
 /**
- * Starts nginx. The image `nginx` was a simpler web server before, with options for its port and folder. If these are
- * used, that server is started.
+ * Starts the nginx stand-in. A pod that sets `--port`, `--root` or only $PORT gets `threemaster/web` instead, because
+ * those are its options.
  */
 function nginxOrWeb(container: Container): ReturnType<ContainerMain> {
   const { args, env, fs } = container;

@@ -1,6 +1,9 @@
 import { timerMsMax } from '../../../base/timer-limit.ts';
 
-/** Wakes tasks that wait for an event. */
+/**
+ * Lets the loop that runs the built-in shell's tasks sleep until input, a signal or a result arrives. It supports one
+ * waiter, and a `ring` without a waiter is lost. Its users call it the bell.
+ */
 export class ConditionVariable {
   #wake: (() => void) | null = null;
 
@@ -8,7 +11,7 @@ export class ConditionVariable {
     this.#wake?.();
   }
 
-  /** Resolves when the bell rings, or after the given time. */
+  /** Resolves at the next `ring`, or after `ms` milliseconds. */
   async wait(ms: number): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {

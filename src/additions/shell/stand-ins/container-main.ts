@@ -1,4 +1,8 @@
-/** Runs in the thread of a container: creates its Container object and starts its program. */
+/**
+ * The entry point of the worker thread that runs one container under the `worker` runtime. It makes the thread look
+ * like a pod, and then starts the container's program: a user's module, a built-in image, the shell or one of its
+ * tools.
+ */
 
 import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,8 @@
-/** The built-in shell as the first process of a container or of an exec, on a thread and in simulation. */
+/**
+ * Runs the built-in shell as the first process of a container or of a `kubectl exec`, on a worker thread or in a
+ * simulation. The shell runs its own tools itself, and asks its `ShellHost` to start other programs, such as `node`, as
+ * child processes. This class also delivers signals to these processes.
+ */
 import type { ChildEvents, ShellStartup } from '../../../kubernetes/ports/container-thread.ts';
 import { ContainerPrograms, type ProgramsHost } from '../../containers/images/container-programs.ts';
 import type { Container } from '../../node-pods/container/container.ts';
@@ -28,7 +32,7 @@ export class ContainerShell extends ShellMachine {
     super(host.container, host.tools);
     this.#host = host;
     this.#streams = this.streams();
-    // The number 1 of an exec belongs to the container.
+    // An exec gets a new process id, because PID 1 is the container's main process.
     this.#first =
       host.signals !== 'exec' ? new Process(1, this.tasks.processes, host.signals === 'init') : this.tasks.fork();
     this.programs = new ContainerPrograms({
@@ -46,7 +50,7 @@ export class ContainerShell extends ShellMachine {
     return drive(this, this.#first.run(shell.runAlone(container.args)), container.stdin.hold, pause);
   }
 
-  /** Signals the first process. It runs no task, so ring the bell afterwards. */
+  /** Signals the first process. This does not run any shell task, so the caller must wake them with `bell.ring()`. */
   signal(name: string): SignalEffect {
     if (this.#host.signals !== 'gentle') return this.#first.signal(name);
     const external = [...this.tasks.processes.values()].filter(({ program }) => program === 'external');

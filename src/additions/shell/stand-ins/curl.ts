@@ -1,4 +1,4 @@
-/** `curl`, with the options that are frequent in probes, hooks and tests. */
+/** A stand-in for `curl` in the built-in shell, with the options that are common in probes, hooks and tests. */
 import { posix } from 'node:path';
 import { type Options, optionTable, readOptions } from '../interpreter/options.ts';
 import { UsageError } from '../interpreter/tool.ts';

@@ -1,4 +1,4 @@
-/** UDP sockets in a pod's network. */
+/** Opens UDP sockets with the pod's address, for built-in programs such as `nc -u` and `agnhost netexec`. */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Container } from '../../node-pods/container/container.ts';

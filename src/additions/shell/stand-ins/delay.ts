@@ -1,4 +1,7 @@
-/** Waits for times that the arguments of a program give. */
+/**
+ * Sleeps for a duration that a built-in program got from its user. The duration is capped at the maximum of
+ * `setTimeout` (24.8 days), because a longer timer would fire at once.
+ */
 import type { TimerOptions } from 'node:timers';
 import { setTimeout } from 'node:timers/promises';
 import { timerDelayMs } from '../../../base/timer-limit.ts';

@@ -1,4 +1,7 @@
-/** The HTTP client of all built-in programs. */
+/**
+ * The HTTP client that the built-in programs of `worker` pods share, such as `curl`, `wget` and nginx's `proxy_pass`.
+ * It sends requests as the pod: `localhost` means the pod itself, and other pods see its IP as the source address.
+ */
 
 import {
   request as httpRequest,

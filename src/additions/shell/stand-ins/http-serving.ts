@@ -1,4 +1,7 @@
-/** Functions for the HTTP servers of built-in programs. */
+/**
+ * Starts and gracefully stops the HTTP servers of the built-in programs of `worker` pods, such as the nginx and agnhost
+ * stand-ins. A server listens at the address of its pod.
+ */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -9,7 +12,7 @@ import type { AsyncCall } from './async-tool.ts';
 /** The maximum size of a request's body. */
 const bodyBytesMax = 16 * 1024 * 1024;
 
-/** Redis has a hyphen before an optional address, and the others have a port after it. */
+/** Matches a loopback address in a server's configuration, such as `127.0.0.1:8080`, or Redis' optional `-::1`. */
 const loopback = /^-?(?:localhost|127\.0\.0\.1|::1|\[::1\])(?::\d+)?$/;
 
 /** A port, and the addresses for it as the configuration of a server has them. */

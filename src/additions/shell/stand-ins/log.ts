@@ -1,4 +1,4 @@
-/** Logs of built-in programs. */
+/** Writes the logs of built-in programs, in order and in the formats of the Go programs that they stand in for. */
 import type { AsyncWriter } from './async-tool.ts';
 
 const two = (value: number): string => String(value).padStart(2, '0');

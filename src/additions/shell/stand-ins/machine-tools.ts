@@ -1,4 +1,7 @@
-/** Tools that use the machine: digests, memory and disks. */
+/**
+ * The built-in shell's `md5sum`, `sha1sum`, `sha256sum`, `sha512sum`, `free`, `df` and `uptime`. They are separate from
+ * its standard tools because they need modules of Node.js.
+ */
 import { createHash } from 'node:crypto';
 import { statfsSync } from 'node:fs';
 import { freemem, loadavg, totalmem, uptime as uptimeOf } from 'node:os';

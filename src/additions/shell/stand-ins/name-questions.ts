@@ -1,4 +1,7 @@
-/** DNS questions for tools: all types of records, names in the notation of users, and the name that was found. */
+/**
+ * The DNS client behind the built-in `dig`, `nslookup`, `host` and `getent`. It queries the name server in the
+ * container's /etc/resolv.conf, optionally with its search domains, and returns the records as text.
+ */
 import dns from 'node:dns';
 import { type ResolverSettings } from '../../../kubernetes/ports/resolver-settings.ts';
 import { namesToTry, parseResolverFile } from '../../../node/names/resolver-file.ts';
@@ -114,7 +117,7 @@ export class NameQuestions {
   }
 }
 
-/** Creates the questions for a tool in this container. `server` is an address. */
+/** Creates a DNS client with this container's resolver settings. `server` is an IP address that overrides them. */
 export async function questionsOf(container: Container, server?: string): Promise<NameQuestions> {
   const text = await container.fs.readText('/etc/resolv.conf').catch(() => '');
   return new NameQuestions(parseResolverFile(text), server);

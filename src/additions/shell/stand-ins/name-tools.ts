@@ -1,4 +1,4 @@
-/** DNS tools. Their output has the format of BIND's tools, and of getent from glibc. */
+/** The built-in shell's `nslookup`, `host` and `getent`. Their output has the format of BIND's tools and of glibc. */
 import dns from 'node:dns';
 import { reverseNameOf } from '../../../node/network/dns/reverse-name.ts';
 import { UsageError } from '../interpreter/tool.ts';

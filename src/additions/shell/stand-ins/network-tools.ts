@@ -1,4 +1,4 @@
-/** Functions for tools that send HTTP requests. */
+/** The built-in shell's `wget`, and the HTTP helpers that it shares with `curl`, such as following redirects. */
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import type { Container } from '../../node-pods/container/container.ts';
@@ -41,7 +41,7 @@ function sendTo(container: Container, url: URL, asked: Fetch, address?: string):
     ...asked,
     ...(address === undefined ? {} : { host: address, servername: url.hostname }),
     headers: { Host: url.host, Accept: '*/*', ...lengthOf(asked.body), ...asked.headers },
-    // Scripts with `echo` and `nc` send lines without a carriage return.
+    // Parsing is lenient, because servers that are scripted with `echo` and `nc` end lines without a carriage return.
     insecureHTTPParser: true,
     ...(asked.timeoutMs > 0 ? { timeout: asked.timeoutMs, timeoutMessage: 'download timed out' } : {}),
   });

@@ -1,4 +1,7 @@
-/** Finds the real server whose image the container of this thread has. */
+/**
+ * Tells which real server, such as PostgreSQL or Redis, this thread's container runs because of its image. For any
+ * other image, `ownServer` returns null.
+ */
 import { workerData } from 'node:worker_threads';
 import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import { type ServerFacts, servers } from '../../../kubernetes/ports/server-catalog.ts';

@@ -1,4 +1,8 @@
-/** The shell of a mapped image on a thread. The node starts a further thread for each of its children. */
+/**
+ * Runs the built-in shell for a container whose image the user has mapped to a local project folder, as in `sh -c 'node
+ * migrate.js && node server.js'`. The shell runs on the container's worker thread. For each program that it starts, it
+ * asks the node for another thread, and exchanges input, output and signals with that by messages.
+ */
 import { resolve } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import type {
@@ -35,7 +39,7 @@ export function projectShell(startup: ContainerStartup, own: ShellStartup, port:
       init: undefined,
       viewAt: (folder) => viewOf(project, folder, (path) => readIfFile(onMachine(path))),
       serverCommands: [],
-      // The log has the message.
+      // Nothing to report here, because the shell has already written the error to the container's log.
       unsupported() {},
       start(request, events) {
         const { pid } = request;
@@ -67,7 +71,7 @@ function passToChild(message: ToContainer, children: Map<number, ChildEvents>): 
   children.delete(message.pid);
 }
 
-/** The shell changes the project only in the layer of its container. */
+/** Redirects paths in the project to the container's copy-on-write layer, so that the user's files never change. */
 function projectOverlay({ root, mounts }: ContainerStartup, { project: { place } }: ShellStartup): Overlay {
   const layer = new ProjectLayer(place, root);
   const volumes = mounts

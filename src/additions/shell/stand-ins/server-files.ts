@@ -1,4 +1,8 @@
-/** The files of a container on a thread, for a real server. No path leads out of its root and its mounts. */
+/**
+ * Gives a real server, such as PostgreSQL, the synchronous `node:fs` functions with the paths of its container. Each
+ * path is translated to the machine and confined to the container's root folder and mounts. Read-only mounts give
+ * EROFS.
+ */
 import fs from 'node:fs';
 import type { ContainerPaths } from '../../node-pods/container/container-paths.ts';
 import { descriptorCalls, readingCalls, type ToolFiles, writingCalls } from '../../node-pods/servers/server.ts';

@@ -1,4 +1,7 @@
-/** The programs of real servers, for a container on a thread. Their data is in its own folders and volumes. */
+/**
+ * Makes the programs of real servers, such as `psql` or `redis-server`, available as commands of the built-in shell in
+ * a container on a worker thread. They keep their data in the container's own folders and volumes.
+ */
 import { randomInt } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { must } from '../../../base/assert.ts';
@@ -12,7 +15,10 @@ import type { AsyncCall, AsyncTool } from './async-tool.ts';
 import { ownServer } from './own-server.ts';
 import { toolFilesOf } from './server-files.ts';
 
-/** A `standIn` runs in other images, and on a machine without the server. */
+/**
+ * Returns the command for a server's program. `standIn` is our simpler reimplementation, if there is one. It runs
+ * instead if the container has another image, or if the real server is not available on this machine.
+ */
 export function serverTool(tool: string, standIn: AsyncTool | undefined): AsyncTool {
   return async (given) => {
     const call = callOf(tool, given);

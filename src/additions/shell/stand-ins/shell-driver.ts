@@ -1,6 +1,7 @@
 /**
- * Runs the tasks of the built-in shell on a container's thread. Tasks continue when a time has passed or an event has
- * arrived.
+ * Runs the built-in shell on a container's worker thread. The shell's commands are tasks, which are generators that
+ * yield while they wait. `drive` resumes them, and sleeps until the next one is due or the machine's `bell` announces
+ * input or a signal. `ShellMachine` gives the shell the container's streams, clock and additional tools.
  */
 import { randomFillSync } from 'node:crypto';
 import { setImmediate as turn } from 'node:timers/promises';

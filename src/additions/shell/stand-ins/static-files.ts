@@ -1,4 +1,4 @@
-/** Finds and sends the files of a container, for all web servers. */
+/** Serves a container's files over HTTP, with index files, ETags and ranges, for the built-in web servers. */
 import type { Stats } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { posix } from 'node:path';
@@ -30,7 +30,7 @@ export type Found =
   | { readonly type: 'file'; readonly path: string; readonly stats: Stats }
   /** A folder without an index file. */
   | { readonly type: 'folder'; readonly path: string }
-  /** The path of a folder without the slash at its end. */
+  /** The path names a folder but lacks the trailing slash, so servers usually redirect. */
   | { readonly type: 'unfinished' }
   | { readonly type: 'missing'; readonly path: string };
 

@@ -1,4 +1,7 @@
-/** The servers in the tutorials of Kubernetes. Their responses are those in the documentation. */
+/**
+ * Stand-ins for the images that the Kubernetes tutorials deploy, such as `hello-app` and `hpa-example`, so that the
+ * tutorials work without pulling them. They respond as the documentation shows.
+ */
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { tutorialImages } from '../../../kubernetes/ports/built-in-images.ts';

@@ -1,4 +1,4 @@
-/** Formats the access logs of web servers. */
+/** Formats access log lines in the common log format, for the nginx and Apache stand-ins. */
 import type { IncomingMessage } from 'node:http';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'] as const;

@@ -1,4 +1,7 @@
-/** The decisions of `agnhost webhook` about objects, by the path of the request. Models test/images/agnhost/webhook. */
+/**
+ * The admission rules of our stand-in for `agnhost webhook`, the test webhook of Kubernetes' e2e suite. The URL path of
+ * an AdmissionReview, such as `/always-deny`, selects the rule. Models test/images/agnhost/webhook.
+ */
 
 export interface AdmissionRequest {
   readonly uid: string;

@@ -1,6 +1,7 @@
 /**
- * `agnhost`: the program for the tests of Kubernetes. `agnhost help` lists its commands. Models kubernetes
- * test/images/agnhost. Test suites compare its output, so it must be exactly the same.
+ * A stand-in for `agnhost`, the multi-purpose program that Kubernetes' e2e tests run in their pods. This file
+ * dispatches to its subcommands, such as `agnhost netexec`. Test suites compare its output, so that must match the
+ * original exactly. Models kubernetes test/images/agnhost.
  */
 import type { AsyncCall, AsyncTool } from '../async-tool.ts';
 import { Log } from '../log.ts';

@@ -1,4 +1,7 @@
-/** The types and functions from which commands of agnhost are made. */
+/**
+ * Helpers for the subcommands of our stand-in for `agnhost`, the test program of Kubernetes' e2e suite. `command`
+ * defines a subcommand with typed flags. The HTTP helpers imitate Go's net/http, because tests compare the responses.
+ */
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { joinHostPort } from '../../../../base/host-port.ts';
 import type { AsyncCall } from '../async-tool.ts';
@@ -107,9 +110,7 @@ export function addressOf(from: {
   return joinHostPort(address, from.remotePort ?? 0);
 }
 
-/**
- * Returns a call that receives the request to stop with a delay in seconds. `begun` is called when the delay begins.
- */
+/** Returns the call with SIGTERM delayed by `seconds`, for `--delay-shutdown`. `begun` is called at the real signal. */
 export function endingLater(call: AsyncCall, seconds: number, begun = (): void => {}): AsyncCall {
   if (seconds <= 0) return call;
   const askedToEnd = async (): Promise<void> => {

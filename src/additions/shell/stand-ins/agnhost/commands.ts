@@ -1,4 +1,7 @@
-/** The commands of agnhost, by name. */
+/**
+ * The subcommands of our stand-in for `agnhost`, the test program of Kubernetes' e2e suite, by name. Those that a
+ * worker thread cannot provide are `missing`: they print the reason and fail.
+ */
 import { type Command, missing } from './command.ts';
 import { connectTo } from './connect.ts';
 import { dnsServerList, dnsSuffix, etcHosts } from './dns.ts';

@@ -1,4 +1,7 @@
-/** Formats values like Go, for programs whose output test suites compare. */
+/**
+ * Formats and parses values as Go's standard library does. The stand-in for `agnhost`, Kubernetes' e2e test program,
+ * needs this because tests compare its output with that of the original, which is written in Go.
+ */
 
 /** Formats a string like `%q`. */
 export function quoted(text: string): string {

@@ -1,4 +1,8 @@
-/** `/dial` of `agnhost netexec`: sends requests to another server and returns its responses. */
+/**
+ * The endpoint `/dial` of `agnhost netexec`, with which Kubernetes' e2e tests check that one pod can reach another. For
+ * example, `/dial?host=10.0.0.5&port=8080&request=hostname&tries=2` requests `/hostname` from that address twice, and
+ * responds with `{"responses":["web-0","web-0"]}`.
+ */
 import { createSocket } from 'node:dgram';
 import type { ServerResponse } from 'node:http';
 import { joinHostPort } from '../../../../base/host-port.ts';

@@ -1,4 +1,4 @@
-/** The UDP server of `agnhost netexec`. */
+/** The UDP server of `agnhost netexec`, with which Kubernetes' e2e tests check UDP traffic to pods and Services. */
 import type { Socket } from 'node:dgram';
 import type { AsyncCall } from '../async-tool.ts';
 import { bindDatagrams } from '../datagrams.ts';

@@ -1,4 +1,7 @@
-/** Runs commands and stores uploaded files for `agnhost netexec`. */
+/**
+ * The endpoints `/shell` and `/upload` of `agnhost netexec`, an HTTP server for Kubernetes' e2e tests. They run a
+ * script in the pod's built-in shell, and store an uploaded file in the container.
+ */
 import { randomInt } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AsyncCall } from '../async-tool.ts';

@@ -1,4 +1,7 @@
-/** The commands of agnhost that use neither the network nor files. */
+/**
+ * The subcommands of `agnhost`, Kubernetes' e2e test program, that use neither the network nor files: `pause`,
+ * `nonewprivs`, `entrypoint-tester` and `logs-generator`.
+ */
 import { randomInt } from 'node:crypto';
 import { delay } from '../delay.ts';
 import { type Command, command } from './command.ts';
@@ -17,7 +20,7 @@ export const pause = command({
   },
 });
 
-/** The original belongs to root and has the set-user-id bit, which has no effect on threads. */
+/** Prints the effective user id. The original binary is setuid root, but a thread cannot change its user. */
 export const noNewPrivileges = command({
   summary: 'Tells the user with whose rights it runs',
   flags: {},

@@ -1,6 +1,6 @@
 /**
- * The commands of agnhost that check whether source addresses are changed on the way. Models test/images/agnhost:
- * no-snat-test, no-snat-test-proxy.
+ * The subcommands of `agnhost`, Kubernetes' e2e test program, that check that traffic between pods keeps its source
+ * address (no SNAT). Models test/images/agnhost: no-snat-test, no-snat-test-proxy.
  */
 import { isIP } from 'node:net';
 import { ask } from '../http-asking.ts';

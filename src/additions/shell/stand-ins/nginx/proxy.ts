@@ -1,4 +1,4 @@
-/** `proxy_pass`: forwards requests to another server. */
+/** Implements `proxy_pass` for the nginx stand-in: forwards a request to a host, or round robin to an `upstream`. */
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { send } from '../http-asking.ts';

@@ -1,4 +1,7 @@
-/** One request to nginx: its variables, and functions for its response. */
+/**
+ * The state of one request to the nginx stand-in (an `Exchange`), the values of variables such as `$uri` and `$host`,
+ * and helpers for `add_header` and the default error pages.
+ */
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { AsyncCall } from '../async-tool.ts';
 import { clientOf } from '../web-log.ts';

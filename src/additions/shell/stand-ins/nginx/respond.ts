@@ -1,4 +1,7 @@
-/** Responds to a request: with rewrites, fixed responses, files or another server. */
+/**
+ * Handles one request in the nginx stand-in. It finds the `location`, and applies its `rewrite`, `return`,
+ * `proxy_pass`, `try_files` and `error_page` directives, or serves a static file.
+ */
 import { posix } from 'node:path';
 import { contentTypes, escaped, type Found, findFile, listFolder, sendFile } from '../static-files.ts';
 import { proxy } from './proxy.ts';

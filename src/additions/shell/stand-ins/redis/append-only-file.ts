@@ -1,6 +1,6 @@
 /**
- * The file in which `appendonly yes` keeps the data: the commands that have changed it, as clients send them. Models
- * Redis' append-only file without its rewriting: the file grows with each change.
+ * The append-only file (AOF) of the Redis stand-in, for `appendonly yes`. It has each command that changed data, in the
+ * Redis protocol, and is replayed at the next start. Unlike in Redis, it is never rewritten, so it only grows.
  */
 import type { FileHandle } from 'node:fs/promises';
 import type { ContainerFiles } from '../../../node-pods/container/container-files.ts';
@@ -40,7 +40,7 @@ export class AppendOnlyFile {
     }
     if (decoder.waiting > 0) await file.truncate((await file.stat()).size - decoder.waiting);
     const opened = new AppendOnlyFile(file);
-    // The last commands can belong to another database.
+    // The file may end in any database, so the next command must be preceded by a SELECT.
     opened.#database = Number.NaN;
     return opened;
   }
@@ -50,7 +50,7 @@ export class AppendOnlyFile {
     if (index !== this.#database) this.#waiting += encode(['SELECT', String(index)], 2);
     this.#database = index;
     this.#waiting += encode(words, 2);
-    // The command can name a duration. It is repeated later, so the time is added.
+    // A relative expiry such as `EX 60` would restart when the file is replayed, so the absolute time is added.
     for (const key of words.slice(1)) {
       const left = database.leftMs(key);
       if (typeof left === 'number') this.#waiting += encode(['PEXPIREAT', key, String(Date.now() + left)], 2);

@@ -1,4 +1,7 @@
-/** The Redis commands for lists, hashes and sets. */
+/**
+ * The commands of the Redis stand-in for lists, hashes and sets. Each entry has the minimum and maximum number of
+ * arguments (null for no maximum), and the implementation.
+ */
 import type { Command } from './command.ts';
 import type { Database } from './database.ts';
 import { integerOf } from './key-commands.ts';

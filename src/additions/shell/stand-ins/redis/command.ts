@@ -1,4 +1,4 @@
-/** The type of Redis commands. */
+/** The type of an entry in the command tables of the Redis stand-in, such as that for `GET` or `LPUSH`. */
 import type { Database } from './database.ts';
 import type { Reply } from './resp.ts';
 

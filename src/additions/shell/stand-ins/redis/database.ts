@@ -1,4 +1,7 @@
-/** Keys with values of different types. Each key can have an expiry time. */
+/**
+ * One numbered database of the Redis stand-in: strings, lists, hashes and sets by key, in memory. A key with an expiry
+ * time is removed when it is first accessed after that time.
+ */
 import { Failure } from './resp.ts';
 
 export type Value = string | string[] | Map<string, string> | Set<string>;

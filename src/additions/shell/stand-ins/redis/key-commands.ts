@@ -1,4 +1,7 @@
-/** The Redis commands for keys and strings. */
+/**
+ * The commands of the Redis stand-in for keys and strings. Each entry has the minimum and maximum number of arguments
+ * (null for no maximum), and the implementation.
+ */
 import { matchesPattern } from '../../interpreter/pattern.ts';
 import type { Command } from './command.ts';
 import type { Database, Value } from './database.ts';

@@ -1,5 +1,7 @@
 /**
- * Encodes and decodes the Redis serialization protocol, versions 2 and 3. Strings have one character for each byte.
+ * Encodes and decodes the Redis serialization protocol (RESP2 and RESP3) for the Redis stand-in and its `redis-cli`.
+ * For example, `['GET', 'a']` is `*2\r\n$3\r\nGET\r\n$1\r\na\r\n`. Binary data is held in Latin-1 strings, with one
+ * character for each byte.
  */
 
 /** A simple string, such as OK. */

@@ -1,4 +1,7 @@
-/** `redis-server`: an in-memory store with the most frequent commands. Data is saved only with `appendonly yes`. */
+/**
+ * A stand-in for `redis-server`, which `worker` pods run if the real one is not available. It is an in-memory store
+ * with the most common commands, and saves its data only with `appendonly yes`.
+ */
 import { createServer, type Socket } from 'node:net';
 import type { AsyncCall, AsyncTool } from '../async-tool.ts';
 import { type Closing, listenAt, serveUntilEnd } from '../http-serving.ts';
@@ -48,7 +51,7 @@ export const redisServer: AsyncTool = async (call) => {
   return code;
 };
 
-/** Restores the data of the last time, and keeps what changes from now on. */
+/** Replays the append-only file of an earlier run, and appends all further changes to it. */
 async function keepData({ fs }: AsyncCall, shared: Shared): Promise<AppendOnlyFile> {
   const session = new Session(
     shared,

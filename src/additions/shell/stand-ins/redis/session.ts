@@ -1,4 +1,7 @@
-/** The session of one Redis client: its protocol version, subscriptions and transaction. */
+/**
+ * One client connection of the Redis stand-in. It executes the client's commands, and holds its authentication,
+ * protocol version, selected database, subscriptions and open MULTI transaction.
+ */
 import { matchesPattern } from '../../interpreter/pattern.ts';
 import { collectionCommands } from './collection-commands.ts';
 import type { Command } from './command.ts';

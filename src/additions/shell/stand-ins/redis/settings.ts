@@ -1,4 +1,4 @@
-/** The settings for CONFIG GET and CONFIG SET. Most of them are only stored. */
+/** The Redis stand-in's settings, for CONFIG GET and CONFIG SET. Most are only stored, and have no effect. */
 import { matchesPattern } from '../../interpreter/pattern.ts';
 import { Failure } from './resp.ts';
 
