@@ -1,4 +1,4 @@
-/** Evaluates `$((...))`: integers, the operators of C, and variables by name. */
+/** Evaluates `$((...))` in the built-in shell: integers, the operators of C, and variables by name. */
 import { ShellSyntaxError } from './syntax.ts';
 
 const levels: readonly (readonly string[])[] = [

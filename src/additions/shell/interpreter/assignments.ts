@@ -1,4 +1,7 @@
-/** Executes assignments to variables, to elements, and to whole arrays. */
+/**
+ * Executes the assignments of a script in the built-in shell: to a variable (`a=1`, `a+=x`), to an element
+ * (`list[2]=x`), or to a whole array (`list=(x y)`).
+ */
 import { type Expander, expandText, expandWords, keyOf } from './expand.ts';
 import type { Assignment } from './syntax.ts';
 import type { Task } from './tasks.ts';

@@ -1,4 +1,7 @@
-/** The commands that change the shell itself. */
+/**
+ * The commands that must run inside the built-in shell because they change its state or control flow, such as `cd`,
+ * `export`, `set` and `exit`. Ordinary commands such as `cat` are called tools and are implemented separately.
+ */
 
 import { attempt } from './files.ts';
 import { applyShellOptions } from './shell-options.ts';

@@ -1,4 +1,7 @@
-/** Evaluates conditions between `[[` and `]]`. The tool `test` evaluates those about files. */
+/**
+ * Evaluates the conditions between `[[` and `]]` in the built-in shell. Conditions on files, such as `-f path`, are
+ * passed on to the command `test`.
+ */
 import { calculate } from './arithmetic.ts';
 import { type Expander, expandExpression, expandPattern, expandText } from './expand.ts';
 import { Expression } from './expression.ts';

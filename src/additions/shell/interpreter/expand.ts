@@ -1,4 +1,7 @@
-/** Expands words: variables, substitutions, arithmetic, field splitting, file names. Models POSIX.1-2017 2.6. */
+/**
+ * Turns the words of a parsed command into its arguments in the built-in shell: parameter expansion, command
+ * substitution, arithmetic, field splitting and globbing. Models POSIX.1-2017 2.6.
+ */
 import { calculate } from './arithmetic.ts';
 import { expandBraces } from './braces.ts';
 import { fieldSeparator } from './fields.ts';

@@ -1,4 +1,7 @@
-/** Regular expressions whose matching takes linear time, so that no expression can block the thread. */
+/**
+ * Regular expressions for `grep`, `sed`, `awk` and other commands of the built-in shell. They use RE2, which matches in
+ * linear time, so that no expression can block the thread that all commands share.
+ */
 import { RE2JS } from 're2js';
 import { expressionCharactersMax, searchedCharactersMax } from './limits.ts';
 import { Pace, type Task } from './tasks.ts';

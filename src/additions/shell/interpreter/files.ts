@@ -1,6 +1,6 @@
 /**
- * The interface to the files of commands. The implementation can be a file system of the machine or one in memory. All
- * methods are synchronous.
+ * The interface through which the commands of the built-in shell read and write the files of their container. The
+ * implementation can be a file system of the machine or one in memory. All methods are synchronous.
  */
 
 export interface FileStats {

@@ -1,4 +1,4 @@
-/** Formats values like printf in C. */
+/** Formats values like printf in C, for the commands `printf` and `awk` of the built-in shell. */
 import { fieldWidthMax } from './limits.ts';
 
 /** A value for a directive. */

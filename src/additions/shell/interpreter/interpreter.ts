@@ -1,6 +1,7 @@
 /**
- * The interpreter of the built-in shell. Every command is a task, pipes are queues, and a subshell has a copy of the
- * state.
+ * Runs parsed scripts in the built-in shell, a POSIX shell in TypeScript for containers that have no real one. Every
+ * command is a task: a generator that yields what it waits for, so that many commands can share one thread. Pipes are
+ * queues, and a subshell has a copy of the shell's state.
  */
 import { utf8, utf8Text } from '../../../base/bytes.ts';
 import { assign } from './assignments.ts';

@@ -1,4 +1,7 @@
-/** Limits of the shell's language, of its commands, and of files in memory. */
+/**
+ * Limits of the built-in shell's language, of its commands, and of files in memory. The shell runs inside the runtime's
+ * own process, so a script must not be able to use up its memory or block its thread.
+ */
 
 /** Levels of nested commands in a script. */
 export const scriptDepthMax = 200;

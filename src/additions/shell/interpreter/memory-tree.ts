@@ -1,4 +1,7 @@
-/** The nodes of a file system in memory, and their memory limits. */
+/**
+ * The files, folders and symbolic links of an in-memory file system, which the built-in shell uses for containers
+ * without real files. Each belongs to a `MemoryStore`, a quota for the bytes and files of its tree.
+ */
 import { memoryBytesMax, memoryFilesMax } from './limits.ts';
 
 export interface Room {

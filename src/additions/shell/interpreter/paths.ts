@@ -1,4 +1,6 @@
-/** Functions for paths with `/`, as text. */
+/**
+ * Joins, splits and normalizes POSIX paths for the built-in shell. The functions work on text and never access files.
+ */
 
 /** Returns the path without empty parts, `.` and `..`. A relative path remains relative. */
 export function normalPath(path: string): string {

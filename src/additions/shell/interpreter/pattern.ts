@@ -1,4 +1,7 @@
-/** Patterns for file names: `*`, `?`, `[a-z]`. A backslash escapes a character. */
+/**
+ * Matches glob patterns (`*`, `?`, `[a-z]`), which the built-in shell uses for file names and in `case`. A backslash
+ * escapes a character.
+ */
 import { patternWorkMax, wordCharactersMax } from './limits.ts';
 
 /** One element of a pattern: a star for any text, or a function that checks one character. */

@@ -1,7 +1,11 @@
-/** The processes of a shell, as far as signals are concerned. Models signal(7) and pid_namespaces(7). */
+/**
+ * A process of the built-in shell: a pid, a signal handler and an exit code. It is no process of the operating system,
+ * but wraps a task (the generator that runs a command), so that a signal can end the task. Models signal(7) and
+ * pid_namespaces(7).
+ */
 import type { Task, Wait } from './tasks.ts';
 
-/** What a signal has done to the process that it has reached in the end. */
+/** The outcome of a signal in the process that has finally received it. */
 export type SignalEffect = 'handled' | 'ends' | 'ignoredByInit' | 'endsShell' | 'ignoredByShell' | 'endsLauncher';
 
 /** The signals 1 to 31 of Linux, in order. */
@@ -33,14 +37,14 @@ export class Process {
   readonly #table: Map<number, Process>;
   #exitCode: number | null = null;
 
-  /** While it runs, it is in `table`. */
+  /** The process is listed in `table`, by its pid, while `run` is in progress. */
   constructor(pid: number, table: Map<number, Process> = new Map(), isInit = false) {
     this.pid = pid;
     this.isInit = isInit;
     this.#table = table;
   }
 
-  /** Runs no task, so it can be called at any time. */
+  /** Delivers a signal. This only records its effect and resumes no task, so it can be called at any time. */
   signal(name: string): SignalEffect {
     const effect = this.handler?.(name) ?? null;
     if (effect !== null) return effect;

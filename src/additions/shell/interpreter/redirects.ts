@@ -1,4 +1,7 @@
-/** Opens the redirections of a command. */
+/**
+ * Applies the redirections of a command in the built-in shell, such as `> file`, `2>&1` or `<<EOF`, to its standard
+ * streams.
+ */
 import { utf8 } from '../../../base/bytes.ts';
 import { type Expander, expandText } from './expand.ts';
 import { redirected } from './files.ts';
@@ -22,7 +25,7 @@ export function* withRedirect(
   if (operator === '<<') return { ...streams, stdin: readerOf(utf8(name)) };
   const socket = state.isBash ? /^\/dev\/tcp\/([^/]+)\/(\d+)$/.exec(name) : null;
   if (socket !== null) {
-    // Scripts use this to find out whether a port is open, so the connection carries nothing.
+    // Scripts open `/dev/tcp/HOST/PORT` to test whether a port is open. So only that is checked, and no data is sent.
     if ((yield* shell.runArgv(['nc', '-z', ...socket.slice(1)])) !== 0) throw new Error(`${name}: cannot connect`);
     return operator === '<' ? { ...streams, stdin: readerOf(utf8('')) } : { ...streams, stdout: nowhere() };
   }

@@ -1,4 +1,7 @@
-/** The state of a shell. A subshell gets a copy. */
+/**
+ * The state of one instance of the built-in shell: variables, functions, arguments, options, traps and background jobs.
+ * A subshell gets a copy.
+ */
 import type { Files } from './files.ts';
 import { variableCharactersMax } from './limits.ts';
 import { Process } from './process.ts';

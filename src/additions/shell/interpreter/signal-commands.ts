@@ -1,4 +1,4 @@
-/** The commands of the shell for signals and background jobs. */
+/** The commands `trap`, `wait` and `kill` of the built-in shell. */
 import { exitCodeAfter, signalNamed, signalNames } from './process.ts';
 import type { Background } from './shell-state.ts';
 import { breath, type Task } from './tasks.ts';

@@ -1,4 +1,7 @@
-/** The input and output streams of commands. Reads and writes are tasks: they wait for data or for space. */
+/**
+ * The standard streams and pipes of the built-in shell's commands. Reads and writes are tasks: generators that yield
+ * while they wait for data or for space, so that other commands can run.
+ */
 import { concatBytes, emptyBytes, utf8, utf8Text } from '../../../base/bytes.ts';
 import { heldBytesMax, lineBytesMax, pipeBytesMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';

@@ -1,4 +1,7 @@
-/** Runs the tasks of a shell in turns, and keeps the table of its processes. */
+/**
+ * The cooperative scheduler of the built-in shell. It resumes the shell's tasks in turns, and keeps the table of its
+ * processes. A task is a generator that runs a command and yields what it waits for.
+ */
 import { tasksMax } from './limits.ts';
 import { cannotFork, ShellMemory } from './memory.ts';
 import { Process } from './process.ts';

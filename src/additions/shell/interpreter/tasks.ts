@@ -1,6 +1,7 @@
 /**
- * Runs several commands on one thread. Each is a generator that yields what it waits for. This module has no clock and
- * no Promises. The owner of the tasks runs them when time has passed or an event has arrived.
+ * Defines the tasks with which the built-in shell runs several commands on one thread. A task is a generator that
+ * yields what it waits for. This module has no clock and no Promises. The code that has started the shell resumes the
+ * tasks when time has passed or an event has arrived.
  */
 import { breathBytesMax, moveBytes } from './limits.ts';
 

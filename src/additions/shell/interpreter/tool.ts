@@ -1,6 +1,7 @@
 /**
- * The type of the shell's commands. Each is a function that receives arguments and streams and returns a task with an
- * exit code.
+ * Defines a tool: a command of the built-in shell, such as `cat` or `grep`, that is written in TypeScript. A tool is a
+ * function that receives arguments and streams. It returns a task, a generator that yields while it waits and returns
+ * the exit code.
  */
 import type { WallMs } from '../../../base/brand.ts';
 import type { Files } from './files.ts';

@@ -1,4 +1,6 @@
-/** The commands of the shell that set variables. */
+/**
+ * The commands of the built-in shell that set variables, such as `export`, `declare`, `unset`, `read` and `mapfile`.
+ */
 import { calculate } from './arithmetic.ts';
 import { fieldSeparator } from './fields.ts';
 import { optionTable, readOptions } from './options.ts';

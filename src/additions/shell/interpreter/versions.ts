@@ -8,10 +8,10 @@ const piece = /\d+|\D+/g;
 /** Returns a negative number, zero or a positive number. */
 export function compareVersions(left: string, right: string): number {
   const lefts = left.match(piece) ?? [];
-  const permissions = right.match(piece) ?? [];
-  for (let index = 0; index < Math.max(lefts.length, permissions.length); index += 1) {
+  const rights = right.match(piece) ?? [];
+  for (let index = 0; index < Math.max(lefts.length, rights.length); index += 1) {
     const a = lefts[index] ?? '';
-    const b = permissions[index] ?? '';
+    const b = rights[index] ?? '';
     if (a === b) continue;
     const areNumbers = /^\d/.test(a) && /^\d/.test(b);
     if (areNumbers && Number(a) !== Number(b)) return Number(a) - Number(b);

@@ -1,4 +1,7 @@
-/** Parses words: text, quotes, variables and substitutions. */
+/**
+ * Parses the words of a script for the built-in shell. A word is one argument before expansion. It consists of text,
+ * quotes, variables and command substitutions, for example `"$HOME"/$(date).log`.
+ */
 import { type Script, ShellSyntaxError, type Word, type WordPart } from './syntax.ts';
 
 /** A position in the text of a script. All parsers of the text share it. */

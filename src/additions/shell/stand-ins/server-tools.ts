@@ -1,6 +1,6 @@
 /**
- * Makes the programs of real servers, such as `psql` or `redis-server`, available as commands of the built-in shell in
- * a container on a worker thread. They keep their data in the container's own folders and volumes.
+ * Makes the programs of real servers, such as `postgres` or `redis-server`, available as commands of the built-in shell
+ * in a container on a worker thread. They keep their data in the container's own folders and volumes.
  */
 import { randomInt } from 'node:crypto';
 import { workerData } from 'node:worker_threads';

@@ -107,11 +107,17 @@ export const historyChecks = {
   ),
 } satisfies Readonly<Record<string, HistoryRule<HistoryFacts>>>;
 
-/** Pods with such names come when no other pod is on its way to a node or from it. */
+/** The workload creates pods with this prefix only while no other pod is being scheduled or removed. */
 export const fillerPrefix = 'filler-';
-/** A binding can wait for a master for much longer than a cache lags. */
+/**
+ * How old the scheduler's view of a node may be when its binding is stored. This is much longer than the lag of a
+ * cache, because the request can wait for a master.
+ */
 const bindingMs = 10_000;
-/** A scheduler replaces each dead watch by itself, so it can learn of a pod before it learns of a much older taint. */
+/**
+ * How long earlier states of a node are remembered. The scheduler reconnects its watches independently, so it can see a
+ * new pod before it sees a much older taint.
+ */
 const deadWatchMs = 120_000;
 /** The time in which a kubelet finds a working API server. */
 const failoverMs = 6_000;
@@ -150,7 +156,10 @@ function checkChoices(): HistoryCheck {
   };
 }
 
-/** A pod without a grace period keeps its room for a moment when its object is gone. */
+/**
+ * Checks that no kubelet rejects a filler pod for lack of resources (`OutOf...`). That is allowed shortly after a pod
+ * without a grace period was deleted from the node, because that pod still holds its resources for a moment.
+ */
 function checkAdmission(): HistoryCheck {
   const vacatedMs = new Map<string | undefined, number>();
   return ofPods((pod, { object, atMs }) => {
@@ -163,7 +172,7 @@ function checkAdmission(): HistoryCheck {
   });
 }
 
-/** The owner has gone or is going, and has not left the ReplicaSet as an orphan. */
+/** Checks that a ReplicaSet with replicas is deleted only if the Deployment that owns it is gone or being deleted. */
 function checkCollection({ resource, object, previous, history }: Entry): Violation | null {
   const set = previous as ReplicaSet | null;
   if (resource !== 'replicasets' || set === null || isBeingDeleted(set) || set.spec.replicas === 0) return null;

@@ -15,7 +15,10 @@ import type { HistoryCheck } from './history.ts';
 const certainPart = 0.8;
 const effects = ['wrongClockRate'] as const;
 
-/** The write of the controller can be late, so any earlier silence of the node is a reason. */
+/**
+ * Checks that a node's Ready condition becomes Unknown only after its Lease was not renewed for the grace period. The
+ * controller's write can arrive late, so any earlier gap of that length justifies it.
+ */
 export function checkGrace(graceMs: number): HistoryCheck {
   const renewedMs = new Map<string, number>();
   const wereSilent = new Set<string>();

@@ -32,7 +32,10 @@ export function checkController({ resource, object, previous }: Entry): Violatio
     : null;
 }
 
-/** The containers of the built-in workloads pass their probes. So a new kubelet must find them as they were. */
+/**
+ * Checks that the status of a pod loses nothing, for example after a restart of its kubelet: start time, phase, IP
+ * address and readiness. The containers of the built-in workloads pass their probes, so they must stay ready.
+ */
 export function checkPodMemory({ resource, object, previous, createdMs }: Entry): Violation | null {
   if (resource !== 'pods' || object === null || previous === null || isBeingDeleted(object)) return null;
   const { spec, status: now = {} } = object as Pod;

@@ -1,4 +1,4 @@
-/** Tools that show, change and compare bytes. */
+/** The commands of the built-in shell that show, change and compare bytes. */
 import { decodeBase64, encodeBase64 } from '../../../../base/base64.ts';
 import { concatBytes, utf8, utf8Text } from '../../../../base/bytes.ts';
 import { readBytesMax } from '../limits.ts';

@@ -1,4 +1,4 @@
-/** Tools that select and change parts of lines. */
+/** The commands of the built-in shell that select and change parts of lines, such as `cut` and `tr`. */
 import { optionTable, readOptions } from '../options.ts';
 import { readLine, TextSource } from '../streams.ts';
 import type { Task } from '../tasks.ts';

@@ -1,4 +1,4 @@
-/** Tools that create, change and remove files and folders. */
+/** The commands of the built-in shell that create, change and remove files and folders. */
 import { formatDate, parseDate } from '../dates.ts';
 import { attempt } from '../files.ts';
 import { changedMode } from '../modes.ts';

@@ -1,4 +1,7 @@
-/** The standard tools of the shell, by name. */
+/**
+ * The table of the built-in shell's tools: commands such as `cat` or `grep` that are written in TypeScript. The shell
+ * looks up the name of a command here.
+ */
 import type { Files } from '../files.ts';
 import { sh } from '../sh.ts';
 import type { Task } from '../tasks.ts';

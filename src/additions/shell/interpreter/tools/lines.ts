@@ -1,4 +1,4 @@
-/** Tools that reorder, join and select lines. */
+/** The commands of the built-in shell that reorder, join and select lines. */
 import { heldBytesMax } from '../limits.ts';
 import { countOf, optionTable, readOptions, withCount } from '../options.ts';
 import { readLine, readText } from '../streams.ts';

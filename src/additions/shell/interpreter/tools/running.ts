@@ -1,4 +1,4 @@
-/** Tools that run commands, show processes, or show the usage of the disk. */
+/** The commands of the built-in shell that run other commands, show processes, or show disk usage. */
 import { Expression } from '../expression.ts';
 import { attempt } from '../files.ts';
 import { optionTable, readOptions } from '../options.ts';

@@ -1,4 +1,4 @@
-/** Tools that show information about the system, wait, or run commands. */
+/** The commands of the built-in shell that show information about the system, wait, or run other commands. */
 import { formatDate, parseDate } from '../dates.ts';
 import { durationMs } from '../durations.ts';
 import { fieldWidthMax } from '../limits.ts';

@@ -1,4 +1,4 @@
-/** Tools that read and write bytes and text. */
+/** The commands of the built-in shell that read and write bytes and text. */
 
 import { formatted, type Printable } from '../format.ts';
 import { countOf, optionTable, readOptions, withCount } from '../options.ts';

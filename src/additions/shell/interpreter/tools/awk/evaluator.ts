@@ -1,4 +1,7 @@
-/** What the built-in functions and the channels of awk ask of the machine that runs a script. */
+/**
+ * The interface through which the built-in functions and the I/O code of `awk` call back into the interpreter that runs
+ * the awk program, for example to evaluate an argument or to assign to a variable.
+ */
 import type { Task } from '../../tasks.ts';
 import type { ToolCall } from '../../tool.ts';
 import type { Variables } from './memory.ts';

@@ -1,4 +1,4 @@
-/** Runs awk programs, record by record. */
+/** The interpreter of the built-in shell's `awk`. It runs a parsed program for each input record, usually a line. */
 import { shellDepthMax } from '../../limits.ts';
 import { Pace, type Task } from '../../tasks.ts';
 import type { ToolCall } from '../../tool.ts';

@@ -1,4 +1,7 @@
-/** The current record of awk and its fields. Each is computed from the other when it is needed. */
+/**
+ * The current input record of awk (`$0`) and its fields (`$1`, `$2`, ...). A program can assign to either, so each is
+ * computed from the other when it is needed.
+ */
 import { lineBytesMax } from '../../limits.ts';
 import type { Task } from '../../tasks.ts';
 import type { Variables } from './memory.ts';
