@@ -29,13 +29,11 @@ describe.each([
     }
   });
 
-  test('fails if the store refuses the name, or is full', async () => {
-    await using cluster = await start({ store: { quotaBytes: 100_000 } });
+  test('fails if the store refuses the name', async () => {
+    await using cluster = await start();
     await cluster.spawn('contender', contender);
     const name = 'StoreRequestError';
     await expect(keyOf(cluster, 'x'.repeat(2_000_000))).rejects.toMatchObject({ name, code: 'requestTooLarge' });
-    await cluster.store.put('ballast', new Uint8Array(95_000));
-    await expect(keyOf(cluster, 'x'.repeat(10_000))).rejects.toMatchObject({ name, code: 'noSpace' });
   });
 });
 

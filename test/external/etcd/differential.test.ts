@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { authMethods } from '../../../actors/etcd/access-control.ts';
 import { streamMethods } from '../../../actors/etcd/streams.ts';
 import { Cluster } from '../../../src/index.ts';
+import '../../../src/lab.ts';
 import { TestScope } from '../../../src/lab/user-code/test-scope.ts';
 import { callMethods } from '../../../src/store/etcd/calls.ts';
 import { memberChangeMethods } from '../../../src/store/etcd/member-changes.ts';

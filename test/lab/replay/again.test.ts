@@ -54,6 +54,13 @@ test('a trace has the messages about the violation, and says who got no reply', 
   ]);
 });
 
+test('a message that expects no reply is not said to lack one', () => {
+  const events = [{ after: 1, atMs: 1, about: 'master-0', text: 'killed' }];
+  const violation = { claim: 'cluster: one seat', text: 'ann has two', atMs: 2, names: ['seat/1'] };
+  const told = [message(1, client, 'master-0/seats', 'tell book', 'seat/1', 'ann')];
+  expect(traceOf({ messages: told, events }, violation).text).toMatch(/tell book[^]*killed$/);
+});
+
 test('a message is late by its own delay, or by its wait behind an earlier one', () => {
   const lateness = new Lateness();
   const lateMs = (atMs: number, delayMs: number, reorder = false): number =>

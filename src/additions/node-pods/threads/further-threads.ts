@@ -1,4 +1,4 @@
-/** Makes each thread that a module starts run `src/additions/node-pods/further-thread.ts` first, which puts it into the pod. */
+/** Makes each thread that a module starts run `../further-thread.ts` first, which puts it into the pod. */
 import { createRequire } from 'node:module';
 import { isAbsolute, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

@@ -226,7 +226,7 @@ export function withUnanswered(
     number <= after &&
     isUser(from) &&
     (answers ?? watch) === undefined &&
-    !/^(watch$|renderTrace |subscribe )/.test(type) &&
+    !/^(watch$|tell |subscribe )/.test(type) &&
     `${to}/`.startsWith(`${about}/`) &&
     !answered.has(number);
   const open = shown.filter(isOpen).map(({ from, number }) => `; ${displayNameOf(from)} gets no reply to ${number}`);

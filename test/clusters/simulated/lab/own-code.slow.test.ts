@@ -69,6 +69,11 @@ test.each([
   expect(run.violation?.text).toMatch(/2 pages|has seat|charged twice|ticket\/last/);
 });
 
+test.each(['pages', 'seats'])('the failure file 0.8.0/%s still fails', async (name) => {
+  using run = await replay(`test/support/fixtures/failure-files/0.8.0/${name}-1.json`);
+  expect(run.violation?.text).toMatch(/2 pages|has seat/);
+});
+
 // The search of 0.7.0 drew these faults for services, and that of 0.8.0 does not.
 test.each([
   ['one-way', /counted twice/],
