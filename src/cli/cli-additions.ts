@@ -10,7 +10,7 @@ import type { OperatorRequest } from './core/lab-operator.ts';
 import type { ReplayRequest } from './core/lab-replay.ts';
 import type { Terminal } from './terminal.ts';
 
-export type AddedInvocation = Extract<Invocation, { readonly type: 'playground' | 'push' | 'image' | 'envtest' }>;
+type AddedInvocation = Extract<Invocation, { readonly type: 'playground' | 'push' | 'image' | 'envtest' }>;
 
 export interface CliAdditions {
   /** `version` is that of Threemaster. */

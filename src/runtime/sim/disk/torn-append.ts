@@ -1,5 +1,5 @@
 /**
- * Draws what a power failure leaves of an actor's simulated disk, a folder of append-only files such as the store's
+ * Draws what a power failure leaves of an actor's simulated disk, a folder of append-only files such as a database's
  * write-ahead log. Each file keeps a random prefix of its unsynced bytes. This is stricter than a real disk, because
  * the cut can be within a sector, so log recovery must cope with any cut. Writes are never reordered.
  */
