@@ -6,7 +6,9 @@ import { makeConnectionsSafe } from '../../src/platform/nodejs/sockets/safe-conn
 import { runWorker } from '../../src/platform/threads/worker-main.ts';
 import { role } from '../spawned/main.ts';
 
-// Users' actors may open servers and connections of their own.
+// Users' actors may open sockets, which must not abort the process or keep this thread alive when it is killed.
 makeConnectionsSafe();
+// Their imports from `threemaster` get the exports that are already loaded, instead of a second copy of the library.
 provideExports(threadExports);
+// A role tells the thread's host how to create one kind of actor.
 runWorker([role]);

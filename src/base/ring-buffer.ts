@@ -1,4 +1,4 @@
-/** A bounded first-in, first-out queue that never moves its items. */
+/** A bounded first-in, first-out queue in a circular array. */
 import { assert } from './assert.ts';
 
 /** Holds up to `capacity` items. Its memory doubles when it is full, up to that limit. `shift` takes constant time. */

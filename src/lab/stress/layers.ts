@@ -30,7 +30,7 @@ const storeCalls: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
   'inspection',
 ]);
 
-/** A test with any other option is about the cluster that it describes. */
+/** The cluster options that allow fewer layers. A test that sets any other one needs the cluster as it describes it. */
 const storeOptions: ReadonlySet<string> = new Set<keyof ClusterOptions>([
   'kubernetes',
   'masters',
@@ -75,8 +75,8 @@ export function withLayers(cluster: ClusterOptions, layers: Layers): ClusterOpti
 }
 
 /**
- * Returns the same test, which calls `onUse` whenever it or one of its actors uses Kubernetes or a certain member. That
- * does not change its run.
+ * Returns the same test, which calls `onUse` whenever it or one of its actors uses Kubernetes or names a master or
+ * node, which a smaller cluster may lack. That does not change its run.
  */
 export function noticingUse(test: StressOptions, cluster: Cluster, onUse: () => void): StressOptions {
   const { universe, logs$, events$ } = cluster.inspection;
@@ -106,17 +106,17 @@ export function noticingUse(test: StressOptions, cluster: Cluster, onUse: () => 
 }
 
 function spyOnCluster(cluster: Cluster, onUse: () => void): Cluster {
-  const store = new Proxy(cluster.store, { get: (real, name) => spiedMember(real, name, onUse) });
+  const store = new Proxy(cluster.store, { get: (real, name) => spiedProperty(real, name, onUse) });
   return new Proxy(cluster, {
     get(real, name) {
       if (typeof name === 'string' && name in real && !storeCalls.has(name)) onUse();
-      return name === 'store' ? store : spiedMember(real, name, onUse);
+      return name === 'store' ? store : spiedProperty(real, name, onUse);
     },
   });
 }
 
-/** The options of a call can name a replica of the store, or the member of an actor. */
-function spiedMember(real: object, name: string | symbol, onUse: () => void): unknown {
+/** Returns a property of `real`. A method calls `onUse` if its options name a store replica, a master or a node. */
+function spiedProperty(real: object, name: string | symbol, onUse: () => void): unknown {
   const value: unknown = Reflect.get(real, name);
   if (typeof value !== 'function' || name === 'constructor') return value;
   return (...args: readonly ({ readonly replica?: unknown; readonly member?: unknown } | undefined)[]): unknown => {
@@ -127,6 +127,7 @@ function spiedMember(real: object, name: string | symbol, onUse: () => void): un
 
 /** Finds the requests of actors to API servers, and reads and watches of the keys of objects. */
 function usesKubernetes({ from, to, envelope }: SentMessage): boolean {
+  // An envelope is a tuple that begins with the operation, and has the message at index 6.
   if (envelope[0] !== operation.ask && envelope[0] !== operation.subscribe) return false;
   if (isApiServer(to)) return isSpawned(from);
   if (!isStore(to) || !(isProgram(from) || isSpawned(from))) return false;

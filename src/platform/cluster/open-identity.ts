@@ -1,6 +1,6 @@
 /**
- * Loads or creates the identity with which a cluster on threads starts: its certificates and tokens, and the ports of
- * this machine.
+ * Loads or creates the identity of a cluster that is not simulated: its certificates and tokens, and the ports on which
+ * it listens. The ports are saved under the path of the actor that listens, such as that of the load balancer.
  */
 
 import { existsSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { nameServerOf } from '../../cluster/topology/machine.ts';
 import { balancerPath, gatewayPath, listenHost, nameServerPath, tunnelPath } from '../../cluster/topology/names.ts';
 import { networksOf } from '../../cluster/topology/networks.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
-import { identityWithKept, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
+import { identityWithSavedCertificates, loadIdentity, makeIdentity } from '../data-directory/identity.ts';
 import { reportLostIdentity } from '../data-directory/lost-identity.ts';
 import { freeNamesPort, freePortFrom } from '../io/names/free-port.ts';
 import { system } from '../system/system.ts';
@@ -22,7 +22,10 @@ import { commonOptions } from './machines/join-configuration.ts';
 import type { AcceptedJoinConfiguration } from './machines/read-join-configuration.ts';
 import { nodeSystem } from './node-system.ts';
 
-/** The first ports to try for the API and for the pod tunnel, which all machines of a cluster must have in common. */
+/**
+ * The first ports to try for the API, and for the tunnel that carries the traffic of pods between machines. All
+ * machines of a cluster use the same two ports.
+ */
 const apiPort = 6_443;
 const tunnelPort = 10_249;
 
@@ -78,15 +81,15 @@ async function ownIdentity(
   address: string,
 ): Promise<ClusterIdentity> {
   const { bind, port, progress } = options;
-  const tellMade = (path: string): void => {
+  const onMissing = (path: string): void => {
     // Without Kubernetes, a cluster gets its identity when it first serves etcd's API.
     const hadIdentity = options.kubernetes || existsSync(join(folder.path, etcdFolder));
     if (folder.isExisting && hadIdentity) reportLostIdentity(path, progress);
   };
   const { certificateFolder } = options.apiServer;
   const made = (): Promise<ClusterIdentity> =>
-    certificateFolder === null ? makeIdentity(address) : identityWithKept(certificateFolder, address);
-  const identity = await (savedInFolder === null ? made() : loadIdentity(savedInFolder, tellMade, address));
+    certificateFolder === null ? makeIdentity(address) : identityWithSavedCertificates(certificateFolder, address);
+  const identity = await (savedInFolder === null ? made() : loadIdentity(savedInFolder, onMissing, address));
   if (bind === null) return identity;
   const { certificatesAt } = await import('../data-directory/certificates.ts');
   const reachable = await certificatesAt(identity.certificates, [bind, address]);
@@ -105,11 +108,11 @@ async function joinedIdentity(
   serviceAddress: string,
 ): Promise<ClusterIdentity> {
   const ownAddress = options.bind ?? '';
-  const machine = await certify([ownAddress, serviceAddress]);
+  const own = await certify([ownAddress, serviceAddress]);
   const { authority } = identity.certificates;
-  const certificates = { authority, authorityKey: '', server: machine.certificate, serverKey: machine.key };
+  const certificates = { authority, authorityKey: '', server: own.certificate, serverKey: own.key };
   const joined = { ...commonOptions(options), runtime, machine: number, ownAddress };
-  return { ...identity, certificates, machine, joined };
+  return { ...identity, certificates, machine: own, joined };
 }
 
 /** Returns the ports that are the same on all machines of a cluster. */

@@ -39,7 +39,7 @@ export async function makeIdentity(address?: string): Promise<ClusterIdentity> {
  * Makes a new identity with the certificates of the last cluster that used `folder`. Tokens of that cluster are not
  * valid.
  */
-export async function identityWithKept(folder: string, address?: string): Promise<ClusterIdentity> {
+export async function identityWithSavedCertificates(folder: string, address?: string): Promise<ClusterIdentity> {
   // Another process may be writing the file, and a damaged one is no reason to fail.
   const { certificates, frontProxy } = await loadIdentity(folder, () => {}, address).catch(() => makeIdentity(address));
   return { certificates, frontProxy, ...newSecrets() };

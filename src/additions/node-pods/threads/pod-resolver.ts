@@ -38,13 +38,13 @@ export function resolveAsPod(startup: ContainerStartup, faults: ContainerFaults)
     askingServers(queries),
   );
   const hasServers = names.servers.servers.length > 0;
-  leadLookups(names, (name) => hasServers || names.listed(String(name)).length > 0);
-  if (hasServers) leadResolvers(names, queries);
+  redirectLookups(names, (name) => hasServers || names.listed(String(name)).length > 0);
+  if (hasServers) redirectResolvers(names, queries);
   publishPatches();
 }
 
 /** The machine looks up the names for which `isOfPod` returns false. */
-function leadLookups(names: PodNames, isOfPod: (name: unknown) => boolean): void {
+function redirectLookups(names: PodNames, isOfPod: (name: unknown) => boolean): void {
   for (const [module, find] of [
     [dns, lookUp],
     [dns.promises, lookUpLater],
@@ -110,13 +110,13 @@ function inOrder(found: readonly LookupAddress[], isSixFirst: boolean): readonly
  * Sets the name servers of the shared resolver when it is first used. Creating a resolver takes longer than the start
  * of many programs.
  */
-function leadResolvers(names: PodNames, queries: FaultyQueries): void {
+function redirectResolvers(names: PodNames, queries: FaultyQueries): void {
   const { setServers } = dns;
-  let isLed = false;
-  const lead = (): void => {
-    if (isLed) return;
-    isLed = true;
-    queries.add(new OwnResolver());
+  let isRedirected = false;
+  const redirect = (): void => {
+    if (isRedirected) return;
+    isRedirected = true;
+    queries.add(new OriginalResolver());
     // `setServers` also restores the original functions, which then use these servers.
     setServers(names.servers.servers);
     publishPatches();
@@ -127,7 +127,7 @@ function leadResolvers(names: PodNames, queries: FaultyQueries): void {
       const own = module[name];
       if (own === undefined) continue;
       replace(module, name, (...args) => {
-        lead();
+        redirect();
         const current = name === 'setServers' ? own : module[name];
         return current?.(...args);
       });
@@ -158,14 +158,14 @@ function leadResolvers(names: PodNames, queries: FaultyQueries): void {
   );
 }
 
-const OwnResolver = dns.promises.Resolver;
+const OriginalResolver = dns.promises.Resolver;
 
 function askingServers(queries: FaultyQueries): AskServers {
-  let asker: { readonly resolver: InstanceType<typeof OwnResolver>; readonly key: string } | undefined;
+  let asker: { readonly resolver: InstanceType<typeof OriginalResolver>; readonly key: string } | undefined;
   return async (name, family, { servers, timeoutMs, attempts }) => {
     const key = `${timeoutMs} ${attempts} ${servers.join()}`;
     if (asker?.key !== key) {
-      const resolver = new OwnResolver({ timeout: timeoutMs, tries: attempts });
+      const resolver = new OriginalResolver({ timeout: timeoutMs, tries: attempts });
       resolver.setServers(servers);
       queries.add(resolver);
       asker = { resolver, key };

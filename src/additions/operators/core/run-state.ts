@@ -1,7 +1,8 @@
 /**
- * The objects of one operator run at one moment, normalized so that end-state.ts can compare runs. The random values
- * that the cluster has generated (uids, addresses, name suffixes) are masked, and the old revisions of workloads are
- * left out.
+ * The lab runs a user's operator through one scenario many times, with and without faults, and compares the objects at
+ * the end. This file normalizes the objects of one run for that comparison. It masks the random values that the cluster
+ * has generated (uids, addresses, name suffixes), and leaves out the rollout history of workloads. An object or field
+ * is "written" if the operator or the scenario has set it, and not a component of the cluster.
  */
 
 import { type AnyObject, uidOf } from '../../../kubernetes/api/object-meta.ts';
@@ -21,7 +22,7 @@ export interface ObjectGroup {
   readonly count: number;
   /** Their sorted values, by the path of the field. */
   readonly fields: ReadonlyMap<string, readonly string[]>;
-  /** The number of their values that are left out. */
+  /** The number of field values that are not compared, such as those that the cluster has chosen. */
   readonly skippedCount: number;
 }
 
@@ -33,16 +34,16 @@ const nodeName = /(?<=^")node-\d+(?="$)/g;
 
 export class RunState {
   readonly changes: Changes;
-  /** The names of the objects that can say something about the operator. */
+  /** The names of the groups to compare: those with a relevant change after the scenario has begun with step 0. */
   readonly names: readonly string[];
   readonly #groups: ReadonlyMap<string, Changes>;
   /** The random words that the cluster has generated, and the mask that replaces each. */
-  readonly #drawn = new Map<string, string>();
+  readonly #masks = new Map<string, string>();
   /**
    * The values that the cluster has chosen, by the name of their field. They still count as its choice if the operator
    * copies them.
    */
-  readonly #chosen = new Map<string, Set<unknown>>();
+  readonly #clusterValues = new Map<string, Set<unknown>>();
   readonly #fields = new Map<ObjectChange, ReadonlyMap<string, string>>();
   readonly #objectGroups = new Map<string, ObjectGroup>();
 
@@ -50,10 +51,10 @@ export class RunState {
     this.changes = changes;
     // A reference to a deleted object differs from one to its successor.
     for (const change of changes) {
-      for (const identity of identitiesOf(change)) this.#drawn.set(identity, change.isGone ? '<deleted>' : '*');
+      for (const identity of identitiesOf(change)) this.#masks.set(identity, change.isGone ? '<deleted>' : '*');
       for (const [name, value] of change.clusterValues) {
-        this.#chosen.set(name, (this.#chosen.get(name) ?? new Set()).add(value));
-        if (hashLabels.includes(name)) this.#drawn.set(String(value).replace(/.*-/, ''), '*');
+        this.#clusterValues.set(name, (this.#clusterValues.get(name) ?? new Set()).add(value));
+        if (hashLabels.includes(name)) this.#masks.set(String(value).replace(/.*-/, ''), '*');
       }
     }
     this.#groups = groupBy(changes, ({ name, object: { metadata } }) =>
@@ -101,9 +102,9 @@ export class RunState {
 
   #fieldsOf(object: AnyObject, onSkipped?: () => void): readonly (readonly [string, string])[] {
     const withoutNode = (text: string): string =>
-      this.#chosen.has('nodeName') ? text.replaceAll(nodeName, 'node-*') : text;
+      this.#clusterValues.has('nodeName') ? text.replaceAll(nodeName, 'node-*') : text;
     const isOfCluster = (name: string, value: unknown): boolean =>
-      this.#chosen.get(name)?.has(value) === true || withoutNode(JSON.stringify(value)) === '"node-*"';
+      this.#clusterValues.get(name)?.has(value) === true || withoutNode(JSON.stringify(value)) === '"node-*"';
     return Array.from(fieldsOf(object, isOfCluster, onSkipped), ([path, value]) => [
       this.#masked(path),
       withoutNode(this.#masked(value)),
@@ -111,7 +112,7 @@ export class RunState {
   }
 
   #masked(text: string): string {
-    return text.replaceAll(word, (found) => this.#drawn.get(found) ?? found);
+    return text.replaceAll(word, (found) => this.#masks.get(found) ?? found);
   }
 }
 

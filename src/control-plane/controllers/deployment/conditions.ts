@@ -1,5 +1,5 @@
 /**
- * Computes the conditions Available and Progressing of a Deployment. Progressing is True while ReplicaSets change, and
+ * Edits the conditions of a Deployment, and computes Progressing. That is True while ReplicaSets change, and
  * True with the reason NewReplicaSetAvailable when the update is complete. It is False if there was no progress within
  * the deadline.
  * Models kubernetes pkg/controller/deployment/progress.go and util SetDeploymentCondition.
