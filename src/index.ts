@@ -1,4 +1,4 @@
-/** The public entry point of the package: everything that programs can import from 'threemaster'. */
+/** The public entry point of the package: everything that programs can import from `threemaster`. */
 import './additions/cluster.ts';
 import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 

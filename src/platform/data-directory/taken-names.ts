@@ -2,7 +2,7 @@
  * Refuses to turn a folder into a data directory if it has user files that the cluster would overwrite or delete, such
  * as a `cluster.json` or `kubeconfig` of their own.
  */
-import { clusterFileName, identityFileName, isOwnName, lockFiles } from '../../base/data-layout.ts';
+import { clusterFileName, clusterRemains, isOwnName, lockFiles } from '../../base/data-layout.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { isDataDirectory } from '../io/files/output-file.ts';
 import { namesIn } from '../io/files/own-entries.ts';
@@ -12,7 +12,7 @@ import { hasKernelLockFile } from './process-lock.ts';
 export async function refuseTakenNames(path: string): Promise<void> {
   const names = await namesIn(path);
   const wasLocked = hasKernelLockFile(path);
-  const isDamaged = wasLocked && (names.includes(clusterFileName) || names.includes(identityFileName));
+  const isDamaged = wasLocked && (names.includes(clusterFileName) || clusterRemains(names).length > 0);
   if (isDamaged || isDataDirectory(path)) return;
   const isOfInterruptedStart = (name: string): boolean =>
     wasLocked && (lockFiles.name.test(name) || name === `${clusterFileName}.draft`);

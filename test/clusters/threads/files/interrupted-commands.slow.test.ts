@@ -78,7 +78,9 @@ test('`snapshot save` leaves the old backup or the new one', { timeout }, async 
   const operations = await recordOperations(program);
   const names = operations.map(({ operation }) => operation);
   // Without the sync, a power failure could leave an empty file in place of both.
-  expect(names.slice(0, names.indexOf('rename saved.db'))).toContain('sync saved.db.draft');
+  expect(names.slice(0, names.indexOf('rename saved.db'))).toContainEqual(
+    expect.stringMatching(/^sync saved\.db\.threemaster-/),
+  );
   const expectReadable = (content: string): void => {
     expect(readSnapshotFile(Buffer.from(content, 'latin1')).keyValues.length).toBeGreaterThan(15);
   };

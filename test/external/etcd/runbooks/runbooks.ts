@@ -161,7 +161,8 @@ async function exceedQuota(admin: Administrator): Promise<void> {
   await admin.step('write', 'put shop/refused 1');
   await admin.step('grant a lease', 'lease grant 60');
   await admin.step('disarm too early', 'alarm disarm', alarms);
-  await admin.step('write after disarming too early', 'put bulk/more', { input });
+  // The files of etcd's members differ in size, so the one that gets this write may have room for a smaller value.
+  await admin.step('write after disarming too early', 'put bulk/more', { input: input.repeat(4) });
   await admin.keys('keys of a full store', founders);
   await admin.step('delete keys', 'del --prefix bulk/');
   const revision = await admin.until('endpoint status -w json', /"revision":(\d+)/);
