@@ -1,5 +1,5 @@
 /** The promises of `Cluster` in docs/reference/api/cluster.md about members, faults and reports, in both modes. */
-import { filter, firstValueFrom, type Observable } from 'rxjs';
+import { filter, firstValueFrom, type Observable, share } from 'rxjs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { first } from './store-api.ts';
@@ -56,7 +56,10 @@ export function testClusterApi(options: ClusterOptions): void {
   });
 
   test('a killed member stays down until its restart, and the cluster is ready without it', async () => {
-    const leaders = first(2, cluster.storeLeader$);
+    const leaders$ = cluster.storeLeader$.pipe(share());
+    const leaders = first(2, leaders$);
+    // The current leader arrives as a message from its replica, which the kill could overtake.
+    await firstValueFrom(leaders$);
     const former = await cluster.leader();
     await former.kill();
     const { name } = await cluster.waitForNewLeader(former);
