@@ -20,7 +20,9 @@ function refusal(options: unknown): string {
 }
 
 test.each(Object.keys(clusterOptions))('%s refuses values of other types, and unknown fields', (name) => {
-  for (const value of [-1.5, [7.5], Symbol('value')]) expect(refusal({ [name]: value })).toContain(name);
+  // A list of whole numbers is valid for one option, where they are ports.
+  const list = name === 'shareWithPods' ? [7.5] : [7];
+  for (const value of [-1.5, list, Symbol('value')]) expect(refusal({ [name]: value })).toContain(name);
   const isMap = name === 'images' || name === 'registryMirrors';
   // The scheduler checks its configuration when its plugins are loaded.
   if (!isMap && name !== 'scheduler') expect(refusal({ [name]: { misspelt: 1 } })).toContain(name);
