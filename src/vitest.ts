@@ -9,7 +9,7 @@
 import './additions/lab.ts';
 import { join, parse, relative } from 'node:path';
 import { beforeEach, type RunnerTask, type TestAPI, type TestError, test, vi } from 'vitest';
-import { callback, either, exactFields, numberFrom, oneOf, text } from './base/argument-checks.ts';
+import { callback, either, exactFields, listOf, numberFrom, oneOf, text } from './base/argument-checks.ts';
 import { timerDelayMs } from './base/timer-limit.ts';
 import { checkStartOptions } from './cluster/options/check-options.ts';
 import { type StartOptions } from './cluster/options/options.ts';
@@ -19,6 +19,8 @@ import { replayVariable } from './lab/engine/core/trial.ts';
 import type { LabTest } from './lab/fuzz/setups.ts';
 import { errorText } from './lab/reports/core/format.ts';
 import { Timeline } from './lab/reports/timeline.ts';
+import { watchActorCrashes } from './lab/stress/actor-crashes.ts';
+import { IncidentLog } from './lab/stress/incident-log.ts';
 import { Cluster } from './platform/cluster/node-platform.ts';
 
 export interface ClusterFixtures {
@@ -35,6 +37,11 @@ export interface ClusterTestOptions {
    * timeout that is configured in Vitest.
    */
   readonly timeoutMs?: number;
+  /**
+   * The crashes of actors that need no fault, by the names that the failure of a test prints, such as
+   * `actor worker crashed with TypeError`. Any other crash fails its test, unless a fault explains it.
+   */
+  readonly accept?: readonly string[];
 }
 
 /** On a busy machine, Vitest's own default would end many tests early. */
@@ -52,8 +59,12 @@ export function clusterTest(
   testOptions: ClusterTestOptions = {},
 ): TestAPI<ClusterFixtures> {
   checkStartOptions(options);
-  requireOption('', exactFields({}, { scope: oneOf('test', 'file'), timeoutMs: numberFrom(0) }), testOptions);
-  const { scope = 'test', timeoutMs: wantedMs = configuredTimeoutMs() } = testOptions;
+  requireOption(
+    '',
+    exactFields({}, { scope: oneOf('test', 'file'), timeoutMs: numberFrom(0), accept: listOf(text()) }),
+    testOptions,
+  );
+  const { scope = 'test', accept = [], timeoutMs: wantedMs = configuredTimeoutMs() } = testOptions;
   const timeoutMs = timerDelayMs(wantedMs);
   vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
   startClustersBeforeTests();
@@ -76,18 +87,28 @@ export function clusterTest(
         });
         // Vitest keeps the errors of earlier attempts.
         const errorCount = task.result?.errors?.length ?? 0;
-        const crashes = cluster.inspection.events$.subscribe((event) => {
-          if (event.type === 'actorFailed') console.error(`${event.fault.path} crashed: ${event.fault.error.stack}`);
-        });
+        const log = new IncidentLog(cluster, { accept });
+        const watching = log.watch();
+        watching.add(watchActorCrashes(cluster.inspection, log));
         await use(timeline);
-        crashes.unsubscribe();
+        watching.unsubscribe();
+        const crash = crashOf(log);
         // `onTestFailed` is called after the cluster has stopped, which is too late for this.
-        const error = task.fails ? undefined : task.result?.errors?.[errorCount];
+        const error = task.fails ? undefined : (task.result?.errors?.[errorCount] ?? crash);
         if (error !== undefined) page.push(await savePage(task, error, cluster, timeline));
+        if (crash !== undefined) throw crash;
       },
       { auto: true },
     ],
   });
+}
+
+/** Returns an error for the crashes of actors that have no explanation. */
+function crashOf(log: IncidentLog): TestError | undefined {
+  const texts = log.results([]).flatMap((result) => (result.outcome === 'violated' ? result.details : []));
+  // The text has the lines of the user. A stack would only lead here.
+  const fields = { name: 'ActorCrash', stack: '' };
+  return texts.length === 0 ? undefined : (Object.assign(new Error(texts.join('\n')), fields) as TestError);
 }
 
 /** Resolves with a line for the report. Never rejects, because that would add an error to those of the test. */

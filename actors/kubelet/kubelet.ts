@@ -18,6 +18,7 @@ import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
 import { onDemand, silently } from '../../src/kubernetes/informers/operators.ts';
 import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/contained-exception.ts';
 import type { KubeletProtocol } from '../../src/kubernetes/protocol/kubelet.ts';
+import { probeChangeMessage } from '../../src/kubernetes/protocol/probe-change.ts';
 import type { KubeletWork } from '../../src/node/kubelet/context/kubelet-work.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import { type StreamContext } from '../../src/runtime/actor/actor.ts';
@@ -67,8 +68,8 @@ function isRequest({ type }: Input<KubeletProtocol>): boolean {
 
 /** Returns whether there is work. Most turns lead to none. */
 function isAny(work: KubeletWork): boolean {
-  const { calls, tokens, events, exceptions, changed, wantsList, wantsMirrors } = work;
-  const count = calls.length + tokens.length + events.length + exceptions.length + changed.size;
+  const { calls, tokens, events, exceptions, probes, changed, wantsList, wantsMirrors } = work;
+  const count = calls.length + tokens.length + events.length + exceptions.length + probes.length + changed.size;
   return count > 0 || wantsList || wantsMirrors;
 }
 
@@ -82,7 +83,10 @@ function carryOut$(work: KubeletWork, { runtime, writes, events }: KubeletParts)
   if (work.wantsList) runtime.list();
   for (const { pod, event } of work.events) events.record(pod, event);
   for (const { pod, error } of work.exceptions) events.record(pod, exceptionEvent('kubelet', error));
-  const logs = work.exceptions.map(({ pod, error }) => exceptionLog(objectKey(pod), error));
+  const logs = [
+    ...work.exceptions.map(({ pod, error }) => exceptionLog(objectKey(pod), error)),
+    ...work.probes.map((fields): Effect => ({ type: 'log', level: 'debug', message: probeChangeMessage, fields })),
+  ];
   return merge(logs, ...tasks.map(ignoreElements()), ...Array.from(work.changed, (uid) => writes.status$(uid)));
 }
 

@@ -7,6 +7,7 @@ import type { Observable } from 'rxjs';
 import type { ServerVersions } from '../kubernetes/ports/server-catalog.ts';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
 import type { ContainerEnd } from '../kubernetes/protocol/container-end.ts';
+import type { ProbeChange } from '../kubernetes/protocol/probe-change.ts';
 import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
@@ -66,6 +67,7 @@ export interface ClusterView {
   readonly logs$: Observable<LogEntry>;
   /** Only for containers with real programs. */
   readonly containerEnds$: Observable<ContainerEnd>;
+  readonly probeChanges$: Observable<ProbeChange>;
   readonly marks$: Observable<ReachedMark>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
@@ -141,6 +143,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     events$: reports.events$,
     logs$: reports.logs$,
     containerEnds$: reports.containerEnds$,
+    probeChanges$: reports.probeChanges$,
     marks$: reports.marks$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),

@@ -29,7 +29,7 @@ export class SimulatedUserCode {
   readonly #imports: (() => Promise<void>)[] = [];
   readonly #results: (() => void)[] = [];
   readonly #realTimers: TimerWatch | undefined;
-  /** The first leak of each type. */
+  /** The first leak with each name. */
   readonly #leaks = new Map<string, Leak>();
   readonly #warnings = new Set<string>();
   #listener: ((leak: Leak) => void) | null = null;
@@ -50,7 +50,8 @@ export class SimulatedUserCode {
     this.#environment = environment;
     this.#realTimers = environment.watchRealTimers?.(nowMs);
     const onLeak = (leak: Leak): void => this.#leak(leak);
-    const simulation = { after, nowMs, machine: time, willRun, onLeak, noteTimeout: this.timeouts.noteOfProgram };
+    const { noteOfProgram: noteTimeout, pending: pendingTimers } = this.timeouts;
+    const simulation = { after, nowMs, machine: time, willRun, onLeak, noteTimeout, pendingTimers };
     this.#scopes = environment.actorScopes(simulation);
     this.pods = openPods?.(simulation);
   }
@@ -143,8 +144,7 @@ export class SimulatedUserCode {
   }
 
   #leak(leak: Leak): void {
-    const key = leak.type === 'notice' ? leak.caller : leak.type;
-    if (!this.#leaks.has(key)) this.#leaks.set(key, leak);
+    if (!this.#leaks.has(leak.name)) this.#leaks.set(leak.name, leak);
     if (this.#listener === null) this.warn(leak.text, leak.caller);
     else this.#listener(leak);
   }

@@ -2,6 +2,7 @@
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import { type ContainerEnd, containerEndMessage } from '../../kubernetes/protocol/container-end.ts';
+import { type ProbeChange, probeChangeMessage } from '../../kubernetes/protocol/probe-change.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
 import { type ReachedMark } from '../../runtime/host/host-world.ts';
@@ -13,6 +14,7 @@ export class Reports {
   readonly #events$ = new Subject<ClusterEvent>();
   readonly #logs$ = new Subject<LogEntry>();
   readonly #containerEnds$ = new Subject<ContainerEnd>();
+  readonly #probeChanges$ = new Subject<ProbeChange>();
   readonly #marks$ = new Subject<ReachedMark>();
   readonly #messages$ = new Subject<ObservedMessage>();
 
@@ -31,6 +33,10 @@ export class Reports {
 
   get containerEnds$(): Observable<ContainerEnd> {
     return this.#containerEnds$.asObservable();
+  }
+
+  get probeChanges$(): Observable<ProbeChange> {
+    return this.#probeChanges$.asObservable();
   }
 
   get marks$(): Observable<ReachedMark> {
@@ -72,6 +78,8 @@ export class Reports {
       case 'log':
         if (event.entry.message === containerEndMessage && event.entry.actor.endsWith('/runtime'))
           this.#containerEnds$.next(event.entry.fields as ContainerEnd);
+        else if (event.entry.message === probeChangeMessage && event.entry.actor.endsWith('/kubelet'))
+          this.#probeChanges$.next(event.entry.fields as ProbeChange);
         else this.#logs$.next(event.entry);
         return;
       case 'mark':
@@ -94,7 +102,8 @@ export class Reports {
   }
 
   complete(): void {
-    for (const subject of [this.#events$, this.#logs$, this.#containerEnds$, this.#marks$, this.#messages$])
+    const ofContainers = [this.#containerEnds$, this.#probeChanges$];
+    for (const subject of [this.#events$, this.#logs$, ...ofContainers, this.#marks$, this.#messages$])
       subject.complete();
   }
 }

@@ -23,6 +23,10 @@ export type ContainerEnd = {
   /** Null while it runs. */
   readonly exitCode: number | null;
   readonly isOutOfMemory: boolean;
+  /** True if it is restarted even after the exit code 0. */
+  readonly isLongRunning: boolean;
+  /** True if a startup or readiness probe says when it is ready. */
+  readonly awaitsProbe: boolean;
   readonly uptimeMs: number;
   /** What it has written in its last second. */
   readonly log: string;

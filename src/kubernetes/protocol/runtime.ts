@@ -110,6 +110,10 @@ export interface ContainerConfig {
    * duration, it ends at once.
    */
   readonly isExpectedToEnd: boolean;
+  /** Present if it is restarted even after the exit code 0. */
+  readonly isLongRunning?: true;
+  /** Present if a startup or readiness probe says when it is ready. */
+  readonly awaitsProbe?: true;
   /** What counts as successful without being run: the whole container, or the commands of its probes and hooks. */
   readonly notSimulated?: 'container' | 'exec';
   readonly env: readonly { readonly name: string; readonly value: string }[];

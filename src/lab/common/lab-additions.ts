@@ -2,9 +2,11 @@
  * The extension point through which the lab reaches the optional code in `src/additions`, which it must not import. It
  * is needed only for tests with `worker` pods, which run a user's Node.js program.
  */
+
 import { ExtensionPoint } from '../../base/extension-point.ts';
 import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import type { SimulatedNetwork } from '../../platform/nodejs/scopes/scope.ts';
+import type { Doubt } from '../stress/core/evidence/rule.ts';
 
 export interface LabAdditions {
   /** Predicts what would keep a container from working, before it starts. `images` is the cluster option. */
@@ -40,7 +42,8 @@ export interface ContainerCheck {
   readonly refusals: readonly string[];
   /** Problems that make the container fail only if it reaches the code concerned. */
   readonly problems: readonly string[];
-  readonly warnings: readonly string[];
+  /** How it would run differently from its image. */
+  readonly differences: readonly Doubt[];
 }
 
 /** `hold` lets simulated time pass until the function that it returns is called. */

@@ -1,61 +1,55 @@
 /**
- * Decides whether the crashes of a user's actors during a stress run are violations. A crash is allowed if a fault
- * explains its error, because an actor may leave such errors to its supervisor.
+ * Records the crashes of a user's actors as incidents. A fault can explain one that a failed request has caused,
+ * because an actor may leave such errors to its supervisor.
  */
+import type { Subscription } from 'rxjs';
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
+import { withoutNumbers } from '../../cluster/faults/core/requests.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { isBuiltIn } from '../../cluster/topology/core/built-in-paths.ts';
 import { exceptionLogMessage } from '../../kubernetes/protocol/contained-exception.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { isCausedByFault } from '../common/attempt.ts';
-import { sourceOf } from '../user-code/user-lines.ts';
-import { namesInText } from './core/names.ts';
-import type { Finding } from './core/verdict.ts';
-import { WorkloadInvariant } from './core/workload-invariant.ts';
+import { builtInPod } from './core/evidence/containers.ts';
+import type { Topic } from './core/incidents.ts';
+import type { IncidentLog } from './incident-log.ts';
 import { scriptedCrash } from './workloads/actors/spawning.ts';
 
-export class ActorCrashes {
-  readonly #view: ClusterView;
-  readonly #invariant: WorkloadInvariant;
-  readonly #exempted = new Set<string>();
+export const actorCrashes: Topic = { about: 'actors', claim: 'only faults crash them', outcome: 'violated' };
 
-  constructor(view: ClusterView, onViolation: (finding: Finding) => void) {
-    this.#view = view;
-    this.#invariant = new WorkloadInvariant('actors', 'only faults crash them', () => view.clock.trueMs(), onViolation);
-  }
-
-  /** Returns whether a part of the cluster has crashed, or has logged an exception that it contained to one object. */
-  isOfCluster(item: ClusterEvent | LogEntry): boolean {
-    return 'type' in item ? this.#ownerOf(item) === 'cluster' : item.message === exceptionLogMessage;
-  }
-
-  /** Returns whose crash an event reports, or null for other events. */
-  #ownerOf(event: ClusterEvent): 'user' | 'cluster' | null {
-    if (event.type !== 'actorFailed' && event.type !== 'threadCrashed') return null;
-    const name = event.type === 'actorFailed' ? event.fault.path : event.thread;
-    // A child on another thread can crash after its parent has left the list of spawned actors.
-    const isChild = event.type === 'actorFailed' && name !== memberOf(name) && !isBuiltIn(name);
-    return isChild || this.#view.spawned().includes(memberOf(name)) ? 'user' : 'cluster';
-  }
-
-  take(event: ClusterEvent): void {
-    if (this.#ownerOf(event) !== 'user') return;
-    if (event.type === 'threadCrashed')
-      this.#invariant.note(`${event.thread} crashed: ${event.reason}`, { names: [event.thread] });
+export function watchActorCrashes(view: ClusterView, log: IncidentLog): Subscription {
+  // A request can take long to time out, so the cause of a crash can lie anywhere in the life of the actor.
+  const startsMs = new Map<string, number>();
+  return view.events$.subscribe((event) => {
+    const atMs = view.clock.trueMs();
+    if (event.type === 'actorStarted') startsMs.set(event.path, atMs);
+    if (ownerOfCrash(view, event) !== 'user') return;
+    const crash = (place: string, type: string, error: string, excuse: 'fault' | 'none'): void => {
+      const name = `actor ${withoutNumbers(place)} crashed with ${type}`;
+      const healthyMs = startsMs.get(place) ?? -Infinity;
+      log.add({ topic: actorCrashes, name, place, error, atMs, healthyMs, excuse });
+    };
+    if (event.type === 'threadCrashed') crash(event.thread, 'its thread', event.reason, 'none');
     if (event.type !== 'actorFailed') return;
     const { path, error } = event.fault;
-    if (error.name === scriptedCrash) return;
-    const text = `${path} crashed with ${error.name}: ${error.message}`;
-    if (isCausedByFault(error)) this.#exempted.add(text);
-    else this.#invariant.note(text, { names: [path, ...namesInText(error.message)], source: sourceOf(error) });
-  }
+    const isOfRequest = isCausedByFault(error);
+    // The built-in workloads crash their actors on purpose.
+    if (error.name === scriptedCrash || (isOfRequest && builtInPod.test(path))) return;
+    const frames = error.stack?.match(/^\s+at .*/gm) ?? [];
+    crash(path, error.name, [error.message, ...frames].join('\n'), isOfRequest ? 'fault' : 'none');
+  });
+}
 
-  /** A finding that holds lists the crashes that faults can explain. */
-  findings(): readonly Finding[] {
-    const finding = this.#invariant.finding();
-    if (finding.outcome !== 'holds') return [finding];
-    return this.#exempted.size + this.#view.spawned().length === 0
-      ? []
-      : [{ ...finding, details: [...this.#exempted] }];
-  }
+/** Returns whether a part of the cluster has crashed, or has logged an exception that it contained to one object. */
+export function isCrashOfCluster(view: ClusterView, item: ClusterEvent | LogEntry): boolean {
+  return 'type' in item ? ownerOfCrash(view, item) === 'cluster' : item.message === exceptionLogMessage;
+}
+
+/** Returns whose crash an event reports, or null for other events. */
+function ownerOfCrash(view: ClusterView, event: ClusterEvent): 'user' | 'cluster' | null {
+  if (event.type !== 'actorFailed' && event.type !== 'threadCrashed') return null;
+  const name = event.type === 'actorFailed' ? event.fault.path : event.thread;
+  // A child on another thread can crash after its parent has left the list of spawned actors.
+  const isChild = event.type === 'actorFailed' && name !== memberOf(name) && !isBuiltIn(name);
+  return isChild || view.spawned().includes(memberOf(name)) ? 'user' : 'cluster';
 }

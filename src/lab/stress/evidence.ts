@@ -1,24 +1,21 @@
 /**
- * Checks that a stress run has really tested the user's pods: each container has run, the pods are ready again, and the
- * workloads have reached them. Without this evidence the outcome is `unknown` instead of `ok`; see
- * `core/evidence/rule.ts`.
+ * Checks that a stress run has really tested the user's code: it judges something, its names refer to something, and
+ * its workloads have reached the service and the targets of the faults. Without this evidence the outcome is `unknown`
+ * instead of `ok`; see `core/evidence/rule.ts`.
  */
 
 import { Subscription } from 'rxjs';
-import { diagnosisMs, readSecretValues } from '../../cluster/api/pod-reports.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import type { InjectedFault } from '../../cluster/faults/core/report.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
-import { SecretValues } from '../../kubernetes/api/secret-values.ts';
+import { controllerOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import type { SentMessage } from '../../runtime/host/inspector.ts';
 import { trafficOf } from '../../runtime/host/traffic.ts';
-import { Deadline } from '../../waiting/deadline.ts';
-import { attempt, poll } from '../common/attempt.ts';
 import { isProgram } from '../replay/core/participants.ts';
 import {
   declaredContainers,
-  type IdleContainer,
-  idleContainers,
   type Manifests,
   type NamedContainer,
   ownerKinds,
@@ -26,44 +23,42 @@ import {
   unusedImages,
   unusedNames,
 } from './core/evidence/containers.ts';
-import { readinessClaim, type Unready, unreadyOwners } from './core/evidence/readiness.ts';
+import { unusedTargets } from './core/evidence/plan.ts';
+import { choicesToReach } from './core/evidence/progress.ts';
 import { neverSuccessfulRequests } from './core/evidence/replies.ts';
-import { gapsOf } from './core/evidence/rule.ts';
-import { type Finding, findingOf, unknownFinding } from './core/verdict.ts';
-import type { TestNames } from './options.ts';
+import { acceptable, evidenceClaims, gapsOf } from './core/evidence/rule.ts';
+import type { CheckResult, Finding } from './core/verdict.ts';
+import type { StressOptions, TestNames } from './options.ts';
 import type { Own } from './workloads/own.ts';
-
-export interface PodWait {
-  readonly withinMs: number;
-  readonly hasEnded: () => boolean;
-  readonly isFaultInForce: boolean;
-  /** The pods that fail on purpose, as `namespace/name`. */
-  readonly exempt: ReadonlySet<string>;
-}
-
-interface PodState {
-  readonly manifests: Manifests | null;
-  readonly idle: readonly IdleContainer[];
-  readonly unready: readonly Unready[];
-}
 
 const withoutTraffic =
   'none of them has talked to a pod, or used the cluster that it gets as its argument. Let one call your service';
 
+const judgesNothing = {
+  name: 'only crashes are judged',
+  reason: 'it has no workload, check or invariant, so only crashes are judged. Add one',
+};
+
 export class Evidence {
-  /** Those that exist when the clients start. The paths of requests can have them. */
-  secrets = new SecretValues();
+  /** The pods when the clients started. */
+  formerPods: readonly Pod[] = [];
   readonly #cluster: Cluster;
-  readonly #names: TestNames;
+  readonly #test: StressOptions & TestNames;
   /** By name and image. Their manifests may be gone at the end. */
   readonly #ended = new Map<string, NamedContainer>();
-  /** Null on real threads, where the lab does not see all sockets of a test. */
-  #hasTraffic: boolean | null = null;
-  #formerPods: readonly Pod[] = [];
+  /** The pods, actors and clients that have talked to others. Null on real threads, where the lab does not see that. */
+  #talkers: Set<string> | null = null;
+  #hasTraffic = false;
 
-  constructor(cluster: Cluster, names: TestNames) {
+  constructor(cluster: Cluster, test: StressOptions & TestNames) {
     this.#cluster = cluster;
-    this.#names = names;
+    this.#test = test;
+  }
+
+  /** The number of new connections after which a Service has chosen each of its replicas, most likely. */
+  get requestsMin(): number {
+    const replicas = groupBy(this.formerPods, (pod) => controllerOf(pod)?.uid ?? uidOf(pod));
+    return choicesToReach(Math.max(1, ...Array.from(replicas.values(), ({ length }) => length)));
   }
 
   watchContainers(): Subscription {
@@ -72,92 +67,67 @@ export class Evidence {
     );
   }
 
-  /** Must be called before the clients start. */
-  async noteStart(pods: readonly Pod[]): Promise<void> {
-    const { options, observer, clock } = this.#cluster.inspection;
-    if (hasFakeContainers(options) || !options.kubernetes) return;
-    this.#formerPods = pods;
-    this.secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
-  }
-
-  /** Must be called when the clients start. */
+  /** Must be called when the clients start, and unsubscribed when they stop. */
   watchTraffic(): Subscription {
-    const { inspection } = this.#cluster;
-    const listeners = inspection.universe?.messages.listeners;
-    if (listeners === undefined || inspection.sockets() === undefined) return Subscription.EMPTY;
+    const listeners = this.#cluster.inspection.universe?.messages.listeners;
+    const isNeeded = this.#test.faults || this.#cluster.inspection.sockets() !== undefined;
+    if (listeners === undefined || !isNeeded) return Subscription.EMPTY;
+    const talkers = new Set<string>();
     const listener = ({ from, to, envelope }: SentMessage): void => {
-      if (trafficOf(envelope) === undefined || !(isProgram(from) || isProgram(to))) return;
-      this.#hasTraffic = true;
-      listeners.delete(listener);
+      const traffic = trafficOf(envelope);
+      this.#hasTraffic ||= traffic !== undefined && (isProgram(from) || isProgram(to));
+      // A pod that works on its own shows that by its files.
+      if (from !== to || traffic?.head === 'write') talkers.add(from).add(to);
+      // Only a plan of the user needs to know more.
+      if (this.#hasTraffic && !this.#test.faults) listeners.delete(listener);
     };
-    this.#hasTraffic = false;
+    this.#talkers = talkers;
     listeners.add(listener);
     return new Subscription(() => listeners.delete(listener));
   }
 
-  /** Must be called after the last fault, because it waits for containers that start. */
-  async findings(workloads: readonly Own[], wait: PodWait): Promise<readonly Finding[]> {
-    const { options } = this.#cluster.inspection;
-    const images = Object.keys(this.#names.images ?? {});
-    const { containers: fake = [], exec = [] } = this.#names.notSimulated ?? {};
-    if (hasFakeContainers(options) || !options.kubernetes) {
-      const reasons =
-        images.length === 0 ? [] : [`its code has not run, because containers are fake. Add runtime: 'worker'`];
-      return [...gapsOf('containers', 'images', reasons), ...this.#unreached(workloads, false)];
-    }
-    const { manifests, idle, unready } = await this.#awaitPods(wait);
-    if (manifests === null) return gapsOf('containers', 'pods', ['the API does not list the pods']);
+  unusedNames(manifests: Manifests): readonly Finding[] {
+    const { containers: fake = [], exec = [] } = this.#test.notSimulated ?? {};
     const known = [...declaredContainers(manifests), ...this.#ended.values()];
     return [
-      ...gapsOf('containers', 'pods', [...new Set(idle.map(({ text }) => text))]),
-      ...(idle.length > 0 ? [] : readinessFindings(unready, wait)),
-      ...gapsOf('names', 'images', unusedImages(images, known)),
+      ...gapsOf('names', 'images', unusedImages(Object.keys(this.#test.images ?? {}), known)),
       ...gapsOf('names', 'notSimulated', unusedNames([...fake, ...exec], known)),
-      ...this.#unreached(workloads, known.length > 0),
     ];
   }
 
-  #awaitPods({ withinMs, hasEnded, exempt }: PodWait): Promise<PodState> {
-    const { options, clock } = this.#cluster.inspection;
-    const readState = async (): Promise<PodState> => {
-      const listed = await attempt(() => listManifests(this.#cluster));
-      if (listed.type !== 'done') return { manifests: null, idle: [], unready: [] };
-      const manifests = listed.value;
-      const idle = idleContainers(manifests, options.notSimulated.containers ?? []);
-      const facts = { former: this.#formerPods, exempt, wallMs: clock.wallMs() };
-      return { manifests, idle, unready: unreadyOwners(manifests, facts) };
-    };
-    const isFinal = ({ manifests, idle, unready }: PodState): boolean =>
-      idle.length > 0 ? idle.every((each) => each.isFinal) : manifests !== null && unready.length === 0;
-    return poll(this.#cluster, readState, (state) => hasEnded() || isFinal(state), withinMs);
+  /** `faults` are those of the user's plan. */
+  findings(workloads: readonly Own[], faults: readonly InjectedFault[]): readonly CheckResult[] {
+    const { options } = this.#cluster.inspection;
+    const { images = {}, check, invariants, workloads: all, accept } = this.#test;
+    const isFake = (hasFakeContainers(options) || !options.kubernetes) && Object.keys(images).length > 0;
+    const judges = all.length > 0 || check !== undefined || invariants !== undefined;
+    const use = { talkers: this.#talkers, pods: this.formerPods, actors: this.#cluster.inspection.spawned() };
+    const unused = workloads.length > 0 && workloads.length === all.length ? unusedTargets(faults, use) : [];
+    return [
+      ...gapsOf(
+        'containers',
+        'images',
+        isFake ? [`its code has not run, because containers are fake. Add runtime: 'worker'`] : [],
+      ),
+      ...this.#unreached(workloads),
+      ...acceptable({ about: 'test', claim: evidenceClaims.check }, judges ? [] : [judgesNothing], accept),
+      ...acceptable({ about: 'faults', claim: evidenceClaims.targets }, unused, accept),
+    ];
   }
 
   /** Judges the workloads together. Each of them has a finding of its own if it never succeeds. */
-  #unreached(workloads: readonly Own[], hasPods: boolean): readonly Finding[] {
+  #unreached(workloads: readonly Own[]): readonly Finding[] {
     const tested = workloads.filter((each) => each.whyUntested() === null);
     if (tested.length === 0) return [];
-    const isSilent = hasPods && this.#hasTraffic === false && !workloads.some(({ hasUsedCluster }) => hasUsedCluster);
+    const hasPods = this.formerPods.length + this.#ended.size > 0;
+    const hasNoTraffic = !this.#hasTraffic && this.#cluster.inspection.sockets() !== undefined;
+    const isSilent = hasPods && hasNoTraffic && !workloads.some(({ hasUsedCluster }) => hasUsedCluster);
     return gapsOf(
       'work',
       'workloads',
       isSilent ? [withoutTraffic] : neverSuccessfulRequests(tested.map(({ replies }) => replies)),
     );
   }
-}
-
-function readinessFindings(unready: readonly Unready[], { withinMs, isFaultInForce }: PodWait): readonly Finding[] {
-  const lost = unready
-    .filter(({ wasReady }) => wasReady)
-    .map(({ text }) => `after ${Math.round(withinMs / 1_000)} s, ${text}`);
-  if (lost.length === 0)
-    return gapsOf(
-      'containers',
-      'pods',
-      unready.map(({ text }) => `${text}. Let setup wait until it is ready`),
-    );
-  return isFaultInForce
-    ? [unknownFinding('pods', readinessClaim, `${lost[0]}. A fault is still in force: heal it before the run ends`)]
-    : [findingOf('pods', readinessClaim, lost)];
 }
 
 export async function listManifests(cluster: Cluster): Promise<Manifests> {

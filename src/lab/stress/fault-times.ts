@@ -1,9 +1,10 @@
 /**
- * Records when faults are in force during a stress run, whether a plan, a function or a workload has injected them. The
- * checks of container crashes and of recovery use these times.
+ * Records when faults are in force during a stress run, whether a plan, a function or a workload has injected them.
+ * These times decide which incidents have an explanation.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events.ts';
+import type { InjectedFault } from '../../cluster/faults/core/report.ts';
 
 const beginnings: ReadonlySet<ClusterEvent['type']> = new Set([
   'faultBegan',
@@ -21,6 +22,7 @@ export class FaultTimes {
   readonly #cluster: Cluster;
   readonly #paused = new Set<string>();
   #planned = 0;
+  #assumed = 0;
   #wasInForce = false;
 
   constructor(cluster: Cluster) {
@@ -41,8 +43,33 @@ export class FaultTimes {
     if (event.type === 'faultHealed') this.#planned = Math.max(0, this.#planned - 1);
     if (event.type === 'paused' || event.type === 'slowed') this.#paused.add(event.name);
     if (event.type === 'resumed' || event.type === 'killed') this.#paused.delete(event.name);
-    if (beginnings.has(event.type)) this.#wasInForce = true;
-    if (beginnings.has(event.type) || endings.has(event.type)) this.sample();
+    if (!beginnings.has(event.type) && !endings.has(event.type)) return;
+    this.#wasInForce = true;
+    this.sample();
+  }
+
+  /** Counts the time until this promise settles as a fault, for faults of which the cluster knows nothing. */
+  assumeUntil(end: Promise<unknown>): void {
+    const change = (by: number): void => {
+      this.#assumed += by;
+      this.sample();
+    };
+    change(1);
+    const release = (): void => change(-1);
+    end.then(release, release);
+  }
+
+  /** Adds the starts of these faults, which can have had an effect long before their events. */
+  addStarts(faults: readonly InjectedFault[]): void {
+    for (const { prevented, fromMs } of faults) if (prevented === null) this.momentsMs.push(fromMs);
+    this.momentsMs.sort((one, other) => one - other);
+  }
+
+  /** Returns the longest time without a fault between this moment and now. */
+  longestCalmMs(fromMs: number): number {
+    this.sample();
+    const moments = [fromMs, ...this.momentsMs.filter((atMs) => atMs > fromMs), this.#cluster.nowMs()];
+    return moments.reduce((longest, atMs, index) => Math.max(longest, atMs - (moments[index - 1] ?? atMs)), 0);
   }
 
   /** Must also be called now and then, because `disturb` has no event. */
@@ -51,8 +78,10 @@ export class FaultTimes {
     // A fault of a member begins with an event, so a large cluster is not searched without one.
     const members = this.#wasInForce ? [...roster.members(), ...this.#cluster.nodes()] : [];
     const isInForce =
-      this.#planned + this.#paused.size + faults.rules.length > 0 || members.some((name) => faults.isImpaired(name));
-    if (isInForce || this.#wasInForce) this.momentsMs.push(clock.trueMs());
+      this.#planned + this.#assumed + this.#paused.size + faults.rules.length > 0 ||
+      members.some((name) => faults.isImpaired(name));
+    const nowMs = clock.trueMs();
+    if ((isInForce || this.#wasInForce) && nowMs > this.lastMs) this.momentsMs.push(nowMs);
     this.#wasInForce = isInForce;
   }
 }

@@ -1,6 +1,5 @@
 /**
- * Finds the time of the first fault in a stress run. No fault can explain an error of the user's service that came
- * earlier.
+ * Finds the time of the first fault in a stress run, before which `zeroDowntime` allows no failed operation.
  */
 
 import type { ClusterEvent } from '../../cluster/events.ts';

@@ -8,7 +8,7 @@ import { leaderClaims$ } from '../checks/invariants/streams.ts';
 import type { InvariantWatch, Violation } from '../checks/invariants/watch-invariants.ts';
 import { attempt } from '../common/attempt.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
-import type { ActorCrashes } from './actor-crashes.ts';
+import { isCrashOfCluster } from './actor-crashes.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { namesIn } from './core/names.ts';
 import { type CheckResult, type Finding, findingOf, notApplied, unknownFinding } from './core/verdict.ts';
@@ -19,7 +19,7 @@ type Invariants = Readonly<Record<string, Invariant>>;
 const builtInNames = { leaders: 'one leader a term', crashes: 'nothing crashes by itself' };
 
 /** Throws ClusterOptionsError if the function of the user returns nothing. */
-export function invariantsOf(cluster: Cluster, options: StressOptions, crashes: ActorCrashes): Invariants {
+export function invariantsOf(cluster: Cluster, options: StressOptions): Invariants {
   const own = options.invariants === undefined ? {} : options.invariants(cluster);
   if (own === undefined || own instanceof Promise)
     throw new ClusterOptionsError(
@@ -28,7 +28,7 @@ export function invariantsOf(cluster: Cluster, options: StressOptions, crashes: 
   return {
     [builtInNames.leaders]: each(leaderClaims$(cluster), oneLeaderATerm()),
     [builtInNames.crashes]: never(merge(cluster.events$, cluster.inspection.logs$), (item) =>
-      crashes.isOfCluster(item),
+      isCrashOfCluster(cluster.inspection, item),
     ),
     ...own,
   };

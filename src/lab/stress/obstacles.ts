@@ -26,7 +26,7 @@ import {
 } from './core/obstacles.ts';
 import { listManifests } from './evidence.ts';
 
-const nothing: Survey = { obstacles: [], warnings: [] };
+const nothing: Survey = { obstacles: [], differences: [] };
 
 /** Finds nothing if the API does not respond. */
 export async function surveyPods(cluster: Cluster): Promise<PodSurvey> {
@@ -59,8 +59,8 @@ export async function surveyPods(cluster: Cluster): Promise<PodSurvey> {
       { ...nothing, obstacles: missing },
     ];
   });
-  const warnings = [...new Set(surveys.flatMap((each) => each.warnings))];
-  return { obstacles: surveys.flatMap((each) => each.obstacles), warnings, pods };
+  const byName = new Map(surveys.flatMap((each) => each.differences).map((each) => [each.name, each]));
+  return { obstacles: surveys.flatMap((each) => each.obstacles), differences: [...byName.values()], pods };
 }
 
 function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Container, lookup: Lookup): Survey {
@@ -84,11 +84,11 @@ function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Co
     execs: notSimulated.exec?.includes(name) ? [] : execsOf(container),
   };
   const { checkContainer } = labAdditions.get('a test with worker pods');
-  const { refusals, problems, warnings } = unscoped(() => checkContainer(checked, images, simulatedSeed !== null));
+  const { refusals, problems, differences } = unscoped(() => checkContainer(checked, images, simulatedSeed !== null));
   const where = `${group.title}, container ${name}`;
   const obstacles = [
     ...refusals.map((text) => ({ where, text, isFinal: group.hasPods })),
     ...problems.map((text) => ({ where, text, isFinal: false })),
   ];
-  return { obstacles, warnings };
+  return { obstacles, differences };
 }

@@ -42,7 +42,7 @@ export interface WorkloadOptions {
    */
   readonly rate?: number;
   /**
-   * Says what an error of your function means. `refused` (no effect) and `indeterminate` are results of a fault, a
+   * Says what an error of your function means. `refused` (no effect) and `indeterminate` need a fault, a
    * `conflict` has no effect and needs no fault, and undefined leaves the error to the built-in rules.
    */
   readonly classify?: (error: Error) => 'refused' | 'indeterminate' | 'conflict' | 'violation' | undefined;
@@ -56,8 +56,8 @@ export interface StressOptions {
   /** Closes what the test has opened. It runs last, even after a violation or a failed `setup`, and has 10 s. */
   readonly teardown?: (cluster: Cluster) => unknown;
   /**
-   * Throws or returns false if the final state is wrong. It runs after all clients and faults have ended, and is
-   * retried until it passes, so it must not change the data that it compares.
+   * Throws or returns false if the final state is wrong. It runs after all clients and faults have ended, and again
+   * after the calm period. It can be called several times, so it must not change the data that it compares.
    */
   readonly check?: (cluster: Cluster) => unknown;
   /**
@@ -66,10 +66,15 @@ export interface StressOptions {
    */
   readonly classifyCrash?: (crash: PodCrash) => 'expected' | 'violation' | undefined;
   /**
-   * How long `check` is retried. Default: 60,000, because a watch needs 35 s to notice a lost change. A greater value
-   * also gives the workloads more time to recover from the faults.
+   * How long your system may take to converge after the faults. `check` may fail for this time, and must then keep
+   * passing. Without this option, a check that fails and later passes makes the outcome `unknown`.
    */
   readonly settleMs?: number;
+  /**
+   * The names of the failures and differences that need no explanation in this test, such as
+   * `GET /stock ended with HTTP status 503`. A verdict prints the name of each one that keeps it from being `ok`.
+   */
+  readonly accept?: readonly string[];
   /** How long clients start new operations, in cluster time. They go on during a rollout or a drain. Default: 10. */
   readonly seconds?: number;
   /** The faults during the run: a fault plan or a function. */
@@ -142,6 +147,7 @@ const stressFields: Fields<StressOptions> = {
   check: callback,
   classifyCrash: callback,
   settleMs: numberFrom(0),
+  accept: listOf(text('a name that a verdict has printed')),
   faults: either('a fault plan or a function', object(), callback, exactly(null)),
   liveness: trueOrFalse,
   invariants: callback,

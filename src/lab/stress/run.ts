@@ -1,12 +1,13 @@
 /**
  * One run of `stress`. It runs the test's `setup`, then the workloads' clients and the faults at the same time. When
- * all faults have ended, it applies the final checks and builds the verdict from their findings.
+ * all faults have ended, a calm period follows. The run then applies the final checks and builds the verdict.
  */
 
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
+import { diagnosisMs, readSecretValues } from '../../cluster/api/pod-reports.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
@@ -15,6 +16,7 @@ import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
+import { Deadline } from '../../waiting/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { auditClaims } from '../checks/core/claim.ts';
 import { Exemptions, recoveryOf } from '../checks/core/exemptions.ts';
@@ -24,11 +26,12 @@ import { ModelCheck } from '../checks/model-check.ts';
 import type { Attempt } from '../common/attempt.ts';
 import { asError, attempt, kindOf } from '../common/attempt.ts';
 import { type SubjectContext } from '../engine/subject.ts';
+import { startObserving } from '../user-code/observe.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
-import { ActorCrashes } from './actor-crashes.ts';
+import { actorCrashes, watchActorCrashes } from './actor-crashes.ts';
+import { CalmPeriod } from './calm-period.ts';
 import { idleSteps } from './core/evidence/plan.ts';
 import { gapsOf } from './core/evidence/rule.ts';
-import { startClaim } from './core/leaks.ts';
 import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues } from './core/names.ts';
@@ -46,15 +49,15 @@ import {
 } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Evidence } from './evidence.ts';
-import { FaultTimes } from './fault-times.ts';
 import { runFaults } from './faults.ts';
-import { runCheck } from './final-check.ts';
-import { FirstFault } from './first-fault.ts';
+import { FinalCheck } from './final-check.ts';
+import { IncidentLog } from './incident-log.ts';
 import { invariantFinding, invariantsOf, judgeInvariants } from './invariants.ts';
 import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
+import { surveyPods } from './obstacles.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
-import { PodCrashes } from './pod-crashes.ts';
+import { PodCrashes, podCrashes } from './pod-crashes.ts';
 import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
@@ -95,17 +98,15 @@ export class StressRun {
   readonly #findings: CheckResult[] = [];
   #hasFailedToConverge = false;
   readonly #slowMasters: SlowMasters;
-  readonly #crashes: ActorCrashes;
+  readonly #log: IncidentLog;
   readonly #podCrashes: PodCrashes;
-  readonly #faultTimes: FaultTimes;
   readonly #evidence: Evidence;
   readonly #load: Load;
   readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
-  #isLoadBegun = false;
-  readonly #firstFault = new FirstFault();
+  #hasSetupFailed = false;
   readonly #maintenance: MaintenanceWatch;
   readonly #subscriptions = new Subscription();
-  #survey: Survey = { obstacles: [], warnings: [] };
+  #survey: Survey = { obstacles: [], differences: [] };
   #hasEnded = false;
   #onEnd = (): void => {};
   readonly #ended = new Promise<undefined>((resolve) => {
@@ -120,13 +121,12 @@ export class StressRun {
   ) {
     this.#cluster = cluster;
     this.#slowMasters = new SlowMasters(cluster);
-    this.#crashes = new ActorCrashes(cluster.inspection, (finding) => this.#violated(finding));
-    this.#faultTimes = new FaultTimes(cluster);
-    this.#podCrashes = new PodCrashes(cluster, this.#faultTimes, options.classifyCrash);
+    this.#checked = checkOptions(options);
+    this.#log = new IncidentLog(cluster, options);
+    this.#podCrashes = new PodCrashes(cluster, this.#log, options.classifyCrash);
     this.#evidence = new Evidence(cluster, options);
     this.#options = options;
     this.#settings = settings;
-    this.#checked = checkOptions(options);
     const plans = [options.faults, settings.trialFaults].flatMap((each) => (typeof each === 'object' && each) || []);
     this.#maintenance = new MaintenanceWatch(plans);
     this.#seed = options.seed ?? cluster.inspection.options.simulatedSeed ?? randomInt(seedMax);
@@ -134,7 +134,7 @@ export class StressRun {
       workloads: this.#workloads,
       rates: this.#checked.map(({ rate }) => rate),
       maintenance: this.#maintenance,
-      faultTimes: this.#faultTimes,
+      log: this.#log,
       hasEnded: () => this.#hasEnded,
     });
   }
@@ -145,9 +145,7 @@ export class StressRun {
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
     let logs: readonly string[] = [];
     const judging = working.then(async (result) => {
-      const crashes = await this.#podCrashes.results();
-      // A crash can be the cause of the violation that has ended the run.
-      if (!this.#hasEnded || crashes.some(({ outcome }) => outcome === 'violated')) this.#findings.push(...crashes);
+      this.#findings.push(...(await this.#incidentResults()));
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
       logs = await this.#logsOfPods();
       return result;
@@ -156,14 +154,13 @@ export class StressRun {
       this.#options.teardown === undefined ? this.#close() : this.#tearDown(),
     );
     this.#findings.push(...this.#uncaught.results().filter(({ outcome }) => outcome !== 'holds'));
-    const { refusal } = this.#podCrashes;
     const verdict = verdictOf({
       seed: this.#seed,
       profile: this.#cluster.inspection.options.profile,
       seconds: this.#load.durationMs / 1_000,
       workloads: workloads.map((each) => figuresOf(each, each.meter.total(this.#load.workedMsOf(each)))),
-      // All else that went wrong can follow from such a crash.
-      findings: refusal === null ? [...this.#findings] : [unknownFinding('pods', startClaim, refusal)],
+      // All else that went wrong can follow from an obstacle.
+      findings: isBlocked(this.#survey) ? [obstaclesFinding(this.#survey)] : [...this.#findings],
       slowMasters: this.#slowMasters.found(),
       faults: report,
       history: workloads.flatMap(({ histories }) => histories.kept),
@@ -171,14 +168,44 @@ export class StressRun {
     // After a violation, the objects are kept, so that the user can inspect them.
     const mustClear = verdict.ok && !this.#settings.endsEarly && !this.#hasEnded;
     if (mustClear) for (const workload of workloads) await attempt(() => workload.clear());
-    return withSurvey(logs.length === 0 ? verdict : withAdvice(verdict, logs.join('\n')), this.#survey);
+    return withSurvey(
+      logs.length === 0 ? verdict : withAdvice(verdict, logs.join('\n')),
+      this.#survey,
+      this.#options.accept,
+    );
   }
 
-  /** A workload that has never succeeded leaves no trace, so the logs have to tell why. */
+  /** Also adds the obstacles that crashes have revealed to the survey. */
+  async #incidentResults(): Promise<readonly CheckResult[]> {
+    const { options, spawned } = this.#cluster.inspection;
+    const log = this.#log;
+    const { obstacles } = this.#podCrashes;
+    const hasEndedSetup = this.#hasEnded && log.loadMs === Infinity && log.hasViolation;
+    if (hasEndedSetup) this.#survey = await surveyPods(this.#cluster);
+    if (!isBlocked(this.#survey))
+      this.#survey = { ...this.#survey, obstacles: [...this.#survey.obstacles, ...obstacles] };
+    if (!log.isEmpty) await this.#readSecrets();
+    const topics = [hasFakeContainers(options) ? [] : podCrashes, spawned().length === 0 ? [] : actorCrashes].flat();
+    // A crash can be the cause of the violation that has ended the run.
+    return log.results(topics).filter(({ outcome }) => !this.#hasEnded || outcome === 'violated');
+  }
+
+  async #readSecrets(): Promise<void> {
+    const { options, observer, clock } = this.#cluster.inspection;
+    if (options.kubernetes && !hasFakeContainers(options))
+      this.#log.secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
+  }
+
+  /** A workload that fails without a fault leaves no trace, so the logs have to tell why. */
   async #logsOfPods(): Promise<readonly string[]> {
     const { observer, clock, options } = this.#cluster.inspection;
-    const isIdle = this.#workloads.some((each) => each instanceof Own && each.whyUntested() !== null);
-    return isIdle && !this.#hasEnded && !this.#settings.endsEarly && !hasFakeContainers(options)
+    const failing = new Set(
+      this.#log.unexplained().flatMap(({ topic, excuse }) => (excuse === 'fault' ? topic.about : [])),
+    );
+    const isFailing = this.#workloads.some(
+      (each) => each instanceof Own && (failing.has(each.name) || each.whyUntested() !== null),
+    );
+    return isFailing && !this.#hasEnded && !this.#settings.endsEarly && !hasFakeContainers(options)
       ? diagnosePods(observer.api, clock, true)
       : [];
   }
@@ -196,13 +223,13 @@ export class StressRun {
     if (isViolation) this.#uncaught.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
     else this.#uncaught.doubt ??= `the test must handle errors that a fault can cause, such as ${error}`;
     // `setup` has no time limit, and may be waiting for the callback that has failed.
-    if (!this.#isLoadBegun || (isViolation && this.#settings.endsEarly)) this.end();
+    if (this.#log.loadMs === Infinity || (isViolation && this.#settings.endsEarly)) this.end();
   }
 
   /** Runs clients and faults, and then the checks. Resolves with the result of the faults. */
   async #work(): Promise<unknown> {
     const cluster = this.#cluster;
-    const invariants = invariantsOf(cluster, this.#options, this.#crashes);
+    const invariants = invariantsOf(cluster, this.#options);
     const watch = watchInvariants(cluster, invariants);
     this.#subscriptions.add(
       watch.violations$.subscribe({
@@ -213,16 +240,19 @@ export class StressRun {
     );
     const startMs = cluster.nowMs();
     for (const workload of this.#workloads) workload.gap = new LongestGap(startMs);
-    this.#isLoadBegun = true;
-    this.#podCrashes.noteLoad();
+    this.#log.loadMs = startMs;
     const progress = this.#reportProgress(startMs);
     this.#subscriptions.add(progress);
-    this.#subscriptions.add(this.#evidence.watchTraffic());
+    const traffic = this.#evidence.watchTraffic();
+    this.#subscriptions.add(traffic);
     this.#load.start(startMs);
     const { faults } = this.#options;
     this.#settings.onFaultTime?.(true);
     const failing = attempt(() => runFaults(faults, this.#settings.trialFaults, cluster, this.#faultsOver.signal));
-    await this.#load.untilDue();
+    const due = this.#load.untilDue();
+    if (typeof faults === 'function' || this.#settings.changesMessages)
+      this.#log.faults.assumeUntil(this.#settings.changesMessages ? due : failing);
+    await due;
     this.#maintenance.close();
     if (this.#hasEnded) return undefined;
     this.#over.abort();
@@ -232,6 +262,7 @@ export class StressRun {
     this.#faultsOver.abort();
     const report = await this.#finish(failing);
     progress.unsubscribe();
+    traffic.unsubscribe();
     await this.#judge(report);
     if (!this.#hasEnded) this.#add(...(await judgeInvariants(invariants, watch)));
     return report;
@@ -242,27 +273,25 @@ export class StressRun {
     const cluster = this.#cluster;
     const { faults, zeroDowntime } = this.#options;
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
-    const checked = await this.#checkAndRecover();
+    const planned = (report as Partial<FaultReport> | undefined)?.faults;
+    if (Array.isArray(planned)) this.#log.faults.addStarts(planned);
+    const checked = await this.#checkAndCalm();
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#settings.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
       workload.exemptions = exemptions;
-      workload.firstFaultMs = this.#firstFault.atMs(listed);
       if (zeroDowntime === true) this.#maintenance.judge(workload, listed);
       if (!this.#hasEnded) this.#add(...(await workload.results()));
     }
     this.#add(...checked);
-    await this.#podCrashes.awaitRecovery(() => this.#hasEnded);
     if (faults && this.#settings.trialFaults === null)
       this.#add(...gapsOf('plan', 'faults', idleSteps(typeof faults === 'function' ? null : faults, report)));
     if (zeroDowntime === true) this.#add(...gapsOf('check', 'zeroDowntime', this.#maintenance.gaps));
     const own = this.#workloads.filter((each) => each instanceof Own);
-    const hasFailed = (): boolean => this.#hasEnded || this.#findings.some(({ outcome }) => outcome === 'violated');
-    const wait = { withinMs: this.#load.recoveryMs, hasEnded: hasFailed, exempt: this.#podCrashes.failingPods };
-    if (!hasFailed() && !this.#podCrashes.hasViolation)
-      this.#add(...(await this.#evidence.findings(own, { ...wait, isFaultInForce: this.#faultTimes.isInForce() })));
+    const isPlanned = faults && this.#settings.trialFaults === null && Array.isArray(planned);
+    if (!this.#findings.some(({ outcome }) => outcome === 'violated') && !this.#log.hasViolation)
+      this.#add(...this.#evidence.findings(own, isPlanned ? planned : []));
     if (!this.#hasFailedToConverge) this.#add(...(await this.#convergence().results(false)));
-    this.#add(...this.#crashes.findings());
     for (const claim of this.#settings.skipsAudit ? [] : Object.values(this.#modelClaims)) {
       claim.doubt = this.#model?.failure ?? null;
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
@@ -270,13 +299,24 @@ export class StressRun {
     }
   }
 
-  /** The operations that show the recovery change the state, so the check then runs again. */
-  async #checkAndRecover(): Promise<readonly CheckResult[]> {
-    const check = (): Promise<readonly CheckResult[]> => runCheck(this.#cluster, this.#options, () => this.#hasEnded);
-    const first = await check();
-    if (first.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown')) return first;
-    const stalls = await this.#load.recover();
-    return stalls?.length === 0 ? check() : [...first, ...(stalls ?? [])];
+  /** The operations and timers of the calm period change the state, so the check runs before and after it. */
+  async #checkAndCalm(): Promise<readonly CheckResult[]> {
+    const cluster = this.#cluster;
+    const parts = { log: this.#log, hasEnded: () => this.#hasEnded };
+    const check = new FinalCheck(cluster, this.#options, { requestsMin: this.#evidence.requestsMin, ...parts });
+    if (!(await check.run()) || this.#hasEnded) return check.results();
+    const calm = new CalmPeriod(cluster, {
+      load: this.#load,
+      crashes: this.#podCrashes,
+      evidence: this.#evidence,
+      ...parts,
+    });
+    const troubles = await calm.run();
+    if (troubles.some(({ outcome }) => outcome === 'violated') || this.#log.hasViolation)
+      return [...check.results(), ...troubles];
+    await check.run();
+    const unserved = this.#load.unserved({ exists: this.#options.check !== undefined, wasServed: check.wasServed });
+    return [...check.results(), ...troubles, ...(troubles.length === 0 ? unserved : [])];
   }
 
   /** For workloads. A failure counts, even if the cluster converges later. */
@@ -357,33 +397,42 @@ export class StressRun {
     if (isSimulated) this.#model = new ModelCheck(universe, this.#modelClaims, { audits, confirmsReads });
     if (options.stages.manifests.length > 0) this.#model?.writers.customized.add('kubelet');
     if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
-    this.#subscriptions.add(cluster.inspection.events$.subscribe((event) => this.#crashes.take(event)));
+    const log = this.#log;
+    // The error of `setup` counts, and not what happens while its causes are collected.
+    this.#subscriptions.add(log.watch(() => this.#settings.endsEarly && !this.#hasSetupFailed && this.end()));
+    this.#subscriptions.add(watchActorCrashes(cluster.inspection, log));
+    this.#subscriptions.add(this.#podCrashes.watch());
     this.#subscriptions.add(
-      cluster.inspection.events$.subscribe((event) => {
-        for (const watch of [this.#firstFault, this.#maintenance, this.#faultTimes]) watch.take(event, cluster.nowMs());
-      }),
+      cluster.inspection.events$.subscribe((event) => this.#maintenance.take(event, cluster.nowMs())),
     );
-    this.#subscriptions.add(this.#podCrashes.watch(() => this.#settings.endsEarly && this.end()));
     this.#subscriptions.add(this.#evidence.watchContainers());
-    const { pods, ...survey } = await runSetup(cluster, this.#options);
+    const { pods, ...survey } = await runSetup(cluster, this.#options, () => (this.#hasSetupFailed = true));
+    if (this.#hasEnded) return;
     this.#survey = survey;
-    if (isBlocked(this.#survey)) {
-      this.#add(obstaclesFinding(this.#survey));
-      return this.end();
-    }
-    await this.#evidence.noteStart(pods);
+    if (isBlocked(survey)) return this.end();
+    this.#evidence.formerPods = pods;
+    await this.#readSecrets();
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#settings;
     const onViolation = (finding: Finding): void => this.#violated(finding);
     const hasConverged = () => this.#hasConverged();
     const explain = (violation: string) => this.#convergence().explain(violation);
-    const shared = { cluster, seed: this.#seed, history, model: this.#model, signal: this.#over.signal, onViolation };
+    const shared = {
+      cluster,
+      log,
+      seed: this.#seed,
+      history,
+      model: this.#model,
+      signal: this.#over.signal,
+      onViolation,
+    };
     for (const [index, { make, name, clients }] of this.#checked.entries())
       this.#workloads.push(
         make({ name, clients, prefix: `${run}-${index}`, hasConverged, explain, onOperation, ...shared }),
       );
+    if (this.#options.check !== undefined || this.#workloads.some((each) => each instanceof Own))
+      this.#subscriptions.add(startObserving());
     for (const workload of this.#workloads) {
-      if (workload instanceof Own) workload.secrets = this.#evidence.secrets;
       // A feed that began late could miss a deleted object.
       await workload.catchUp();
       await workload.begin();
@@ -394,7 +443,7 @@ export class StressRun {
     const { onProgress } = this.#options;
     return interval(progressMs, schedulerOf(this.#cluster)).subscribe(() => {
       const workloads = this.#workloads.map((each) => figuresOf(each, each.meter.takeRecent(progressMs)));
-      this.#podCrashes.noteLoad();
+      this.#log.faults.sample();
       if (this.#isOutageUnavoidable()) for (const { gap } of this.#workloads) gap?.exemption(progressMs);
       // A search only asks whether a run fails.
       if (!this.#settings.endsEarly) void this.#slowMasters.sample().catch(() => {});

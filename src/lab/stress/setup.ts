@@ -20,15 +20,16 @@ const dryRunMs = 10_000;
 
 /**
  * Resolves with the obstacles that keep pods from starting, and rejects with the error of `setup`. `setup` is not under
- * test, so simulated processes start without delay while it runs.
+ * test, so simulated processes start without delay while it runs. `onFailure` comes as soon as it has failed.
  */
-export async function runSetup(cluster: Cluster, options: StressOptions): Promise<PodSurvey> {
+export async function runSetup(cluster: Cluster, options: StressOptions, onFailure: () => void): Promise<PodSurvey> {
   const { setInstantStarts } = cluster.inspection;
   setInstantStarts(true);
   try {
     await options.setup?.(cluster);
   } catch (thrown) {
     const error = asError(thrown);
+    onFailure();
     await addCauses(error, cluster, options);
     throw error;
   }
@@ -47,8 +48,11 @@ async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOpt
     const dryRun = attempt(async () => options.setup?.(withoutWaits(cluster)));
     await withinTime<unknown>(cluster.inspection.clock, dryRun, dryRunMs, null);
   }
-  const { obstacles, warnings } = runsAgain ? await surveyPods(cluster) : first;
-  return [...(obstacles.length === 0 ? [] : [obstaclesText(obstacles)]), ...warnings.map((text) => `warning: ${text}`)];
+  const { obstacles, differences } = runsAgain ? await surveyPods(cluster) : first;
+  return [
+    ...(obstacles.length === 0 ? [] : [obstaclesText(obstacles)]),
+    ...differences.map(({ reason }) => `warning: ${reason}`),
+  ];
 }
 
 function withoutWaits(cluster: Cluster): Cluster {

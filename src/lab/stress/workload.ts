@@ -25,6 +25,7 @@ import { Meter, type OutcomeKind, outcomeText, resultOf } from './core/meter.ts'
 import type { CheckResult, Finding, Stuck } from './core/verdict.ts';
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Histories, type HistoryOptions } from './histories.ts';
+import type { IncidentLog } from './incident-log.ts';
 import type { FailedOperation } from './maintenance-watch.ts';
 
 /** How long the final reads and the final state may take. A minute is enough for nodes that are restarted. */
@@ -34,7 +35,7 @@ const expectedCodes: ReadonlySet<number> = new Set([404, 409, 410, 429, 503]);
 const explained = /fault plan|no (member|master) /;
 
 /** Returns whether the API has refused a request for a reason that neither a fault nor a race explains. */
-export function isOddStatus(error: Error): error is StatusError {
+function isOddStatus(error: Error): error is StatusError {
   return error instanceof StatusError && !expectedCodes.has(error.status.code ?? 0) && !explained.test(error.message);
 }
 
@@ -42,6 +43,7 @@ export function isOddStatus(error: Error): error is StatusError {
 export interface WorkloadContext
   extends Pick<Workload, 'cluster' | 'name' | 'prefix' | 'clients' | 'signal' | 'hasConverged'> {
   readonly seed: number;
+  readonly log: IncidentLog;
   readonly history: HistoryOptions;
   /** Null on real threads. */
   readonly model: ModelCheck | null;
@@ -73,8 +75,6 @@ export abstract class Workload {
   gap: LongestGap | null = null;
   /** What the faults of the run exempt. Set when they have ended. */
   exemptions = new Exemptions(null, () => 0);
-  /** When the first fault began. Set when all have ended. */
-  firstFaultMs = Infinity;
   /** The first operation that has not served its client. Undefined for the built-in workloads. */
   firstFailure: FailedOperation | null | undefined;
   readonly #context: WorkloadContext;

@@ -107,7 +107,11 @@ export function runWorkloads(
     options.setup !== undefined ||
     options.workloads.some((each) => typeof (typeof each === 'object' ? each.run : each) === 'function');
   return hasOwnCode
-    ? runInScope(cluster, { fakeTimers: options.fakeTimers, scope, onError: (error) => run.takeUncaught(error) }, work)
+    ? runInScope(
+        cluster,
+        { fakeTimers: options.fakeTimers, accept: options.accept, scope, onError: (error) => run.takeUncaught(error) },
+        work,
+      )
     : work();
 }
 

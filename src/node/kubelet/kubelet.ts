@@ -36,7 +36,7 @@ import type { DesiredPod, KubeletOptions, KubeletWork } from './context/kubelet-
 import { ObjectCache, type ObjectNeed } from './context/object-cache.ts';
 import type { NodeFacts } from './context/pod-context.ts';
 import { needsOf } from './context/pod-needs.ts';
-import { type PodEvent, SyncPass } from './context/sync-pass.ts';
+import { SyncPass } from './context/sync-pass.ts';
 import { MemoryEviction } from './eviction/memory-eviction.ts';
 import { AddressPool } from './node/address-pool.ts';
 import { AttachedVolumes } from './node/attached-volumes.ts';
@@ -76,7 +76,8 @@ export class Kubelet {
   #hasList = false;
   /** These fields accumulate the next result of `takeWork`. */
   readonly #calls = new PendingCalls();
-  #events: { readonly pod: Pod; readonly event: PodEvent }[] = [];
+  readonly #events: KubeletWork['events'][number][] = [];
+  readonly #probes: SyncPass['probes'] = [];
   #wantsList = false;
   #wantsMirrors = false;
   #hasPulled = false;
@@ -144,7 +145,8 @@ export class Kubelet {
   takeWork(): KubeletWork {
     this.#hasLearnt = false;
     const work = {
-      events: this.#events,
+      events: this.#events.splice(0),
+      probes: this.#probes.splice(0),
       exceptions: this.#exceptions.take(),
       changed: this.#statuses.takeChanged(),
       wantsList: this.#wantsList,
@@ -153,7 +155,6 @@ export class Kubelet {
       ...this.#calls.take(),
       ...this.#objects.takeChanges(),
     };
-    this.#events = [];
     this.#wantsList = false;
     this.#hasPulled = false;
     this.#wantsMirrors = false;
@@ -488,11 +489,11 @@ export class Kubelet {
   /** Keeps what came up in a pass for `takeWork`. */
   #collect(uid: string, managed: ManagedPod | undefined, pass: SyncPass): void {
     const type = pass.calls[0]?.type;
-    const mayCall = type === undefined || this.#hasList;
-    assert(mayCall, 'a kubelet calls the runtime only when it knows all pods and containers', { type });
+    assert(!type || this.#hasList, 'a kubelet calls the runtime only when it knows all pods and containers', { type });
     this.#hasLearnt = true;
     this.#calls.add(uid, pass);
     if (managed !== undefined) for (const event of pass.events) this.#events.push({ pod: managed.worker.pod, event });
+    this.#probes.push(...pass.probes);
     this.#wantsList ||= pass.wantsList;
     this.#hasPulled ||= pass.hasPulled;
   }

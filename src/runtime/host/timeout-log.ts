@@ -1,6 +1,6 @@
 /**
  * Records the timeouts that the user's code sets in a simulation, so that a search for failures can choose faults that
- * last longer than they do.
+ * last longer than they do, and so that a test can wait for those that are pending.
  */
 
 /**
@@ -17,7 +17,17 @@ export interface SeenTimeouts {
   readonly ofClientsMs: readonly number[];
 }
 
+/** One delay of a timeout or an interval. */
+export interface PendingTimer {
+  /** In the time of the simulation. */
+  readonly dueMs: number;
+  /** False if the timer is unreferenced, or if its process or actor has ended. */
+  isAwaited(): boolean;
+}
+
 export class TimeoutLog {
+  /** The timers of programs and actors that have neither fired nor been cleared. */
+  readonly pending = new Set<PendingTimer>();
   readonly #ofProgramMs = new Set<number>();
   readonly #ofClientsMs = new Set<number>();
   readonly noteOfProgram = (delayMs: number): void => note(this.#ofProgramMs, delayMs);

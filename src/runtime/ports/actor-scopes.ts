@@ -6,6 +6,7 @@
 
 import type { Random } from '../../base/random.ts';
 import type { HostAccess } from '../actor/actor.ts';
+import type { PendingTimer } from '../host/timeout-log.ts';
 
 export interface ScopeOwner {
   readonly host: HostAccess;
@@ -45,16 +46,20 @@ export interface ScopeSimulation {
   readonly onLeak: (leak: Leak) => void;
   /** Takes the delay of each timeout that the user's code sets, so that a search can outlast it. */
   readonly noteTimeout: (delayMs: number) => void;
+  /** Has the timers of the user's code while they are pending. */
+  readonly pendingTimers: Set<PendingTimer>;
 }
 
 /** Something real that simulated code has used. */
 export interface Leak {
   /**
-   * `timing` and `randomness` are warnings, mostly that a seed may not repeat. An `escape` is out of reach of faults.
-   * After a `halt`, a real server does not run as it would in a cluster, so a failure of the run proves nothing. Each
-   * `notice` is about something else that a simulated process lacks, so all of them are reported.
+   * After `timing` and `randomness`, a seed may not repeat its run. An `escape` is out of reach of faults. After a
+   * `halt`, a real server does not run as it would in a cluster, so a failure of the run proves nothing. A `notice` is
+   * about something else that a simulated process lacks.
    */
   readonly type: 'timing' | 'randomness' | 'escape' | 'halt' | 'notice';
+  /** What a test calls it in its option `accept`. It is the same for all leaks of one kind. */
+  readonly name: string;
   /** The file and line of the call. */
   readonly caller: string;
   /** Names the line, and says what to use instead. */

@@ -151,6 +151,8 @@ export class ProgramContainer {
       type,
       exitCode: this.#state === 'exited' ? this.#exitCode : null,
       isOutOfMemory: this.#reason === 'OOMKilled',
+      isLongRunning: this.config.isLongRunning === true,
+      awaitsProbe: this.config.awaitsProbe === true,
       uptimeMs: wallMs - (this.#startedAtMs ?? wallMs),
       log: needsLog ? utf8Text(ring.read(from, false, Infinity).bytes).slice(-lastCharactersMax) : '',
       ...this.#fatalException(type, wallMs),

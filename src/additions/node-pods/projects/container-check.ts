@@ -40,7 +40,7 @@ interface Prediction {
   readonly problems: readonly string[];
 }
 
-const nothing: ContainerCheck = { refusals: [], problems: [], warnings: [] };
+const nothing: ContainerCheck = { refusals: [], problems: [], differences: [] };
 
 export function checkContainer(
   container: CheckedContainer,
@@ -100,7 +100,9 @@ function checkProject(opened: OpenProject, container: CheckedContainer, isSimula
   const folder = opened.config === null ? null : dirname(projectPathOf(place, place.workingDirectory, 'package.json'));
   const ofPackages = folder === null ? [] : [...installProblems(folder), ...(isSimulated ? addOnProblems(folder) : [])];
   const warning = dockerfileWarning(opened, container);
-  return { refusals, problems: [...ofPackages, ...problems], warnings: warning === null ? [] : [warning] };
+  const differences =
+    warning === null ? [] : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
+  return { refusals, problems: [...ofPackages, ...problems], differences };
 }
 
 function moduleProblems(

@@ -131,6 +131,11 @@ export class EventLoop {
         dispatch: (fire) => this.#task(fire, true),
         hold: this.hold,
         noteTimeout: program && simulation.noteTimeout,
+        program: program && {
+          nowMs: simulation.nowMs,
+          pendingTimers: simulation.pendingTimers,
+          isAlive: () => this.#isAlive,
+        },
       }),
       isAlive: () => this.#isAlive,
       // It shares no locks with other processes.

@@ -160,7 +160,8 @@ export class ContainerProcesses {
           viewAt: project && ((folder) => viewOf(project, folder, read)),
           serverCommands: serverCommandsOf(content.type === 'shell' ? content.server : null),
           start: (request, events) => this.#startChild(request, events),
-          unsupported: (text) => later(() => world.simulation.onLeak({ type: 'notice', caller: text, text })),
+          unsupported: (text) =>
+            later(() => world.simulation.onLeak({ type: 'notice', name: text, caller: text, text })),
         });
         this.#shell = shell;
         // A loop without waits must let the virtual time pass.

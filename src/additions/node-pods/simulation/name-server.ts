@@ -51,6 +51,6 @@ export class SimulatedNameServer {
     if (!publicName.test(name) || podName.test(name)) return;
     const standIn = `run a stand-in behind a Service with a fixed clusterIP, and add hostAliases: [{ ip: CLUSTER_IP, hostnames: ['${name}'] }] to the pod that calls it`;
     const text = `the code looks up ${name}, but a simulation has no names outside of the cluster: ${standIn}`;
-    this.#onLeak({ type: 'notice', caller: name, text });
+    this.#onLeak({ type: 'notice', name: `a lookup of ${name}`, caller: name, text });
   }
 }

@@ -254,7 +254,12 @@ export class NodePrograms {
 
   /** The status of the pod has the reason, but a test that waits for something else would not show it. */
   #reported(error: Error): Error {
-    this.#world.simulation.onLeak({ type: 'notice', caller: error.message, text: error.message });
+    this.#world.simulation.onLeak({
+      type: 'notice',
+      name: 'a refused program',
+      caller: error.message,
+      text: error.message,
+    });
     return error;
   }
 

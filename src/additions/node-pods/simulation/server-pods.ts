@@ -100,7 +100,7 @@ export class ServerPods {
       if (!(error instanceof ServerError)) throw error;
       if (error instanceof EndlessWorkError) this.#halts.set(tool, error);
       if (error instanceof EndlessWorkError || error instanceof ServerUnavailableError)
-        this.#report({ type: 'halt', caller: server.name, text: error.message });
+        this.#report({ type: 'halt', name: server.name, caller: server.name, text: error.message });
       call.simulation?.note('log', error.message);
       call.output('stderr', `Error: ${error.message}\n`);
       return 1;
@@ -124,7 +124,7 @@ export class ServerPods {
         whole: this,
         note,
         connectionFrom: tracer.connectionFrom,
-        warn: (text) => this.#report({ type: 'timing', caller: server.name, text }),
+        warn: (text) => this.#report({ type: 'notice', name: `a limit of ${server.name}`, caller: server.name, text }),
         useVersion: (version, warning) => {
           this.versions[server.name] = version;
           if (warning !== '') unscoped(() => warnOnce(warning));

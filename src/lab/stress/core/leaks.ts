@@ -1,35 +1,62 @@
 /**
- * Adds leaks to the verdict of a simulated run. A leak is a use of the real world by simulated code, such as a real
- * timer or socket. Most only cause a warning, but an `escape` (code that faults cannot reach) or a `halt` (a server
- * that cannot run) makes the outcome `unknown`.
+ * Adds to a verdict how its run differed from a real one. A leak is a use of the real world by simulated code, such as a
+ * real timer or socket, or of something that the simulation lacks. Each difference makes the outcome `unknown`. A test
+ * can accept it by name, unless it is an `escape` (code that faults cannot reach) or a `halt` (a server that cannot run).
  */
 import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
-import { type Finding, type StressVerdict, unknownFinding, verdictOf, withAdvice } from './verdict.ts';
+import { acceptable, type Doubt } from './evidence/rule.ts';
+import {
+  type CheckResult,
+  type Finding,
+  type StressVerdict,
+  unknownFinding,
+  verdictOf,
+  withAdvice,
+} from './verdict.ts';
 
-const claim = 'faults reach all that the code does';
+const escapeClaim = 'faults reach all that the code does';
+const differenceClaim = 'the code runs as it would in a cluster';
 const haltClaim = 'its servers can run';
 /** Stands between the warnings of one verdict. */
 export const warningSeparator = '\nwarning: ';
 export const startClaim = 'they can start';
 
-const gravity: Readonly<Record<Leak['type'], number>> = { notice: 0, timing: 0, randomness: 0, escape: 1, halt: 2 };
-
-/** Returns the leak to report: the first of the gravest type. */
-export function worseLeak(earlier: Leak | undefined, later: Leak): Leak {
-  return earlier === undefined || gravity[later.type] > gravity[earlier.type] ? later : earlier;
+export function withLeaks(verdict: StressVerdict, leaks: readonly Leak[], accepted?: readonly string[]): StressVerdict {
+  const halt = leaks.find(({ type }) => type === 'halt');
+  if (halt !== undefined)
+    return verdictOf({ ...verdict, findings: [unknownFinding('simulation', haltClaim, halt.text)] });
+  const escape = leaks.find(({ type }) => type === 'escape');
+  if (escape !== undefined)
+    return extended(verdict, [unknownFinding('simulation', escapeClaim, escape.text)], [escape.text]);
+  const unlisted = leaks.filter(({ text }) => !verdict.text.includes(text));
+  return withDifferences(
+    verdict,
+    unlisted.map(({ name, text }) => ({ name, reason: text })),
+    accepted,
+  );
 }
 
-/** A run proves nothing about code that no fault can reach, so it cannot be OK. */
-export function withLeak(verdict: StressVerdict, { type, text: warning }: Leak): StressVerdict {
-  if (type === 'halt') return verdictOf({ ...verdict, findings: [unknownFinding('simulation', haltClaim, warning)] });
-  if (type !== 'escape') return withWarning(verdict, warning);
-  const findings = [...verdict.findings, ...verdict.notApplied, unknownFinding('simulation', claim, warning)];
-  return verdictOf({ ...verdict, findings, warning });
+export function withDifferences(
+  verdict: StressVerdict,
+  differences: readonly Doubt[],
+  accepted?: readonly string[],
+): StressVerdict {
+  if (differences.length === 0) return verdict;
+  const results = acceptable({ about: 'lab', claim: differenceClaim }, differences, accepted);
+  return extended(
+    verdict,
+    results,
+    differences.map(({ reason }) => reason),
+  );
 }
 
-export function withWarning(verdict: StressVerdict, text: string): StressVerdict {
-  const warning = verdict.warning === undefined ? text : verdict.warning + warningSeparator + text;
-  return withAdvice({ ...verdict, warning }, `warning: ${text}`);
+/** Keeps the advice that follows the findings in the text. */
+function extended(verdict: StressVerdict, results: readonly CheckResult[], warnings: readonly string[]): StressVerdict {
+  const findings = [...verdict.findings, ...verdict.notApplied];
+  const advice = verdict.text.slice(verdictOf({ ...verdict, findings }).text.length + 1);
+  const warning = [verdict.warning ?? [], warnings].flat().join(warningSeparator);
+  const whole = verdictOf({ ...verdict, findings: [...findings, ...results], warning });
+  return advice === '' ? whole : withAdvice(whole, advice);
 }
 
 /** Other runs of the test would halt, too, and each would take long. */
@@ -37,11 +64,12 @@ export function hasHalted({ findings }: StressVerdict): boolean {
   return findings.some((finding) => finding.claim === haltClaim || finding.claim === startClaim);
 }
 
-export function isEscape(finding: Finding): boolean {
-  return finding.claim === claim;
+/** Returns whether a finding is about the lab, so that no fault plan can show more of it. */
+export function isEscape({ claim }: Finding): boolean {
+  return claim === escapeClaim || claim === differenceClaim;
 }
 
-/** Returns the reason why faults have missed a part of a run, if they have. */
+/** Returns the ways in which a run has differed from a real one. */
 export function escapesOf({ findings }: StressVerdict): readonly string[] {
   return findings.filter(isEscape).flatMap(({ details }) => details);
 }

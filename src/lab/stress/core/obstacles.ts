@@ -3,11 +3,13 @@
  * ConfigMap or Secret. `stress` lists them all at once, instead of letting the user find them one by one through
  * timeouts. `../obstacles.ts` reads the manifests from the cluster.
  */
+
 import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { builtInPod, type Manifests, templateOf, titleOf } from './evidence/containers.ts';
-import { startClaim, withWarning } from './leaks.ts';
+import type { Doubt } from './evidence/rule.ts';
+import { startClaim, withDifferences } from './leaks.ts';
 import { type Finding, type StressVerdict, unknownFinding, withAdvice } from './verdict.ts';
 
 /** The pods that one manifest describes. */
@@ -48,7 +50,7 @@ export interface Obstacle {
 
 export interface Survey {
   readonly obstacles: readonly Obstacle[];
-  readonly warnings: readonly string[];
+  readonly differences: readonly Doubt[];
 }
 
 /** With the pods that existed at that time. */
@@ -193,8 +195,8 @@ export function obstaclesFinding({ obstacles }: Survey): Finding {
 }
 
 /** Obstacles that a run may never reach are only listed if it has not passed. */
-export function withSurvey(verdict: StressVerdict, survey: Survey): StressVerdict {
-  const warned = survey.warnings.reduce(withWarning, verdict);
+export function withSurvey(verdict: StressVerdict, survey: Survey, accepted?: readonly string[]): StressVerdict {
+  const warned = withDifferences(verdict, survey.differences, accepted);
   const isListed = verdict.ok || isBlocked(survey) || survey.obstacles.length === 0;
   return isListed ? warned : withAdvice(warned, obstaclesText(survey.obstacles));
 }

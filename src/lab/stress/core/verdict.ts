@@ -103,7 +103,7 @@ export interface StressVerdict extends TextReport {
   readonly faults: unknown;
   /** Operations on keys that are not linearizable or could not be decided. With `keepHistory`, all operations. */
   readonly history: readonly HistoryRecord[];
-  /** A mistake in the test that makes its result unreliable, such as a real-time timer. Absent if there is none. */
+  /** How the run has differed from one in a real cluster, even if the test accepts that. Absent if it has not. */
   readonly warning?: string;
 }
 

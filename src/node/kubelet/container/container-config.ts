@@ -83,6 +83,8 @@ export function containerConfigOf(
   const privileges = privilegesOf(spec, scope.pod);
   const cpuRequestMillis = cpuRequestOf(spec.resources ?? {});
   const { targetContainerName = '' }: EphemeralContainer = spec;
+  const restartPolicy = spec.restartPolicy ?? scope.pod.spec.restartPolicy ?? 'Always';
+  const isLongRunning = role === 'sidecar' || (role === 'main' && restartPolicy === 'Always');
   const config: ContainerConfig = {
     name: spec.name,
     attempt,
@@ -92,6 +94,8 @@ export function containerConfigOf(
     args: expanded(spec.args),
     workingDirectory: spec.workingDir ?? '',
     isExpectedToEnd: role === 'init' || (role === 'main' && runsOnce(scope.pod)),
+    ...(isLongRunning && { isLongRunning }),
+    ...((spec.readinessProbe ?? spec.startupProbe) && { awaitsProbe: true }),
     ...(notSimulated && { notSimulated }),
     env: [...values].map(([name, value]) => ({ name, value })),
     ...limitsOf(spec.resources ?? {}),

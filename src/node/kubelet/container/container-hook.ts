@@ -1,9 +1,9 @@
 /** Runs a lifecycle hook of a container. Models kubernetes pkg/kubelet/lifecycle/handlers.go. */
 import { utf8Text } from '../../../base/bytes.ts';
 import type { Container, Handler } from '../../../kubernetes/kinds/pod/types.ts';
-import type { PodScope } from '../context/pod-context.ts';
+import { probeActionOf } from '../../../kubernetes/protocol/probe-action.ts';
+import { addressOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
-import { probeActionOf } from '../probes/probe-action.ts';
 
 /** Calls `done` when the hook has run: with null, or with an error message. */
 export function runHook(
@@ -32,7 +32,8 @@ export function runHook(
     );
     return;
   }
-  const action = hook.httpGet === undefined ? null : probeActionOf({ httpGet: hook.httpGet }, container, scope);
+  const action =
+    hook.httpGet === undefined ? null : probeActionOf({ httpGet: hook.httpGet }, container, addressOf(scope));
   if (action?.type !== 'http') {
     // The API takes hooks with tcpSocket, but no kubelet runs them.
     done('Cannot run handler: invalid handler', pass);

@@ -3,12 +3,14 @@
  * liveness probe is stopped, and its restart policy decides what follows. Models kubernetes pkg/kubelet/prober.
  */
 import { utf8Text } from '../../../base/bytes.ts';
+import { isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
+import { probeActionOf, probeText } from '../../../kubernetes/protocol/probe-action.ts';
+import type { ProbeType } from '../../../kubernetes/protocol/probe-change.ts';
 import type { RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';
-import type { PodScope } from '../context/pod-context.ts';
+import { addressOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
-import { probeActionOf } from '../probes/probe-action.ts';
-import { type ProbeType, ProbeWorker } from '../probes/probe-worker.ts';
+import { ProbeWorker } from '../probes/probe-worker.ts';
 import { type ContainerRecord, fieldPathOf, type Instance } from './container-record.ts';
 import { stopContainer } from './container-stop.ts';
 import { gracePeriodMsOf } from './grace-period.ts';
@@ -99,7 +101,7 @@ function carryOut(
     );
     return;
   }
-  const action = probeActionOf(probe, record.spec, scope);
+  const action = probeActionOf(probe, record.spec, addressOf(scope));
   if (action === null) {
     onResult(true, '', pass);
     return;
@@ -134,6 +136,14 @@ function probed(
   scope: PodScope,
   pass: SyncPass,
 ): void {
+  const { type, probe, periodMs, lastReply } = worker;
+  // A container that is being stopped may fail its probes.
+  const isStopping = record.operation !== null || isBeingDeleted(scope.pod);
+  if (isSuccessful !== null && isSuccessful !== lastReply && !isStopping) {
+    const place = { namespace: namespaceOf(scope.pod), pod: nameOf(scope.pod), container: record.spec.name };
+    const failure = isSuccessful ? null : `${probeText(probe)}: ${message}`;
+    pass.probes.push({ type, failure, isFirst: lastReply === null, periodMs, ...place });
+  }
   const hasChanged = worker.replied(isSuccessful);
   if (isSuccessful === false) {
     pass.event('Warning', 'Unhealthy', `${titleOf(worker)} probe failed: ${message}`, fieldPathOf(record));

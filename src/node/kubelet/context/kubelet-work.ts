@@ -6,6 +6,7 @@
 import type { StringMap } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod, PodStatus } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ResourceList } from '../../../kubernetes/kinds/resource-list.ts';
+import type { ProbeChange } from '../../../kubernetes/protocol/probe-change.ts';
 import type { KubeletLimits } from '../limits.ts';
 import type { ObjectNeed } from './object-cache.ts';
 import type { NotSimulated } from './pod-context.ts';
@@ -52,6 +53,7 @@ export interface KubeletWork {
   readonly closed: readonly ObjectNeed[];
   readonly events: readonly { readonly pod: Pod; readonly event: PodEvent }[];
   readonly exceptions: readonly PodException[];
+  readonly probes: readonly ProbeChange[];
   /** Pods whose status changed, or that may be deleted now; see `desired`. */
   readonly changed: ReadonlySet<string>;
   /** The runtime has to list its sandboxes and containers. */

@@ -5,6 +5,7 @@
  */
 
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
+import type { ProbeChange } from '../../../kubernetes/protocol/probe-change.ts';
 import { type RuntimeProtocol, runtimeCallTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/actor/protocol.ts';
 import type { TokenRequest } from './volume-verdict.ts';
@@ -51,6 +52,7 @@ export class SyncPass {
   readonly calls: RuntimeCall[] = [];
   readonly tokens: TokenCall[] = [];
   readonly events: PodEvent[] = [];
+  readonly probes: ProbeChange[] = [];
   /** When the next pass is needed at the latest; infinite when none is. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   /** The runtime has to list its containers: their states may not be what the worker takes them for. */

@@ -5,8 +5,7 @@
  */
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
-
-export type ProbeType = 'startup' | 'readiness' | 'liveness';
+import type { ProbeType } from '../../../kubernetes/protocol/probe-change.ts';
 
 export type ProbeVerdict = 'unknown' | 'success' | 'failure';
 
@@ -34,6 +33,15 @@ export class ProbeWorker {
     return this.#verdict;
   }
 
+  /** Whether the last probe has passed. Null before the first result. */
+  get lastReply(): boolean | null {
+    return this.#lastReply;
+  }
+
+  get periodMs(): number {
+    return (this.probe.periodSeconds ?? 10) * 1000;
+  }
+
   /** When the next probe is due; infinite while one is under way. */
   get dueAtMs(): number {
     return this.#isUnderWay ? Number.POSITIVE_INFINITY : this.#dueAtMs;
@@ -45,7 +53,7 @@ export class ProbeWorker {
 
   begin(nowMs: MonotonicMs): void {
     this.#isUnderWay = true;
-    this.#dueAtMs = nowMs + (this.probe.periodSeconds ?? 10) * 1000;
+    this.#dueAtMs = nowMs + this.periodMs;
   }
 
   /**

@@ -139,5 +139,5 @@ function report({ onLeak }: Scope, given: Kind, origin: Origin | null): void {
   if (origin === null) return;
   const kind = origin.call.includes('BroadcastChannel') ? 'outside' : given;
   const text = `${origin.caller} calls ${origin.call}, which is ${kinds[kind]}`;
-  unscoped(() => onLeak?.({ text, caller: origin.caller, type: leakTypes[kind] ?? 'timing' }));
+  unscoped(() => onLeak?.({ text, name: `a real ${kind}`, caller: origin.caller, type: leakTypes[kind] ?? 'timing' }));
 }

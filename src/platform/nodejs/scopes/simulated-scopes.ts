@@ -136,7 +136,8 @@ class SimulatedScope implements ActorScope {
       this.#simulation.willRun();
       inNextTurn(() => isAlive() && this.run(() => attempt(fire)));
     };
-    return simulatedTimers({ after, dispatch, noteTimeout: this.#simulation.noteTimeout });
+    const { noteTimeout, nowMs, pendingTimers } = this.#simulation;
+    return simulatedTimers({ after, dispatch, noteTimeout, program: { nowMs, pendingTimers, isAlive } });
   }
 }
 

@@ -3,6 +3,7 @@
  * Node.js timer, such as `ref` and `refresh`, but its owner schedules it in virtual time.
  */
 import { AsyncResource } from 'node:async_hooks';
+import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
 import type { Callback, StartTimer, Timer, TimerKind } from './timer-functions.ts';
 
 /** The code of one actor, one client, or the rest of a test. */
@@ -17,6 +18,10 @@ export interface TimerOwner {
   readonly hold?: (resource: string) => () => void;
   /** Takes the delay of each new timeout. Absent if the code is not the user's. */
   readonly noteTimeout?: ((delayMs: number) => void) | undefined;
+  /** Present for programs and actors, whose pending timers a test outlasts. */
+  readonly program?:
+    | (Pick<ScopeSimulation, 'nowMs' | 'pendingTimers'> & { readonly isAlive: () => boolean })
+    | undefined;
 }
 
 /** An immediate takes a little time, so that a loop of them does not stop the clock. */
@@ -85,16 +90,28 @@ export class SimulatedTimer implements Timer {
   refresh(): this {
     if (this.#isCleared) return this;
     this.#cancel?.();
-    const cancel = this.#owner.after(this.#delayMs, () =>
+    const cancelDelay = this.#owner.after(this.#delayMs, () =>
       this.#owner.dispatch(() => (this.#cancel === cancel ? this.#fire() : undefined)),
     );
+    const cancel = this.#listed(cancelDelay);
     this.#cancel = cancel;
     return this.#updateWait();
   }
 
+  /** Lists the current delay as pending, until the returned function cancels it. */
+  #listed(cancelDelay: () => void): () => void {
+    const { program } = this.#owner;
+    if (program === undefined || this.#delayMs === immediateMs) return cancelDelay;
+    const pending = { dueMs: program.nowMs() + this.#delayMs, isAwaited: () => this.#hasRef && program.isAlive() };
+    program.pendingTimers.add(pending);
+    return () => {
+      program.pendingTimers.delete(pending);
+      cancelDelay();
+    };
+  }
+
   close(): this {
     this.#isCleared = true;
-    this.#cancel?.();
     return this.#deactivate();
   }
 
@@ -129,6 +146,7 @@ export class SimulatedTimer implements Timer {
   }
 
   #deactivate(): this {
+    this.#cancel?.();
     this.#cancel = null;
     numbered.delete(this.#number);
     return this.#updateWait();

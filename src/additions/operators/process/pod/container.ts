@@ -7,12 +7,12 @@ import { posix } from 'node:path';
 import { ClusterOptionsError } from '../../../../cluster/options/options.ts';
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
 import type { Container, Pod, Probe } from '../../../../kubernetes/kinds/pod/types.ts';
+import { probeActionOf } from '../../../../kubernetes/protocol/probe-action.ts';
 import type { ProbeAction } from '../../../../kubernetes/protocol/runtime.ts';
 import { environmentOf, expand } from '../../../../node/kubelet/container/environment.ts';
 import type { PodHost } from '../../../../node/kubelet/context/downward.ts';
 import type { ObjectSource } from '../../../../node/kubelet/context/object-cache.ts';
-import type { EnvironmentScope } from '../../../../node/kubelet/context/pod-context.ts';
-import { probeActionOf } from '../../../../node/kubelet/probes/probe-action.ts';
+import { addressOf, type EnvironmentScope } from '../../../../node/kubelet/context/pod-context.ts';
 import { volumeContentOf } from '../../../../node/kubelet/volumes/volume-content.ts';
 import type { ObjectHistory } from '../../core/object-history.ts';
 
@@ -42,7 +42,7 @@ export class OperatorContainer {
 
   /** Returns null for a probe that runs a command. */
   probeAction(probe: Probe): ProbeAction | null {
-    return probeActionOf(probe, this.spec, this.#scope);
+    return probeActionOf(probe, this.spec, addressOf(this.#scope));
   }
 
   /** Throws ClusterOptionsError if a Secret or a ConfigMap is missing. */

@@ -73,15 +73,6 @@ export function idleContainers({ pods, owners }: Manifests, exempt: readonly str
   ].filter(({ object }) => !builtInPod.test(nameOf(object)) && !isBeingDeleted(object));
   return groups.flatMap(({ kind, object, template }) => {
     const own = kind === 'pod' ? [object as Pod] : (podsByOwner.get(uidOf(object)) ?? []);
-    const failure = (object as PodOwner).status?.conditions?.find(
-      ({ type, status }) => type === 'Failed' && status === 'True',
-    );
-    // The Job of a CronJob has a successor, and a crash has a finding of its own.
-    if (failure?.reason === 'DeadlineExceeded' && controllerOf(object) === undefined)
-      return {
-        text: `${titleOf(kind, object)} has failed, because it missed its deadline. Raise activeDeadlineSeconds, or delete it`,
-        isFinal: true,
-      };
     const hasRun = (name: string): boolean => own.some((pod) => hasStarted(statusOf(pod, name)));
     const idle = containersIn(template).find(({ name }) => !exempt.includes(name) && !hasRun(name));
     if (idle === undefined) return [];

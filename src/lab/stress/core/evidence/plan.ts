@@ -1,11 +1,41 @@
 /**
- * Finds the steps of a fault plan that had no effect. A stress run with such a step has not tested what the user meant,
+ * Finds the steps of a fault plan that had no effect, or none on the load. A stress run with such a step has not tested what the user meant,
  * so its outcome is `unknown` instead of `ok`.
  */
 import { faultNames } from '../../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../../cluster/faults/core/plan.ts';
 import { readyFaultPlans } from '../../../../cluster/faults/core/ready-plans.ts';
 import { type FaultReport, faultProblem, type InjectedFault } from '../../../../cluster/faults/core/report.ts';
+import { nameOf } from '../../../../kubernetes/api/object-meta.ts';
+import type { Pod } from '../../../../kubernetes/kinds/pod/types.ts';
+import type { Doubt } from './rule.ts';
+
+interface Use {
+  /** The paths of the pods and actors that have talked to others during the load. Null if that is not known. */
+  readonly talkers: ReadonlySet<string> | null;
+  /** The pods when the load began. */
+  readonly pods: readonly Pod[];
+  readonly actors: readonly string[];
+}
+
+/** Returns a doubt if all faults have hit pods, nodes or actors that took no part in the load. */
+export function unusedTargets(faults: readonly InjectedFault[], { talkers, pods, actors }: Use): readonly Doubt[] {
+  const targets = new Set(faults.flatMap((fault) => (problemOf(fault) === null ? fault.targets : [])));
+  if (talkers === null || targets.size === 0) return [];
+  const usedPods = new Set([...talkers].flatMap((path) => /^pod\/(\S+)/.exec(path)?.[1] ?? []));
+  const usedMembers = new Set([...talkers].map((path) => path.split('/')[0]));
+  const areKnown = [...usedPods].every((name) => pods.some((pod) => nameOf(pod) === name));
+  const isUnused = (target: string): boolean => {
+    const [member = '', ...rest] = target.replace(/ in .*/, '').split('/');
+    const pod = pods.find((each) => nameOf(each) === rest.at(-1));
+    if (pod !== undefined) return !usedPods.has(nameOf(pod));
+    if (actors.includes(member)) return !usedMembers.has(member);
+    const hasUsedPod = pods.some((each) => each.spec.nodeName === member && usedPods.has(nameOf(each)));
+    return /^node-/.test(member) && usedPods.size > 0 && areKnown && !hasUsedPod;
+  };
+  const reason = `the load has never used ${[...targets].join(', ')}. A Service chooses a pod for each connection, so send the header connection: close, or choose another target`;
+  return [...targets].every(isUnused) ? [{ name: 'the faults miss the load', reason }] : [];
+}
 
 /** `plan` is null for a function, whose result is a report if it has run a plan. */
 export function idleSteps(plan: FaultPlan | null, result: unknown): readonly string[] {

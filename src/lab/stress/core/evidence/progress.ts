@@ -1,72 +1,59 @@
 /**
- * Tracks the successes and failures of a user's workload, to tell whether it works again after the faults of a stress
- * run. Each kind of HTTP request counts by itself, because an operation can ignore its failure, and because a service
- * can hang for writes and still serve reads.
+ * Follows the successes and failures of a user's workload, to tell when it has shown that it works again after the
+ * faults of a stress run.
  */
 
-/** The attempts of the operation, or of one kind of request. */
-interface Attempts {
-  /** The number of operations that had ended at the first attempt, and at the last one. */
-  readonly firstOperation: number;
-  readonly lastOperation: number;
-  readonly count: number;
-  readonly lastMs: number;
-  readonly hasSucceeded: boolean;
-  /** The failures since the last success. */
-  readonly failures: { readonly count: number; readonly text: string; readonly isRejection: boolean } | null;
-}
-
-export interface Stall {
-  /** Such as `every POST /orders`. */
-  readonly subject: string;
-  /** The last failure, and its time. */
-  readonly atMs: number;
-  readonly text: string;
-  readonly hasSucceeded: boolean;
-  /** The server has turned the request away, which may be right. */
-  readonly isRejection: boolean;
-}
-
-const operation = 'operation';
-const kindsMax = 200;
-const idleMax = 50;
-/** Fewer failures in a row can be bad luck. */
-export const failuresMin = 3;
-/** A workload has stopped sending a request if it has not done so for this many of the usual intervals. */
-const intervalsMax = 10;
-/**
- * An operation that lasts at least this long and succeeds when it is told to end, such as leading, counts as endless.
- */
+/** A workload is known to have worked at the start of this many successes in a row. */
+const healthyStreak = 10;
+/** After failures that came at intervals, it needs this many of the longest interval without one. */
+const intervalsMin = 5;
+const idleMax = 20;
+/** An operation that lasts this long and succeeds when it is told to end, such as leading, counts as endless. */
 const heldMs = 1_000;
 /** Such an operation shows its progress by the replies that it still gets after this time. */
-const longOperationMs = 5_000;
+export const longOperationMs = 5_000;
+
+export interface RecoveryNeeds {
+  readonly nowMs: number;
+  /** The number of successes in a row after which each replica has served, most likely. */
+  readonly successes: number;
+  /** A slow workload does not have to reach that number, if nothing has failed for this time. */
+  readonly briefMs: number;
+  /** The same for a workload whose failures came at long intervals. */
+  readonly longMs: number;
+}
 
 export class Progress {
-  readonly #attempts = new Map<string, Attempts>();
-  #operations = 0;
-  #endedMs = -Infinity;
-  #servedMs = -Infinity;
-  #hasBegun = false;
-  #isResumed = false;
+  /** The last failure since the last fault. */
+  failure: { readonly atMs: number; readonly text: string } | null = null;
+  /** False if all its operations fail, or last until they are told to end. */
+  hasCompleted = false;
+  /** When the last success or reply came. */
+  servedMs = -Infinity;
+  /** The starts of the last successes. */
+  readonly #startsMs: number[] = [];
+  readonly #lastFaultMs: () => number;
+  #faultMs = -Infinity;
+  #streak = 0;
+  #longestStreak = 0;
+  #resumedStreak = 0;
+  #resumedMs = -Infinity;
   #idleOperations = 0;
   #lastsUntilTold = false;
 
-  /** False for a workload that never succeeds, or whose operations last until they are told to end. */
-  get hasBegun(): boolean {
-    return this.#hasBegun;
+  constructor(lastFaultMs: () => number) {
+    this.#lastFaultMs = lastFaultMs;
   }
 
-  /** True for a workload that has given up, or has finished its work. */
-  get isIdle(): boolean {
-    return this.#idleOperations >= idleMax;
+  /** When it was last known to work. */
+  get healthyMs(): number {
+    return this.#startsMs.at(-healthyStreak) ?? -Infinity;
   }
 
-  /** Describes the last operation that did something, if only idle ones have followed it. */
-  get lastWork(): { readonly endMs: number; readonly hasFailed: boolean } | null {
-    const isLastFailure = ({ failures, lastOperation }: Attempts): boolean =>
-      failures?.isRejection === false && lastOperation === this.#operations - 1;
-    const hasFailed = [...this.#attempts.values()].some(isLastFailure);
-    return this.#idleOperations === 0 ? null : { endMs: this.#attempts.get(operation)?.lastMs ?? -Infinity, hasFailed };
+  resume(nowMs: number): void {
+    this.#resumedMs = nowMs;
+    this.#resumedStreak = 0;
+    this.#idleOperations = 0;
   }
 
   /** Takes an operation that has sent nothing and taken no time, although others of the workload send requests. */
@@ -74,88 +61,56 @@ export class Progress {
     this.#idleOperations += 1;
   }
 
-  resume(nowMs: number): void {
-    this.#isResumed = true;
-    this.#endedMs = nowMs;
+  /** `isTold` is true if the operation has ended after the signal. */
+  noteSuccess(startMs: number, endMs: number, isTold: boolean): void {
+    this.hasCompleted ||= !isTold;
+    this.#lastsUntilTold ||= isTold && endMs - startMs >= heldMs;
+    this.servedMs = Math.max(this.servedMs, startMs);
+    this.#succeed(startMs);
   }
 
-  /** `failure` is null for a success, which only speaks for the time when the operation began. */
-  noteOperation(startMs: number, endMs: number, failure: string | null): void {
-    this.#hasBegun ||= failure === null;
-    this.#end(startMs, endMs, failure);
-  }
-
-  /** Takes an operation that has ended after it was told to. */
-  noteLastOperation(startMs: number, endMs: number, failure: string | null): void {
-    this.#lastsUntilTold ||= failure === null && endMs - startMs >= heldMs;
-    this.#end(this.#isResumed ? endMs : startMs, endMs, failure);
-  }
-
-  #end(servedMs: number, endMs: number, failure: string | null): void {
-    this.#note(operation, endMs, failure);
-    this.#operations += 1;
-    this.#idleOperations = 0;
-    this.#endedMs = endMs;
-    if (failure === null) this.#servedMs = Math.max(this.#servedMs, servedMs);
-  }
-
-  noteRequest(kind: string, nowMs: number, failure: string | null, isRejection = false): void {
-    if (this.#attempts.has(kind) || this.#attempts.size < kindsMax) this.#note(kind, nowMs, failure, isRejection);
-    if (failure === null || isRejection) this.noteReply(nowMs);
-  }
-
-  /** Takes a successful reply of any server. */
+  /** Takes a reply of any server, which shows progress only within an endless operation. */
   noteReply(nowMs: number): void {
-    if (!this.#lastsUntilTold || nowMs - this.#endedMs < longOperationMs) return;
-    this.#note(operation, nowMs, null);
-    this.#servedMs = nowMs;
+    if (this.hasCompleted && !(this.#lastsUntilTold && nowMs - this.#resumedMs >= longOperationMs)) return;
+    this.servedMs = nowMs;
+    this.#succeed(nowMs);
   }
 
-  isServedSince(healedMs: number): boolean {
-    return this.#servedMs >= healedMs;
+  noteFailure(atMs: number, text: string): void {
+    this.#followFaults();
+    this.failure = { atMs, text };
+    this.#longestStreak = Math.max(this.#longestStreak, this.#streak);
+    this.#streak = 0;
+    this.#resumedStreak = 0;
+    this.#idleOperations = 0;
   }
 
-  /** Returns whether it has been served since that time, and nothing that it repeats is failing. */
-  hasRecovered(healedMs: number): boolean {
-    return this.isServedSince(healedMs) && this.#failing(healedMs).length === 0;
+  /** Returns whether it has worked since it was resumed, or has nothing more to do. */
+  hasRecovered({ nowMs, successes, briefMs, longMs }: RecoveryNeeds): boolean {
+    const quietMs = nowMs - Math.max(this.#resumedMs, this.failure?.atMs ?? -Infinity);
+    if (this.#resumedStreak === 0) return this.#idleOperations >= (quietMs < briefMs ? idleMax : 1);
+    const isSteady = this.failure === null || this.#streak >= intervalsMin * (this.#longestStreak + 1);
+    return (this.#resumedStreak >= successes || quietMs >= briefMs) && (isSteady || quietMs >= longMs);
   }
 
-  /** Returns what has failed again and again, and still did after that time. A request comes before its operation. */
-  stallAfter(afterMs: number, healedMs: number): Stall | null {
-    const stalls = this.#failing(healedMs).flatMap(([kind, { failures, lastMs, hasSucceeded }]) =>
-      failures !== null && failures.count >= failuresMin && lastMs > afterMs
-        ? {
-            subject: `every ${kind}`,
-            atMs: lastMs,
-            text: failures.text,
-            hasSucceeded,
-            isRejection: failures.isRejection,
-          }
-        : [],
-    );
-    return stalls.find(({ subject }) => subject !== `every ${operation}`) ?? stalls[0] ?? null;
+  #succeed(startMs: number): void {
+    this.#followFaults();
+    if (this.#startsMs.push(startMs) > healthyStreak) this.#startsMs.shift();
+    this.#streak += 1;
+    this.#resumedStreak += 1;
+    this.#idleOperations = 0;
   }
 
-  /** Rejections count only if the request has worked before, and if a fault may have changed that. */
-  #failing(healedMs: number): readonly (readonly [string, Attempts])[] {
-    return [...this.#attempts].filter(([kind, { failures, count, firstOperation, lastOperation, hasSucceeded }]) => {
-      if (failures === null || kind === operation) return failures !== null;
-      if (failures.isRejection && !(hasSucceeded && healedMs > -Infinity)) return false;
-      const interval = Math.max(1, (lastOperation - firstOperation) / (count - 1));
-      return count > 1 && this.#operations - lastOperation <= intervalsMax * interval;
-    });
+  #followFaults(): void {
+    if (this.#lastFaultMs() === this.#faultMs) return;
+    this.#faultMs = this.#lastFaultMs();
+    this.#streak = 0;
+    this.#longestStreak = 0;
+    this.failure = null;
   }
+}
 
-  #note(kind: string, nowMs: number, text: string | null, isRejection = false): void {
-    const first = { firstOperation: this.#operations, count: 0, hasSucceeded: false, failures: null };
-    const { firstOperation, count, hasSucceeded, failures } = this.#attempts.get(kind) ?? first;
-    this.#attempts.set(kind, {
-      firstOperation,
-      lastOperation: this.#operations,
-      count: count + 1,
-      lastMs: nowMs,
-      hasSucceeded: hasSucceeded || text === null,
-      failures: text === null ? null : { count: (failures?.count ?? 0) + 1, text, isRejection },
-    });
-  }
+/** Returns after how many random choices each of these replicas has been chosen, in 99 of 100 cases. */
+export function choicesToReach(replicas: number): number {
+  return replicas <= 1 ? 1 : Math.ceil(Math.log(100 * replicas) / Math.log(replicas / (replicas - 1)));
 }

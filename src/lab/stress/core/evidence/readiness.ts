@@ -7,7 +7,7 @@ import { compileLabelSelector, matchesLabels } from '../../../../kubernetes/api/
 import { isConditionTrue } from '../../../../kubernetes/kinds/condition.ts';
 import { statusesOf } from '../../../../kubernetes/kinds/pod/references.ts';
 import type { ContainerStatus, Pod } from '../../../../kubernetes/kinds/pod/types.ts';
-import { startupMs } from '../crash-rule.ts';
+import { startupMs } from '../container-ends.ts';
 import { builtInPod, type Manifests, titleOf } from './containers.ts';
 
 export const readinessClaim = 'they are ready after the faults';

@@ -3,12 +3,16 @@
  * resolves whatever the status is, so an operation can seem to succeed although its server never served it.
  */
 
-import { failuresMin } from './progress.ts';
-
 /** The number of requests by status. Null stands for no reply. */
 type StatusCounts = Map<number | null, number>;
 
 const kindsMax = 200;
+/** Fewer failures can be bad luck. */
+const failuresMin = 3;
+/** A workload has stopped sending a kind of request if it has sent this many others since. */
+const othersMax = 20;
+/** A service says with this that something is sold out, and hardly because of a fault. */
+const unprocessable = 422;
 const readMethod = /^(?:GET|HEAD|OPTIONS) /;
 /** With these, a server says that it has considered a request, and that its state forbids it. */
 const conflicts: ReadonlySet<number> = new Set([402, 409, 410, 412]);
@@ -20,18 +24,36 @@ export function failureOf(status: number | null): string | null {
 }
 
 /** Returns whether a server has turned a request away. That may be right, but not for all of them. */
-export function isRejection(status: number | null): boolean {
+function isRejection(status: number | null): boolean {
   return status !== null && status >= 400 && status < 500 && !conflicts.has(status);
+}
+
+function isSuccess(status: number | null): boolean {
+  return !isRejection(status) && failureOf(status) === null;
 }
 
 /** The statuses that each kind of request has had. */
 export class Replies {
   readonly byKind = new Map<string, StatusCounts>();
+  /** The kinds that have worked before and were then turned away, with the number of their last request. */
+  readonly #turnedAway = new Map<string, { readonly status: number; readonly number: number }>();
+  #count = 0;
 
   add(kind: string, status: number | null, count = 1): void {
     const key = this.byKind.has(kind) || this.byKind.size < kindsMax ? kind : 'GET of further paths';
     const counts: StatusCounts = this.byKind.get(key) ?? new Map();
     this.byKind.set(key, counts.set(status, count + (counts.get(status) ?? 0)));
+    this.#count += count;
+    const hasWorked = [...counts.keys()].some(isSuccess);
+    if (status !== null && isRejection(status) && status !== unprocessable && hasWorked)
+      this.#turnedAway.set(key, { status, number: this.#count });
+    else this.#turnedAway.delete(key);
+  }
+
+  /** Describes a kind of request that used to work, and that a server has turned away the last time. */
+  get rejection(): string | null {
+    const [kind, last] = [...this.#turnedAway].find(([, { number }]) => this.#count - number < othersMax) ?? [];
+    return last === undefined ? null : `${kind} ended with HTTP status ${last.status}`;
   }
 
   /** Returns a text if no server has replied without an error of its own. */
@@ -49,8 +71,7 @@ export function neverSuccessfulRequests(ofWorkloads: readonly Replies[]): readon
   const joined = new Replies();
   for (const [kind, counts] of ofWorkloads.flatMap(({ byKind }) => [...byKind]))
     for (const [status, count] of counts) joined.add(kind, status, count);
-  const neverSucceeded = (counts: StatusCounts): boolean =>
-    counts.size > 0 && [...counts.keys()].every((status) => isRejection(status) || failureOf(status) !== null);
+  const neverSucceeded = (counts: StatusCounts): boolean => counts.size > 0 && ![...counts.keys()].some(isSuccess);
   const advice = (what: string): string =>
     `Check the URL, the body and the credentials. If it must fail, also send ${what} that succeeds, or send it from check`;
   const writes = [...joined.byKind]
@@ -79,13 +100,15 @@ function listed(counts: StatusCounts): string {
 export class OperationRequests {
   readonly #kinds = new Map<string, { readonly status: number | null; readonly successes: number }>();
 
-  /** Must be called when a request is sent. Returns the function that takes its status. */
-  begin(request: string): (status: number | null) => void {
+  /** Must be called when a request is sent. The result takes its status, and describes a failure. */
+  begin(request: string): (status: number | null) => string | null {
     const before = this.#kinds.get(request)?.successes ?? 0;
     return (status) => {
       const successes = (this.#kinds.get(request)?.successes ?? 0) + Number(failureOf(status) === null);
       // A client cancels the slower one of two hedged requests.
-      if (status !== null || successes === before) this.#kinds.set(request, { status, successes });
+      if (status === null && successes > before) return null;
+      this.#kinds.set(request, { status, successes });
+      return failureOf(status);
     };
   }
 

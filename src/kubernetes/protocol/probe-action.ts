@@ -2,18 +2,16 @@
  * Converts an `httpGet`, `tcpSocket` or `grpc` probe or hook into the request that the container runtime executes.
  * Models kubernetes pkg/probe and pkg/kubelet/prober/prober.go.
  */
-import type { IntOrString } from '../../../kubernetes/api/int-or-string.ts';
-import type { Container, Handler, Probe } from '../../../kubernetes/kinds/pod/types.ts';
-import type { ProbeAction } from '../../../kubernetes/protocol/runtime.ts';
-import { addressOf, type EnvironmentScope } from '../context/pod-context.ts';
+import type { IntOrString } from '../api/int-or-string.ts';
+import type { Container, Handler, Probe } from '../kinds/pod/types.ts';
+import type { ProbeAction } from './runtime.ts';
 
-/** Returns null for a handler without httpGet, tcpSocket and grpc. */
+/** `address` is that of the pod. Returns null for a handler without httpGet, tcpSocket and grpc. */
 export function probeActionOf(
   handler: Handler & Pick<Probe, 'grpc'>,
   container: Container,
-  scope: EnvironmentScope,
+  address: string,
 ): ProbeAction | null {
-  const address = addressOf(scope);
   if (handler.httpGet !== undefined) {
     const { host, port, path = '/', scheme, httpHeaders = [] } = handler.httpGet;
     return {
@@ -31,6 +29,12 @@ export function probeActionOf(
   }
   if (handler.grpc !== undefined) return { type: 'grpc', port: handler.grpc.port, service: handler.grpc.service ?? '' };
   return null;
+}
+
+/** Says what a probe tries, such as `GET /healthz at port 80`. */
+export function probeText({ exec, httpGet, tcpSocket, grpc }: Probe): string {
+  if (httpGet !== undefined) return `GET ${httpGet.path ?? '/'} at port ${httpGet.port}`;
+  return exec?.command?.join(' ') ?? `a connection to port ${(tcpSocket ?? grpc)?.port}`;
 }
 
 function portNumber(port: IntOrString, container: Container): number {

@@ -1,0 +1,138 @@
+/**
+ * The last part of a stress run, after the faults and the first `check`. It lasts until the user's system has shown that
+ * it is well: its pods are ready, its workloads are served, its timers have fired, its probes pass and its Jobs have
+ * ended. What has not happened in time becomes a finding.
+ */
+import type { Cluster } from '../../cluster/cluster.ts';
+import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
+import { attempt, poll } from '../common/attempt.ts';
+import { type IdleContainer, idleContainers, type Manifests } from './core/evidence/containers.ts';
+import { type UnfinishedJob, unfinishedJobs } from './core/evidence/jobs.ts';
+import { readinessClaim, type Unready, unreadyOwners } from './core/evidence/readiness.ts';
+import { gapsOf } from './core/evidence/rule.ts';
+import type { Topic } from './core/incidents.ts';
+import { type CheckResult, type Finding, findingOf, unknownFinding } from './core/verdict.ts';
+import { type Evidence, listManifests } from './evidence.ts';
+import type { IncidentLog } from './incident-log.ts';
+import type { Load } from './load.ts';
+import type { PodCrashes } from './pod-crashes.ts';
+import { failingProbes } from './probe-pods.ts';
+import { maxWaitMs } from './workload.ts';
+
+interface CalmParts {
+  readonly log: IncidentLog;
+  readonly load: Load;
+  readonly crashes: PodCrashes;
+  readonly evidence: Evidence;
+  readonly hasEnded: () => boolean;
+}
+
+interface PodState {
+  readonly manifests: Manifests;
+  readonly idle: readonly IdleContainer[];
+  readonly unready: readonly Unready[];
+  readonly jobs: readonly UnfinishedJob[];
+  readonly probes: readonly string[];
+}
+
+const jobFailures: Topic = { about: 'pods', claim: 'their Jobs complete', outcome: 'unknown' };
+
+export class CalmPeriod {
+  readonly #cluster: Cluster;
+  readonly #parts: CalmParts;
+  /** The Jobs that existed at the beginning, because a CronJob can always have one that is running. */
+  #jobs: ReadonlySet<string | undefined> | undefined;
+
+  constructor(cluster: Cluster, parts: CalmParts) {
+    this.#cluster = cluster;
+    this.#parts = parts;
+  }
+
+  async run(): Promise<readonly CheckResult[]> {
+    const { log, load, crashes, evidence } = this.#parts;
+    const { options, timeouts } = this.#cluster.inspection;
+    const hasPods = options.kubernetes && !hasFakeContainers(options);
+    const beganMs = this.#cluster.nowMs();
+    const isReady = ({ idle, unready }: PodState): boolean =>
+      idle.length > 0 ? idle.every(({ isFinal }) => isFinal) : unready.length === 0;
+    const isWell = (state: PodState): boolean =>
+      isReady(state) && crashes.areUp(state.manifests.pods) && state.probes.length === 0 && !this.#hasRunningJob(state);
+    const first = hasPods ? await this.#awaitPods(isReady, false) : null;
+    const isStuck = hasPods && (first === null || !isReady(first));
+    const timers = [...(timeouts?.pending ?? [])].filter(({ dueMs }) => dueMs <= this.#cluster.nowMs() + maxWaitMs);
+    const stalls = isStuck || this.#isOver() ? [] : await load.recover(evidence.requestsMin);
+    const haveFired = (): boolean => !timers.some((each) => timeouts?.pending.has(each) && each.isAwaited());
+    if (stalls.length === 0) await poll(this.#cluster, haveFired, (is) => is || this.#isOver(), maxWaitMs, 200);
+    const last = hasPods && !isStuck ? await this.#awaitPods(isWell, true) : first;
+    if (last !== null && !this.#isOver()) crashes.giveUp(last.manifests.pods, beganMs + log.recoveryMs);
+    if (this.#isOver() || !hasPods) return stalls;
+    if (last === null) return [...stalls, ...gapsOf('containers', 'pods', ['the API does not list the pods'])];
+    if (last.idle.length === 0) this.#recordJobs(last);
+    return [...stalls, ...this.#podFindings(last), ...evidence.unusedNames(last.manifests)];
+  }
+
+  #isOver(): boolean {
+    return this.#parts.hasEnded() || this.#parts.log.hasViolation;
+  }
+
+  /** Resolves with the last state, or with null if the API does not respond. */
+  #awaitPods(isFinal: (state: PodState) => boolean, runsProbes: boolean): Promise<PodState | null> {
+    const { inspection } = this.#cluster;
+    const { crashes, evidence, load } = this.#parts;
+    const read = async (): Promise<PodState | null> => {
+      const listed = await attempt(() => listManifests(this.#cluster));
+      if (listed.type !== 'done') return null;
+      const manifests = listed.value;
+      const exempt = crashes.failingPods;
+      const jobs = unfinishedJobs(manifests, exempt);
+      this.#jobs ??= new Set(jobs.map(({ uid }) => uid));
+      return {
+        manifests,
+        jobs,
+        idle: idleContainers(manifests, inspection.options.notSimulated.containers ?? []),
+        unready: unreadyOwners(manifests, { former: evidence.formerPods, exempt, wallMs: inspection.clock.wallMs() }),
+        probes: runsProbes
+          ? await failingProbes(
+              inspection,
+              manifests.pods.filter((pod) => !crashes.isFailing(pod)),
+            )
+          : [],
+      };
+    };
+    return poll(this.#cluster, read, (state) => this.#isOver() || (state !== null && isFinal(state)), load.recoveryMs);
+  }
+
+  #hasRunningJob({ jobs, idle }: PodState): boolean {
+    const { accepted } = this.#parts.log;
+    const isAwaited = ({ name, uid, failure }: UnfinishedJob): boolean =>
+      failure === null && this.#jobs?.has(uid) === true && !accepted.includes(name);
+    return idle.length === 0 && jobs.some(isAwaited);
+  }
+
+  /** No fault explains that the work of a Job is never done, unless a later Job makes up for it. */
+  #recordJobs({ jobs }: PodState): void {
+    const atMs = this.#cluster.nowMs();
+    for (const { name, uid, failure, hasSuccessor } of jobs) {
+      if (failure === null && !this.#jobs?.has(uid)) continue;
+      const excuse = hasSuccessor && failure !== null ? 'fault' : 'none';
+      this.#parts.log.add({ topic: jobFailures, name, error: failure ?? '', atMs, healthyMs: -Infinity, excuse });
+    }
+  }
+
+  #podFindings({ idle, unready, probes }: PodState): readonly Finding[] {
+    const { log, load } = this.#parts;
+    if (idle.length > 0) return gapsOf('containers', 'pods', [...new Set(idle.map(({ text }) => text))]);
+    const lost = [...unready.flatMap(({ wasReady, text }) => (wasReady ? text : [])), ...probes].map(
+      (text) => `after ${Math.round(load.recoveryMs / 1_000)} s, ${text}`,
+    );
+    if (lost.length === 0)
+      return gapsOf(
+        'containers',
+        'pods',
+        unready.map(({ text }) => `${text}. Let setup wait until it is ready`),
+      );
+    return log.faults.isInForce()
+      ? [unknownFinding('pods', readinessClaim, `${lost[0]}. A fault is still in force: heal it before the run ends`)]
+      : [findingOf('pods', readinessClaim, lost)];
+  }
+}
