@@ -63,6 +63,11 @@ export class IncidentLog {
     this.#onAdd(incident);
   }
 
+  /** Takes back an incident that a later one describes better. */
+  remove(incident: Incident): void {
+    this.#incidents.splice(this.#incidents.lastIndexOf(incident), 1);
+  }
+
   isAllowed({ excuse, name }: Pick<Incident, 'excuse' | 'name'>): boolean {
     return excuse === 'allowed' || this.accepted.includes(name);
   }

@@ -8,7 +8,7 @@ import type { HttpReply, Observer } from '../user-code/observe.ts';
 import { causesOf, sourceOf } from '../user-code/user-lines.ts';
 import { longOperationMs } from './core/evidence/progress.ts';
 import { failureOf, OperationRequests } from './core/evidence/replies.ts';
-import type { Incident, Topic } from './core/incidents.ts';
+import { acceptAdvice, type Incident, type Topic } from './core/incidents.ts';
 import type { IncidentLog } from './incident-log.ts';
 
 export interface OpenRequest {
@@ -78,6 +78,11 @@ export class Operation implements Observer {
     };
   }
 
+  /** HTTP has its own record, and a connection that breaks after the operation is not its concern. */
+  onSocketError(error: Error): void {
+    if (this.#held !== null && this.sent === 0) this.#failRequest(this.#nameOf(error));
+  }
+
   onAssertion(error: Error): void {
     if (this.#held === null) queueMicrotask(() => this.#noteSwallowed(error));
     else this.#assertions.add(error);
@@ -89,7 +94,7 @@ export class Operation implements Observer {
     this.#held = null;
     if (outcome.type === 'conflict') return;
     const error = outcome.type === 'done' ? '' : errorText(outcome.error);
-    for (const incident of held) this.#record({ ...incident, error, remedy: this.#remedyFor(error) });
+    for (const incident of held) this.#record({ ...incident, error, remedy: remedyFor(incident.name, error) });
     if (outcome.type === 'failed') return;
     for (const assertion of this.#assertions) this.#noteSwallowed(assertion);
     if (outcome.type === 'done' && outcome.value === false) this.#noteWrong('returned false', '');
@@ -98,10 +103,14 @@ export class Operation implements Observer {
 
   /** Takes an error that a fault can cause. */
   fail(error: Error): void {
-    const { code, name } = causesOf(error).at(-1) as Error & { readonly code?: unknown };
     const text = errorText(error);
-    const what = `${this.#parts.topic.about} failed with ${typeof code === 'string' ? code : name}`;
-    this.#record({ ...this.#incident(what), error: text, remedy: this.#remedyFor(text) });
+    const name = this.#nameOf(error);
+    this.#record({ ...this.#incident(name), error: text, remedy: remedyFor(name, text) });
+  }
+
+  #nameOf(error: Error): string {
+    const { code, name } = causesOf(error).at(-1) as Error & { readonly code?: unknown };
+    return `${this.#parts.topic.about} failed with ${typeof code === 'string' ? code : name}`;
   }
 
   #failRequest(name: string): void {
@@ -126,14 +135,6 @@ export class Operation implements Observer {
     return { topic, name, error: '', atMs: nowMs(), healthyMs: this.#start.healthyMs, excuse: 'fault' };
   }
 
-  #remedyFor(error: string): string | undefined {
-    if (error.includes('getaddrinfo'))
-      return 'Check the name. On threads, a test cannot resolve that of a Service: call its clusterIP, or the port of cluster.publish';
-    return error.includes('ECONNREFUSED')
-      ? 'If the service was still starting, wait in setup until it responds'
-      : undefined;
-  }
-
   #record(incident: Incident): void {
     const { log, onFailure } = this.#parts;
     log.add(incident);
@@ -141,6 +142,14 @@ export class Operation implements Observer {
     this.hasFailed = true;
     onFailure?.(incident);
   }
+}
+
+function remedyFor(name: string, error: string): string | undefined {
+  if (error.includes('getaddrinfo'))
+    return `On threads, a test cannot resolve the name of a Service: call its clusterIP, or the port of cluster.publish. ${acceptAdvice(name)}`;
+  return error.includes('ECONNREFUSED')
+    ? `If the service was still starting, wait in setup until it responds. ${acceptAdvice(name)}`
+    : undefined;
 }
 
 /** `fetch` has its reason only in the cause of its error. */

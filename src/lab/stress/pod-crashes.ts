@@ -66,7 +66,8 @@ export class PodCrashes {
   readonly #cluster: Cluster;
   readonly #log: IncidentLog;
   readonly #classify: CrashClassifier | undefined;
-  /** These two are by `keyOf`. */
+  /** These are by `keyOf`. A handler may see an exception first, and end the process only then. */
+  readonly #thrown = new Map<string, Incident>();
   readonly #downfalls = new Map<string, Downfall>();
   readonly #probed = new Map<string, Probed>();
 
@@ -124,6 +125,10 @@ export class PodCrashes {
     const end = exception === undefined ? reported : { ...reported, exception };
     const key = keyOf(end);
     const incident = this.#incidentOf(end);
+    const thrown = this.#thrown.get(key);
+    if (thrown !== undefined && thrown.error === exception && end.type !== 'threw') this.#log.remove(thrown);
+    if (incident !== null && end.type === 'threw') this.#thrown.set(key, incident);
+    else if (end.exitCode !== null) this.#thrown.delete(key);
     if (incident !== null) this.#log.add(incident);
     const isAllowed = incident !== null && this.#log.isAllowed(incident);
     if (isAllowed && this.#log.faults.lastMs === -Infinity) this.failingPods.add(`${end.namespace}/${end.pod}`);
@@ -150,15 +155,17 @@ export class PodCrashes {
     // A connection can take minutes to time out, and a container that has not come up is still down.
     const downMs = this.#lastDownfallOf(end)?.atMs ?? startMs;
     const healthyMs = wasUp ? (failure?.healthyMs ?? (isOfNetwork ? startMs : atMs)) : downMs;
-    const isStarting = isOfNetwork && (!wasUp || this.#log.faults.lastMs === -Infinity);
+    const isService = wasUp && end.isLongRunning;
+    // Before any fault, a service can be ready earlier than its database. That explains only what happens soon.
+    const isEarly = isService && this.#log.faults.lastMs === -Infinity;
+    const isStarting = isOfNetwork && (!isService || isEarly);
     const isFatal = isBug || (exception !== undefined && type !== 'threw');
     const byRule = isStarting ? 'start' : isFatal ? 'none' : 'fault';
     const name = `container ${container} ${howOf(end)}`;
     const incident = { topic: podCrashes, name, place: podName(namespace, pod), error, atMs };
     const ruled = this.#rulingOn(end);
     if (ruled !== undefined) return { ...incident, healthyMs, ...ruled };
-    // The order of the starts explains nothing that a container does long after them.
-    const sinceMs = isStarting && wasUp ? atMs : healthyMs;
+    const sinceMs = isEarly ? atMs : healthyMs;
     return { ...incident, healthyMs: sinceMs, excuse: byRule, remedy: exception && allowanceOf(container, exception) };
   }
 

@@ -1,10 +1,13 @@
 /**
  * Tells an observer what a piece of the user's code does, without any change to that code: the reply to each of its
- * HTTP requests, and each assertion that fails. It sees `fetch`, undici, `node:http`, `node:http2` and gRPC.
+ * HTTP requests, the errors of the sockets that it opens, and each assertion that fails. It sees the requests of `fetch`,
+ * undici, `node:http`, `node:http2` and gRPC.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
+import type { Socket } from 'node:net';
 import { followAssertions } from '../../platform/nodejs/assertions.ts';
 import { restoreAll, whileUsed } from '../../platform/nodejs/patch.ts';
 import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
@@ -19,6 +22,7 @@ export interface Observer {
   readonly closesConnections: boolean;
   /** Takes the method and path of a request. The result takes its reply. */
   onHttpRequest(request: string): (reply: HttpReply) => void;
+  onSocketError(error: Error): void;
   onAssertion(error: Error): void;
 }
 
@@ -30,6 +34,7 @@ interface Exchange {
   readonly request: { readonly method: string; readonly path: string; addHeader?(name: string, value: string): void };
   readonly response: { readonly statusCode: number };
   readonly error: Error;
+  readonly socket: Socket;
 }
 
 interface Followed {
@@ -80,6 +85,10 @@ function end(request: object, isBroken: boolean): void {
 }
 
 const listeners = Object.entries<(exchange: Exchange) => void>({
+  'net.client.socket': ({ socket }) => {
+    const observer = currentObserver();
+    if (observer !== undefined) socket.once(errorMonitor, (error) => isBreak(error) && observer.onSocketError(error));
+  },
   'undici:request:create': ({ request }) => {
     if (begin(request, request.method, request.path)?.closesConnections) request.addHeader?.('connection', 'close');
   },

@@ -1,6 +1,7 @@
 /** Sabotages passing tests of a service on threads, with the protocols in turn. */
 import { test } from 'vitest';
-import { blueprints, expectVerdict, sabotagesOfTest, sabotagesOfTraffic } from '../../support/cases/sabotage.ts';
+import { expectVerdict, sabotagesOfTest, sabotagesOfTraffic } from '../../support/cases/sabotage.ts';
+import { blueprints } from '../../support/cases/shop-project.ts';
 
 const overHttp = blueprints
   .filter(({ protocol }) => protocol !== 'tcp')

@@ -1,10 +1,10 @@
 /** The rules for evidence that whole runs seldom reach. The sabotage tests have the others. */
 import { describe, expect, test } from 'vitest';
 import { readyFaultPlans } from '../../../src/cluster/faults/core/ready-plans.ts';
-import { exceptionOf } from '../../../src/lab/stress/core/crash-rule.ts';
+import { exceptionOf } from '../../../src/lab/stress/core/container-ends.ts';
 import { unusedImages } from '../../../src/lab/stress/core/evidence/containers.ts';
 import { idleSteps } from '../../../src/lab/stress/core/evidence/plan.ts';
-import { Progress } from '../../../src/lab/stress/core/evidence/progress.ts';
+import { choicesToReach, Progress } from '../../../src/lab/stress/core/evidence/progress.ts';
 import { unreadyOwners } from '../../../src/lab/stress/core/evidence/readiness.ts';
 import { OperationRequests } from '../../../src/lab/stress/core/evidence/replies.ts';
 
@@ -31,44 +31,52 @@ describe('a plan', () => {
 });
 
 describe('progress', () => {
-  test('needs an operation that began after the fault', () => {
-    const progress = new Progress();
-    progress.noteOperation(900, 1_100, null);
-    expect(progress.hasRecovered(1_000)).toBe(false);
-    progress.noteOperation(1_100, 1_200, null);
-    expect(progress.hasRecovered(1_000)).toBe(true);
+  const needs = { successes: 3, briefMs: 7_000, longMs: 30_000 };
+  const succeed = (progress: Progress, count: number, atMs = 0) => {
+    for (let index = 0; index < count; index += 1) progress.noteSuccess(atMs, atMs, false);
+  };
+
+  test('needs successes in a row in the calm period, or some time without a failure', () => {
+    const progress = new Progress(() => 0);
+    succeed(progress, 9);
+    progress.resume(1_000);
+    expect(progress.hasRecovered({ ...needs, nowMs: 60_000 })).toBe(false);
+    succeed(progress, 2);
+    expect([2_000, 8_000].map((nowMs) => progress.hasRecovered({ ...needs, nowMs }))).toEqual([false, true]);
+    succeed(progress, 1);
+    expect(progress.hasRecovered({ ...needs, nowMs: 2_000 })).toBe(true);
   });
 
-  test('does not show in the replies to an operation that polls in vain', () => {
-    const progress = new Progress();
-    progress.noteOperation(0, 100, null);
-    progress.noteReply(7_000);
-    expect(progress.hasRecovered(1_000)).toBe(false);
+  test('needs a streak that is much longer than the intervals between the failures since the last fault', () => {
+    let faultMs = 0;
+    const progress = new Progress(() => faultMs);
+    succeed(progress, 100);
+    faultMs = 500;
+    succeed(progress, 9);
+    progress.noteFailure(900, 'no reply');
+    progress.resume(1_000);
+    succeed(progress, 49);
+    expect(progress.hasRecovered({ ...needs, nowMs: 9_000 })).toBe(false);
+    succeed(progress, 1);
+    expect(progress.hasRecovered({ ...needs, nowMs: 9_000 })).toBe(true);
   });
 
-  test('shows in the later replies of an operation that lasts until it is told to end', () => {
-    const progress = new Progress();
-    progress.noteOperation(0, 100, null);
-    progress.noteLastOperation(100, 2_000, null);
-    progress.noteReply(2_100);
-    expect(progress.hasRecovered(1_000)).toBe(false);
-    progress.noteReply(7_000);
-    expect(progress.hasRecovered(1_000)).toBe(true);
-  });
-
-  test('does not wait for a request that only a fault has caused', () => {
-    const progress = new Progress();
-    const operate = (count: number, fallsBack: boolean) => {
-      for (let index = 0; index < count; index += 1) {
-        if (fallsBack) progress.noteRequest('GET /status', index, 'no reply');
-        progress.noteOperation(index, index, null);
-      }
+  test('shows in replies only for an operation that lasts until it is told to end', () => {
+    const hasRecovered = (isTold: boolean): boolean => {
+      const progress = new Progress(() => 0);
+      succeed(progress, 1);
+      progress.noteSuccess(100, 2_000, isTold);
+      progress.resume(2_000);
+      progress.noteReply(7_000);
+      return progress.hasRecovered({ ...needs, nowMs: 9_000 });
     };
-    operate(5, true);
-    operate(2, false);
-    expect(progress.hasRecovered(0)).toBe(false);
-    operate(20, false);
-    expect(progress.hasRecovered(0)).toBe(true);
+    expect([hasRecovered(false), hasRecovered(true)]).toEqual([false, true]);
+  });
+
+  test.each([2, 3, 10])('reaches each of %i replicas in 99 of 100 cases', (replicas) => {
+    const missChance = (choices: number): number => replicas * (1 - 1 / replicas) ** choices;
+    expect(missChance(choicesToReach(replicas))).toBeLessThanOrEqual(0.01);
+    expect(missChance(choicesToReach(replicas) - 1)).toBeGreaterThan(0.01);
   });
 });
 

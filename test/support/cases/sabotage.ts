@@ -1,32 +1,7 @@
 /** Tests of a service that pass, and ways to sabotage them. No sabotaged test may end in `OK`. */
-import { join } from 'node:path';
 import { expect } from 'vitest';
 import { stress } from '../../../src/lab.ts';
-import { linkPackages, temporaryProject } from '../../platform/io/user-modules/projects.ts';
-
-const protocols = ['fetch', 'http', 'http2', 'grpc', 'tcp'] as const;
-type Protocol = (typeof protocols)[number];
-
-export interface Blueprint {
-  readonly protocol: Protocol;
-  /** The workload catches its errors, and looks at no status. */
-  readonly isCareless: boolean;
-  readonly isOnThreads?: boolean;
-  /** Code of the shop for each request. It has `path` and `wasPaused`, and can return a status, or null to hang. */
-  readonly handler?: string;
-  readonly prelude?: string;
-  readonly workload?: string;
-  /** Orders per second. Default: 4. */
-  readonly rate?: number;
-  /** Further options of the test, as code. */
-  readonly code?: string;
-  readonly mailerCode?: string;
-  readonly steps?: readonly object[];
-  readonly options?: object;
-  readonly mailer?: object;
-  readonly mailerSpec?: object;
-  readonly manifests?: readonly object[];
-}
+import { type Blueprint, build, pause } from './shop-project.ts';
 
 export interface Sabotage {
   readonly change: Partial<Blueprint>;
@@ -40,9 +15,10 @@ export interface Sabotage {
   readonly needsStatus?: true;
   /** Implied by the outcome `violated`. */
   readonly needsFault?: true;
+  /** The test passes if it accepts the names that the verdict prints. */
+  readonly isAcceptable?: true;
 }
 
-const pause = { at: '500ms', pause: 'every pod with app=shop', for: '900ms' };
 const rollout = { steps: [{ at: '300ms', rollout: 'deployment/shop' }], options: { zeroDowntime: true } };
 const secret = (value: string) => ({
   apiVersion: 'v1',
@@ -71,6 +47,8 @@ const violated = (change: Sabotage['change'], says: RegExp, more = {}): Sabotage
 });
 const slow = { needsSimulation: true };
 const ofStatus = { needsStatus: true };
+const acceptable = { isAcceptable: true };
+const careful = { protocol: 'fetch', isCareless: false } as const;
 const cronJob = {
   apiVersion: 'batch/v1',
   kind: 'CronJob',
@@ -93,8 +71,204 @@ const lateJob = {
   },
 };
 
+const job = (spec: object) => ({
+  ...lateJob,
+  spec: {
+    ...spec,
+    template: {
+      metadata: { labels: { app: 'job' } },
+      spec: { restartPolicy: 'Never', containers: [{ name: 'job', image: 'job' }] },
+    },
+  },
+});
+const withJob = (code: string, spec = {}) => ({
+  manifests: [job(spec)],
+  files: { 'job.mjs': code },
+  options: { images: { job: 'job.mjs' } },
+});
+const mailerServer = (status: string) => `import http from 'node:http';
+  let count = 0;
+  http.createServer((_, response) => response.writeHead(${status}).end()).listen(80);`;
+const stock = `assert.equal(await call(host, '/stock'), 200, 'the stock is wrong')`;
+const wrongAssertion = `(async () => assert.equal(1, 2, 'no lamp'))()`;
+
+/** Each of these is noticed in the calm period, or by the record of incidents. */
+const quietSabotages: Readonly<Record<string, Sabotage>> = {
+  'one error long after a fault': unknown(
+    { ...careful, handler: 'if (count === 150) return 503', options: { seconds: 20 } },
+    /status 503.* from which the system had recovered/,
+    { ...slow, ...acceptable, isOfPlan: true },
+  ),
+  'a wait that times out': unknown(
+    {
+      workload: `order(host).then(() => ++count === 1 && cluster.waitFor('pod/none', 'Ready', { timeoutMs: 1 })).then(() => {})`,
+      steps: [],
+    },
+    /order failed with \w+ before any fault/,
+    { ...acceptable, ...slow },
+  ),
+  'one of three replicas that hangs': violated(
+    {
+      ...careful,
+      replicas: 3,
+      handler: 'if (wasPaused) return null',
+      rate: 20,
+      steps: [{ ...pause, at: '2s', pause: 'random pod with app=shop' }],
+    },
+    /makes progress/,
+    slow,
+  ),
+  'a request that waits until the end of the run': unknown(
+    {
+      ...careful,
+      handler: 'if (count === 3) return null',
+      code: `workloads: [{ clients: 2, rate: 4, run: ({ signal }) => call(host, '/orders', signal) }]`,
+      options: { seconds: 8 },
+      steps: [],
+    },
+    /POST \/orders ended with no reply/,
+    { ...slow, ...acceptable },
+  ),
+  'a body that breaks off': unknown(
+    {
+      ...careful,
+      prelude: `createServer((socket) => socket.once('data', () => socket.end('HTTP/1.1 200 OK\\r\\ncontent-length: 9\\r\\n\\r\\nlamp'))).listen(81)`,
+      workload: `cluster.api.list('pods', { selector: 'app=shop' }).then(([pod]) => fetch('http://' + pod.status.podIP + ':81/list')).then(() => order(host))`,
+    },
+    /GET \/list ended with a broken body/,
+    { ...slow, ...acceptable },
+  ),
+  'a refused connection that a client of another protocol ignores': unknown(
+    { protocol: 'tcp', workload: `once(connect(81, '127.0.0.1'), 'connect').catch(() => {}).then(() => order(host))` },
+    /order failed with ECONNREFUSED/,
+    { ...slow, ...acceptable },
+  ),
+  'a workload with a single operation': unknown(
+    { ...careful, rate: 0.1, handler: 'if (wasPaused) return null' },
+    /stopped sending/,
+    {
+      ...slow,
+      ...acceptable,
+      isOfPlan: true,
+    },
+  ),
+  'a workload that finishes before the faults, with a check': unknown(
+    {
+      ...careful,
+      workload: '(count++ ? null : order(host))',
+      handler: 'if (wasPaused) return null',
+      code: 'check() {}',
+    },
+    /stopped sending/,
+    { ...slow, isOfPlan: true },
+  ),
+  'a timer that goes wrong after the check': violated(
+    {
+      ...careful,
+      prelude: 'let isWrong = false; setTimeout(() => (isWrong = true), 20_000)',
+      handler: `if (isWrong && path === '/stock') return 409`,
+      code: `check: async () => ${stock}`,
+    },
+    /the stock is wrong/,
+    slow,
+  ),
+  'an assertion under allSettled': unknown(
+    { workload: `order(host).then(() => Promise.allSettled([${wrongAssertion}]))` },
+    /order swallowed an assertion.*test\.mjs:\d+.*no lamp/,
+    acceptable,
+  ),
+  'an assertion that a check catches': unknown(
+    { code: `check: () => ${wrongAssertion}.catch(() => {})` },
+    /check swallowed an assertion/,
+  ),
+  'an assertion that classify excuses': unknown(
+    {
+      code: `workloads: [{ rate: 4, classify: () => 'refused', run: () => order(host).then(() => ++count === 8 ? ${wrongAssertion} : null) }]`,
+    },
+    /swallowed an assertion/,
+  ),
+  'a workload that returns false': unknown(
+    { workload: 'order(host).then(() => false)' },
+    /order returned false/,
+    acceptable,
+  ),
+  'a check that uses up its data': unknown(
+    { code: `check: ((lost) => () => assert.deepEqual(lost.splice(0), []))(['lamp'])` },
+    /can be luck.*settleMs/,
+  ),
+  'a check that only some replicas pass': violated(
+    {
+      ...careful,
+      replicas: 3,
+      handler: `if (wasPaused && path === '/stock') return 409`,
+      workload: `call(host, '/orders')`,
+      steps: [{ ...pause, pause: 'random pod with app=shop' }],
+      code: `check: async () => ${stock}, settleMs: 5000`,
+    },
+    /the stock is wrong/,
+    slow,
+  ),
+  'a fault that misses the load': unknown(
+    { steps: [{ ...pause, pause: 'every pod with app=mailer' }] },
+    /never used pod\/mailer/,
+    {
+      ...slow,
+      ...acceptable,
+      isOfPlan: true,
+    },
+  ),
+  'a test that judges nothing': unknown({ code: 'workloads: []' }, /only crashes are judged/, acceptable),
+  'a worker that ends with the exit code 0': violated(
+    { mailerCode: 'setTimeout(() => {}, 15_000)' },
+    /container mailer exited with code 0/,
+    slow,
+  ),
+  'a liveness probe with a wrong path': violated(
+    { mailerCode: mailerServer('404'), mailer: { livenessProbe: { httpGet: { port: 80, path: '/helth' } } } },
+    /GET \/helth at port 80: .*404/,
+    slow,
+  ),
+  'a probe that fails once': unknown(
+    {
+      mailerCode: mailerServer('++count === 2 ? 500 : 200'),
+      mailer: { livenessProbe: { httpGet: { port: 80 }, periodSeconds: 1 } },
+      steps: [],
+    },
+    /mailer failed its liveness probe.*500/,
+    { ...slow, ...acceptable },
+  ),
+  'a Job that never ends': unknown(withJob('setInterval(() => {}, 1000)'), /job\/late has not ended/, {
+    ...slow,
+    ...acceptable,
+  }),
+  'a Job that a fault ends for good': unknown(
+    {
+      ...withJob('setTimeout(() => {}, 8000)', { backoffLimit: 0 }),
+      steps: [pause, { at: '1s', kill: 'every pod with app=job' }],
+    },
+    /job\/late has failed/,
+    { ...slow, ...acceptable, isOfPlan: true },
+  ),
+  'a real file': unknown(
+    { workload: `import('node:fs/promises').then(({ stat }) => stat('.')).then(() => order(host))` },
+    /calls .* real I\/O/,
+    { ...slow, ...acceptable },
+  ),
+  'a name outside of the cluster': unknown(
+    { mailerCode: `fetch('http://mail.example.com').catch(() => {}); setInterval(() => {}, 1000)` },
+    /looks up mail.example.com/,
+    { ...slow, ...acceptable },
+  ),
+  'a Dockerfile that starts the module differently': unknown(
+    { files: { Dockerfile: 'FROM node:24\nWORKDIR /app\nCOPY . .\nCMD node shop.mjs\n' } },
+    /would start it differently/,
+    acceptable,
+  ),
+};
+
 /** These do not depend on how the workload talks to the shop. */
 export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
+  ...quietSabotages,
   'a misspelt label': idle({ ...pause, pause: 'every pod with app=shpo' }, /shpo/),
   'a misspelt pod': idle({ at: '1s', kill: 'pod/shpo' }, /shpo/),
   'a misspelt namespace': idle({ ...pause, pause: 'every pod in shpo' }, /shpo/),
@@ -151,7 +325,7 @@ export const sabotagesOfTest: Readonly<Record<string, Sabotage>> = {
   ),
   'a worker that always ends at once': {
     change: { mailerCode: 'void 0' },
-    says: /mailer has 0 of 1 pods ready.*code 0/,
+    says: /mailer.* code 0/,
     needsSimulation: true,
   },
   'a pod that stays unready': violated(
@@ -227,6 +401,15 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     ...slow,
     ...ofStatus,
   }),
+  'a service that fails every tenth request for good': violated(
+    { handler: 'if (wasPaused && count % 10 === 0) return 500', rate: 20 },
+    /makes progress/,
+    { ...slow, ...ofStatus },
+  ),
+  'an error without a fault': unknown({ handler: 'if (count === 3) return 503', steps: [] }, /503.* before any fault/, {
+    ...ofStatus,
+    ...acceptable,
+  }),
   'a service that answers only 500': { change: { handler: 'return 500' }, says: /500/, needsStatus: true },
   'a route that answers only 500': {
     change: { handler: `if (path === '/orders') return 500` },
@@ -268,134 +451,16 @@ export function applies({ needsStatus }: Sabotage, { protocol, isCareless }: Blu
 
 export const withRollout: Partial<Blueprint> = rollout;
 
-const servers: Readonly<Record<Protocol, string>> = {
-  fetch: `http.createServer(({ url }, response) => serve(url, (status) => response.writeHead(status).end()))`,
-  get http() {
-    return this.fetch;
-  },
-  http2: `http2.createServer(({ url }, response) => serve(url, (status) => response.writeHead(status).end()))`,
-  grpc: `http2.createServer(({ url }, response) => serve(url, (status) => {
-    response.addTrailers({ 'grpc-status': { 200: 0, 401: 16, 404: 5, 500: 13, 503: 14 }[status] });
-    response.writeHead(200, { 'content-type': 'application/grpc' }).end();
-  }))`,
-  tcp: `createServer((socket) =>
-    socket.on('error', () => {}).on('data', ([byte]) => serve(byte ? '/orders' : '/stock', (status) => socket.end(Buffer.of(status / 100)))))`,
-};
-
-const overHttp2 = (headers: string, status: string): string => `{
-  const session = http2.connect('http://' + host + ':' + port).on('error', () => {});
-  const stream = session.request({ ':method': 'POST', ':path': path, ${headers} }).on('error', () => {}).end().resume();
-  try { return await ${status}; } finally { session.destroy(); }
-}`;
-
-/** Each resolves with the status. */
-const clients: Readonly<Record<Protocol, string>> = {
-  fetch: `(await fetch('http://' + host + ':' + port + path, { method: 'POST', headers: { connection: 'close' }, signal })).status`,
-  http: `(await once(http.request({ host, port, path, method: 'POST', agent: false, signal }).end(), 'response'))[0].resume().statusCode`,
-  http2: overHttp2('', `once(stream, 'response', { signal }).then(([headers]) => headers[':status'])`),
-  grpc: overHttp2(
-    `'content-type': 'application/grpc'`,
-    `once(stream, 'trailers', { signal }).then(([fields]) => ({ 0: 200, 16: 401, 5: 404, 13: 500, 14: 503 })[fields['grpc-status']])`,
-  ),
-  tcp: `{
-    const socket = connect(port, host);
-    socket.write(Buffer.of(path === '/orders'));
-    try { return 100 * (await once(socket, 'data', { signal }))[0][0]; } finally { socket.destroy(); }
-  }`,
-};
-
-const imports = `import assert from 'node:assert';
-import { once } from 'node:events';
-import http from 'node:http';
-import http2 from 'node:http2';
-import { connect, createServer } from 'node:net';`;
-
-function shopOf({ protocol, handler = '', prelude = '' }: Blueprint): string {
-  return `${imports}
-${prelude};
-let [wasPaused, isStopping, tickMs] = [false, false, performance.now()];
-setInterval(() => { wasPaused ||= performance.now() - tickMs > 700; tickMs = performance.now(); }, 100);
-process.on('SIGTERM', () => { isStopping = true; setTimeout(() => process.exit(), 3000); });
-function serve(path, reply) {
-  const status = (() => { ${handler}; return 200; })();
-  if (status !== null) reply(status);
-}
-${servers[protocol]}.listen(80);`;
-}
-
-function deployment(name: string, container: object = {}, spec: object = {}): object {
-  const labels = { app: name };
-  const template = { metadata: { labels }, spec: { containers: [{ name, image: name, ...container }], ...spec } };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
-    metadata: { name },
-    spec: { selector: { matchLabels: labels }, template },
-  };
-}
-
-function testOf(blueprint: Blueprint): string {
-  const { protocol, isCareless, workload = `order(host)`, rate = 4, steps = [pause], options = {} } = blueprint;
-  const manifests = [
-    ...(blueprint.manifests ?? []),
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: 'shop' },
-      spec: { selector: { app: 'shop' }, ports: [{ port: 80 }] },
-    },
-    deployment('mailer', blueprint.mailer, blueprint.mailerSpec),
-    deployment('shop', { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } }),
-  ];
-  return `${imports}
-import { always, keys$ } from 'threemaster/lab';
-const call = async (host, path, signal = AbortSignal.timeout(2000)) => ${clients[protocol]};
-async function order(host) {
-  for (const path of ['/stock', '/orders']) {
-    if (${isCareless}) { await call(host, path).catch(() => {}); continue; }
-    const status = await call(host, path);
-    if (status !== 200) throw Object.assign(new Error('status ' + status), { response: { status } });
-  }
-}
-const { images, ...options } = ${JSON.stringify(options)};
-const files = Object.entries({ shop: 'shop.mjs', mailer: 'mailer.mjs', ...images });
-let [host, port, gaveUp] = ['shop', 80, false];
-export default {
-  nodes: 1, runtime: 'worker', seconds: 3, log() {},
-  images: Object.fromEntries(files.map(([name, file]) => [name, new URL(file, import.meta.url)])),
-  async setup(cluster) {
-    await cluster.apply(${JSON.stringify(manifests)});
-    await cluster.waitFor('deployment/shop', ({ status }) => status?.readyReplicas === 1);
-    if (${blueprint.isOnThreads}) [host, port] = ['127.0.0.1', (await cluster.publish('shop')).port];
-    await cluster.sleep(500);
-  },
-  workloads: [{ name: 'order', rate: ${rate}, run: ({ cluster, record }) => ${workload} }],
-  faults: { steps: ${JSON.stringify(steps)} },
-  ...options, ${blueprint.code ?? ''}
-};`;
-}
-
-/** Writes a project, and returns the path of its test. */
-export function build(blueprint: Blueprint): string {
-  const files = {
-    'shop.mjs': shopOf(blueprint),
-    'mailer.mjs': blueprint.mailerCode ?? 'setInterval(() => {}, 1000);',
-    'test.mjs': testOf(blueprint),
-  };
-  const folder = temporaryProject(files);
-  linkPackages(folder, 'threemaster');
-  return join(folder, 'test.mjs');
-}
-
 /** Runs a test with a sabotage, or expects it to pass without one. */
 export async function expectVerdict(blueprint: Blueprint, sabotage?: Sabotage, seed = 1): Promise<void> {
   const module = build({ ...blueprint, ...sabotage?.change });
-  const { outcome, text } = await stress({ module, ...(!blueprint.isOnThreads && { simulated: { seed } }) });
+  const test = { module, ...(!blueprint.isOnThreads && { simulated: { seed } }) };
+  const { outcome, text } = await stress(test);
   if (sabotage === undefined) return expect(outcome, text).toBe('ok');
   expect(sabotage.outcome === undefined ? ['violated', 'unknown'] : [sabotage.outcome], text).toContain(outcome);
   expect(text).toMatch(sabotage.says);
+  if (!sabotage.isAcceptable) return;
+  const accept = [...text.matchAll(/accept: (\[.*\])/g)].flatMap(([, names]) => JSON.parse(names));
+  const accepted = await stress({ ...test, accept });
+  expect(accepted.outcome, `${text}\n${accepted.text}`).toBe('ok');
 }
-
-export const blueprints: readonly Blueprint[] = protocols.flatMap((protocol) =>
-  [false, true].map((isCareless) => ({ protocol, isCareless })),
-);

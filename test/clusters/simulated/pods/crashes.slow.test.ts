@@ -69,10 +69,12 @@ test('a deliberate exit during a fault is counted, unless the test forbids it', 
   expect((await run(modules, { ...pauseMaster, classifyCrash: () => 'violation' })).outcome).toBe('violated');
 });
 
-test('an exception that a handler survives is no crash, unless it is a programming error', async () => {
+test('an exception that a handler survives needs a fault, which does not excuse a programming error', async () => {
   const web = (code: string) => server(`if (count === 4) ${code}`, `process.on('uncaughtException', console.error)`);
-  expect((await run({ web: web(`Promise.reject(new Error('gone'))`) })).verdict.outcome).toBe('ok');
-  expect((await run({ web: web(typeError) })).details).toMatch(/had an uncaught exception: TypeError/);
+  const rejecting = { web: web(`Promise.reject(new Error('gone'))`) };
+  expect((await run(rejecting)).details).toMatch(/had an uncaught exception: Error: gone/);
+  expect((await run(rejecting, pauseMaster)).verdict.outcome).toBe('ok');
+  expect((await run({ web: web(typeError) }, pauseMaster)).details).toMatch(/had an uncaught exception: TypeError/);
 });
 
 test('a crash loop after a kill is found, even if each turn takes seconds', async () => {
@@ -112,7 +114,7 @@ test('a failed liveness probe needs a fault', async () => {
   const setup = (cluster: Cluster) =>
     deploy(cluster, 'web', { livenessProbe: { ...livenessProbe, initialDelaySeconds: 1 } });
   const hanging = await run({ web: server('if (count > 6) return') }, { setup, seconds: 4 });
-  expect(hanging.details).toMatch(/pod\/web, container web, failed its liveness or startup probe/);
+  expect(hanging.details).toMatch(/pod\/web, container web failed its liveness or startup probe: GET \/live/);
   const paused = await run({ web: server() }, { setup, seconds: 5, faults: pauseWeb(3_000) });
   expect(paused).toMatchObject({ outcome: 'holds', counted: [expect.stringMatching(/probe during or after a fault/)] });
 });
@@ -122,7 +124,7 @@ test('a crash loop that a fault has begun must end', async () => {
   const locked = `if (Date.now() < since + 12_000) ${exit}`;
   const recovering = await run({ web: server('', atRestarts(locked)) }, { faults: killWeb });
   expect(recovering.outcome, recovering.verdict.text).toBe('holds');
-  expect(recovering.counted).toContainEqual(expect.stringMatching(/again at its restart.*the lock is held/));
+  expect(recovering.counted).toContainEqual(expect.stringMatching(/during or after a fault.*the lock is held/));
   const endless = await run({ web: server('', atRestarts(exit)) }, { faults: killWeb });
   expect(endless.details).toMatch(/keeps crashing after the last fault.*the lock is held/);
   const damaged = await run({ web: server('', atRestarts(`JSON.parse('{')`)) }, { faults: killWeb });
@@ -142,6 +144,28 @@ test('a pod may crash while its server is still starting', async () => {
   expect(result.counted).toEqual([expect.stringMatching(/while its servers were starting: TypeError: fetch failed/)]);
 });
 
+test.each([
+  ['with a probe', {}],
+  ['without a probe', { readinessProbe: undefined }],
+])('a service %s may crash at its start while a fault keeps its database down', async (_, container) => {
+  const setup = (cluster: Cluster) => deploy(cluster, 'db').then(() => deploy(cluster, 'web', container));
+  const migrate = `await fetch('http://db', { signal: AbortSignal.timeout(3_000) })`;
+  const faults = { steps: [{ at: '200ms', pause: 'pod/db', for: '9s' }, ...killWeb.steps] };
+  const { verdict, counted } = await run({ web: server('', migrate), db: server() }, { setup, faults, seconds: 24 });
+  expect(verdict.outcome, verdict.text).toBe('ok');
+  expect(counted).toEqual([expect.stringMatching(/exited with code 1 during or after a fault: .*TimeoutError/)]);
+});
+
+test.each([
+  ['with a probe', {}],
+  ['without a probe', { readinessProbe: undefined }],
+])('a running service %s may not crash of the same error', async (_, container) => {
+  const setup = (cluster: Cluster) => deploy(cluster, 'db').then(() => deploy(cluster, 'web', container));
+  const web = server(`fetch('http://db', { signal: AbortSignal.timeout(300) })`);
+  const faults = { steps: [{ at: '500ms', pause: 'pod/db', for: '1s' }] };
+  expect((await run({ web, db: server() }, { setup, faults })).details).toMatch(/TimeoutError/);
+});
+
 test('classifyCrash lets a pod fail on purpose, and its own mistakes are reported', async () => {
   const modules = { web: server(), flaky: `console.log('on purpose'); process.exit(2)` };
   const setup = (cluster: Cluster) => cluster.apply(service('flaky')).then(() => deploy(cluster, 'web'));
@@ -152,11 +176,11 @@ test('classifyCrash lets a pod fail on purpose, and its own mistakes are reporte
   expect((await run(modules, { setup, classifyCrash: () => true })).details).toMatch(/classifyCrash failed.*true/);
 });
 
-test('a container that cannot start is a violation, also if nobody waits for it', async () => {
+test('a container that cannot start is an obstacle, also if nobody waits for it', async () => {
   const setup = (cluster: Cluster) =>
     cluster.apply(service('job', { command: ['python3', 'job.py'] })).then(() => deploy(cluster, 'web'));
-  const { details } = await run({ web: server(), job: '' }, { setup });
-  expect(details).toMatch(/pod\/job, container job, could not start: .*python3/);
+  const { verdict } = await run({ web: server(), job: '' }, { setup });
+  expect(verdict.text).toMatch(/^UNKNOWN.*obstacle.*pod\/job, container job.*python3/s);
 });
 
 test.each([
@@ -180,7 +204,7 @@ test('a pod that never reaches its server is a violation', async () => {
   const setup = (cluster: Cluster) =>
     cluster.apply(service('job', {}, { restartPolicy: 'Never' })).then(() => deploy(cluster, 'web'));
   const { details } = await run({ web: server(), job: `await fetch('http://misspelt')` }, { setup });
-  expect(details).toMatch(/pod\/job, container job, never came up, and exited with code 1: TypeError: fetch failed/);
+  expect(details).toMatch(/pod\/job never came up, container job exited with code 1: TypeError: fetch failed/);
 });
 
 test('an uncaught error during teardown is a violation', async () => {

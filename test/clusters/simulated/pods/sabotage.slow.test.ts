@@ -4,13 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { fuzz } from '../../../../src/lab.ts';
 import {
   applies,
-  blueprints,
-  build,
   expectVerdict,
   sabotagesOfTest,
   sabotagesOfTraffic,
   withRollout,
 } from '../../../support/cases/sabotage.ts';
+import { blueprints, build } from '../../../support/cases/shop-project.ts';
 
 const firstSeed = Number(process.env['PROPERTY_SEED'] ?? 1);
 
