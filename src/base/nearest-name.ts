@@ -29,7 +29,7 @@ function overlap(one: string, other: string): boolean {
 }
 
 /** Counts insertions, deletions, substitutions and swaps of neighbours (optimal string alignment). */
-function editDistance(from: string, to: string): number {
+export function editDistance(from: string, to: string): number {
   const rows: number[][] = [];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;
   for (let row = 0; row <= from.length; row += 1) {

@@ -27,6 +27,7 @@ import { type PlannedFaults, type PlannedStep, parseFaultPlan } from './core/par
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
 import type { FaultProgress, FaultReport } from './core/report.ts';
+import type { SeenRequests } from './core/seen-requests.ts';
 import type { Membership, Needs } from './core/targets.ts';
 import { type Trigger } from './core/triggers.ts';
 import { FaultInjector, type InjectorSources } from './fault-injector.ts';
@@ -222,9 +223,10 @@ export class FaultPlans {
   ): RunningPlan {
     const { fabric, emit, api, marks$, userMessages } = this.#sources;
     const moments$ = new Subject<Occurrence>();
-    const occurrences$ = (trigger: Trigger): Observable<Occurrence> => {
+    const occurrences$ = (trigger: Trigger, seen?: SeenRequests): Observable<Occurrence> => {
       if (trigger.type === 'state') return stateOccurrences$(api, trigger);
-      if (trigger.type === 'request') return userMessages === null ? NEVER : requestOccurrences$(userMessages, trigger);
+      if (trigger.type === 'request')
+        return userMessages === null ? NEVER : requestOccurrences$(userMessages, trigger, seen);
       return merge(moments$, marks$).pipe(filter(({ name }) => name === trigger.text));
     };
     const follow: Follow = { leader };

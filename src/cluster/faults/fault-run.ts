@@ -14,6 +14,7 @@ import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import { aimedAt } from './core/actions.ts';
 import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
 import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
+import { SeenRequests } from './core/seen-requests.ts';
 import { beginsOf, momentsOf } from './core/timing.ts';
 import { type Trigger } from './core/triggers.ts';
 import type { FaultInjector, Injection } from './fault-injector.ts';
@@ -26,7 +27,7 @@ export interface FaultRunSources {
   readonly number: number;
   readonly fabric: ClusterFabric;
   readonly injector: FaultInjector;
-  readonly occurrences$: (trigger: Trigger) => Observable<Occurrence>;
+  readonly occurrences$: (trigger: Trigger, seen?: SeenRequests) => Observable<Occurrence>;
   readonly emit: (event: ClusterEvent) => void;
   /** Called when a fault begins, and when it has ended. */
   readonly onFault: (fault: FaultProgress) => void;
@@ -68,6 +69,8 @@ export class FaultRun {
   readonly #over = new Set<string>();
   /** The indexes of the steps that have given up waiting for their message or event. */
   readonly #givenUp = new Set<number>();
+  /** The requests that were sent while a step waited for one, by the index of the step. */
+  readonly #seen = new Map<number, SeenRequests>();
   /** One promise for each step. It resolves when the last fault of the step has healed. */
   readonly #steps: Promise<void>[] = [];
   /** Ends all waits when it emits. */
@@ -100,6 +103,7 @@ export class FaultRun {
     for (const [step, rounds] of former.#rounds) this.#rounds.set(step, rounds);
     for (const [name, fault] of former.#begun) this.#begun.set(name, fault);
     for (const name of former.#over) this.#over.add(name);
+    for (const [step, seen] of former.#seen) this.#seen.set(step, seen);
     for (const step of former.#givenUp) this.#givenUp.add(step);
   }
 
@@ -196,9 +200,11 @@ export class FaultRun {
       running.push(step.overlaps ? faults : faults.then(finish));
     };
     for (const { member } of before) begin(member);
-    let missed = `${moment.text} did not happen`;
+    const seen = moment.type === 'request' ? new SeenRequests(moment, this.#seen.get(step.index)) : undefined;
+    if (seen !== undefined) this.#seen.set(step.index, seen);
+    let missed: string | undefined;
     const reason = await new Promise<string>((done) => {
-      const moments$ = this.#sources.occurrences$(moment).pipe(
+      const moments$ = this.#sources.occurrences$(moment, seen).pipe(
         skip(before.length > 0 ? 0 : step.skip),
         filter(() => step.overlaps || unfinished === 0),
         take(momentsOf(step) - before.length),
@@ -212,7 +218,7 @@ export class FaultRun {
       moments$.subscribe({
         next,
         error: ({ message }: Error) => done(message),
-        complete: () => done(missed),
+        complete: () => done(missed ?? seen?.reason(step.skip) ?? `${moment.text} did not happen`),
       });
     });
     if (running.length === 0) this.#giveUp(step, reason);

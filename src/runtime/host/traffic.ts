@@ -31,8 +31,13 @@ export interface Traffic {
   readonly head: string;
   /** What triggers call it, if that is not its head. Like the head it is redacted, because plans and reports get it. */
   readonly name?: string;
-  /** Its name before the redaction. Triggers are compared with this too, and nothing may show or save it. */
-  readonly sentName?: string;
+  /**
+   * Its names before the redaction. A query has one for each statement. Triggers are compared with these too, and
+   * nothing may show or save them.
+   */
+  readonly sentNames?: readonly string[];
+  /** True if the payload consists of Kubernetes objects. */
+  readonly isOfApi?: boolean;
   /** The connection that carries it, or on whose behalf a server does what a note says. */
   readonly connection?: Connection | undefined;
   /** For a note about a wait for a lock. */

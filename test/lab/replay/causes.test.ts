@@ -180,3 +180,10 @@ test.for([
     new RegExp(`put sum = 10 [^]*${fault} begins\\n.*reply to 21.*${remark}[^]*put sum = 11 `),
   );
 });
+
+test('a short number in the error leads to the key that ends with it', () => {
+  const run = new Script();
+  times(40, (index) => run.put(ann, `tickets/${index}`, 'open'));
+  times(40, (index) => run.get(check, `tickets/${index}`));
+  expect(run.trace('ticket 4 is still open')).toContain('put tickets/4 = open');
+});

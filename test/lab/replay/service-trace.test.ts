@@ -58,3 +58,8 @@ test('the kill of a pod is shown before its exit, although it is reported after 
   const kill = { after: 4, atMs: 4.5, about: 'pod/db', text: 'kill begins' };
   expect(traceText('lost id-7', script, [kill])).toMatch(/id-7.*pod\/db +kill begins.*code 137.*starts/s);
 });
+
+test('the exits at the stop of the cluster are left out', () => {
+  const stopped = { after: 3, atMs: 5, about: '', text: 'stopped' };
+  expect(traceText('lost id-7', ['app ADD id-7', 'db exits with code 137'], [stopped])).not.toContain('code 137');
+});

@@ -1,6 +1,6 @@
 /** The trace of a failure shows the transactions around the statements that the violation names. */
 import { expect, test } from 'vitest';
-import { nameOfShape } from '../../../src/additions/node-pods/servers/postgres/sql-text.ts';
+import { namesOfQuery } from '../../../src/additions/node-pods/servers/postgres/sql-names.ts';
 import { mention, type RunMessage } from '../../../src/lab/replay/core/run-message.ts';
 import { traceOf } from '../../../src/lab/replay/core/trace.ts';
 
@@ -24,7 +24,12 @@ function traceText(violation: string, script: string): string {
     if (sql === 'end') add({ ...ofServer, traffic: 'connection', type: 'closes the connection' });
     else if (sql.startsWith('wait')) add({ ...ofServer, to: 'pod/db', traffic: 'note', type: 'waits', blockers });
     else {
-      const request = { from: connection.client, to: 'pod/db', connection, requestName: `SQL ${nameOfShape(sql)}` };
+      const request = {
+        from: connection.client,
+        to: 'pod/db',
+        connection,
+        requestName: `SQL ${namesOfQuery(sql).main}`,
+      };
       const answers = add({ ...request, traffic: 'request', type: `SQL ${sql}` });
       if (result !== undefined) add({ ...ofServer, traffic: 'response', type: 'answer', answers }, result);
     }

@@ -89,7 +89,7 @@ export class EtcdReader implements ProtocolReader {
   #add(stream: number, type: Traffic['type'], words: string, content: Summary['content'], key = ''): void {
     const payload = (): unknown => this.#secrets.redactWithin(content());
     const head = headOf(words, this.#secrets.redact(key));
-    this.#found.push({ stream, traffic: { type, head, sentName: headOf(words, key), payload } });
+    this.#found.push({ stream, traffic: { type, head, sentNames: [headOf(words, key)], payload } });
   }
 }
 

@@ -4,9 +4,8 @@
  */
 import { isUtf8 } from 'node:buffer';
 import type { Traffic } from '../../../runtime/host/traffic.ts';
-import { parsed, redacted, type Secrets } from './secrets.ts';
-
-type Json = Readonly<Record<string, unknown>>;
+import { summaryOf } from './api-summary.ts';
+import { parsed, type Secrets } from './secrets.ts';
 
 const headBytesMax = 16_384;
 const startLine = /^(?:([A-Z]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3})[^\r]*)\r\n/;
@@ -40,11 +39,11 @@ export class TrafficReader {
         ? content
         : { ...Object.fromEntries(headers.map(([, name, value]) => [name, value])), body: content };
     };
-    if (status !== undefined) return { type: 'response', head: status, payload };
+    if (status !== undefined) return { type: 'response', head: status, isOfApi: isApiTraffic, payload };
     const head = request.replace(/(?<= ).*/, (path) => this.#secrets.redact(path));
     return line === undefined
-      ? { type: 'body', head: isApiTraffic ? 'watch event' : `more of ${head}`, payload }
-      : { type: 'request', head, sentName: request, payload };
+      ? { type: 'body', head: isApiTraffic ? 'watch event' : `more of ${head}`, isOfApi: isApiTraffic, payload }
+      : { type: 'request', head, sentNames: [request], isOfApi: isApiTraffic, payload };
   }
 
   #content(bytes: Buffer): unknown {
@@ -61,20 +60,6 @@ export class TrafficReader {
     );
     return all.length === 1 ? all[0] : all;
   }
-}
-
-/** Returns an object, a list, a Status or a watch event without what is the same in all of them. */
-function summaryOf(value: unknown, isSecret: boolean): unknown {
-  if (typeof value !== 'object' || value === null || !('metadata' in value || 'object' in value))
-    return isSecret && value !== undefined ? redacted : value;
-  const { kind, metadata, object, items, ...rest } = value as Json;
-  Reflect.deleteProperty(rest, 'apiVersion');
-  if (object !== undefined) return { [String(rest['type'])]: summaryOf(object, isSecret) };
-  if (kind === 'Status') return rest['message'] ?? rest['status'];
-  if (Array.isArray(items)) return items.map((item) => summaryOf(item, isSecret));
-  const { name, resourceVersion, deletionTimestamp } = (metadata ?? {}) as Json;
-  const known = Object.entries({ name, resourceVersion, deletionTimestamp }).filter(([, each]) => each !== undefined);
-  return { ...Object.fromEntries(known), ...(isSecret ? { data: redacted } : rest) };
 }
 
 /** Returns the bytes as they are, unless they consist of whole chunks. */

@@ -34,6 +34,7 @@ import { ContainerProcesses, type ProcessesOptions, type StartedImage } from './
 import { NodeRoutes } from './node-routes.ts';
 import type { Machine } from './pod-volumes.ts';
 import type { PodWorld } from './pod-world.ts';
+import { execText, probeText } from './probe-notes.ts';
 
 type Command<Type> = Extract<ProgramsCommand, { readonly type: Type }>;
 
@@ -159,14 +160,7 @@ export class NodePrograms {
       case 'measure':
         return this.#emit({ type: 'measured', id: command.id, readings: [] });
       case 'probe':
-        return this.#kubelet.post(async () => {
-          const { id, probe, address, timeoutMs } = command;
-          this.#emit({
-            type: 'probed',
-            id,
-            ...(await probeNetwork(probe, address, timeoutMs, address ?? this.#address)),
-          });
-        });
+        return this.#kubelet.post(() => this.#probe(command));
       case 'signal':
         this.#signal(command);
         return this.#kubelet.post(() => this.#forward(command));
@@ -179,6 +173,16 @@ export class NodePrograms {
         // A simulated process has no limits and no terminal.
         return undefined;
     }
+  }
+
+  /** The traffic of probes is not traced, so a failed one gets a note. */
+  async #probe({ id, probe, address, timeoutMs }: Command<'probe'>): Promise<void> {
+    const { simulation, tracer } = this.#world;
+    const own = address ?? this.#address;
+    const verdict = await probeNetwork(probe, address, timeoutMs, own);
+    const host = simulation.network.hosts.get(own);
+    if (!verdict.isSuccessful) simulation.defer(() => tracer.note(host, 'probe', probeText(probe, verdict.message)));
+    this.#emit({ type: 'probed', id, ...verdict });
   }
 
   #signal({ program, signal }: Command<'signal'>): void {
@@ -282,6 +286,8 @@ export class NodePrograms {
         const message = image.files.text(spec.messagePath).slice(0, messageBytesMax);
         this.#running.delete(program);
         note('exit', `with code ${exitCode}`);
+        if (spec.image === null && exitCode !== 0)
+          simulation.defer(() => tracer.note(host, 'exec', execText([...spec.command, ...spec.args], exitCode)));
         this.#emit({ type: 'exited', program, exitCode, isOutOfMemory: false, message });
       },
     });

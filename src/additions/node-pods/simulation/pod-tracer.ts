@@ -19,7 +19,7 @@ import { TrafficReader } from '../protocols/traffic-reader.ts';
 import { allServers } from '../servers/registry.ts';
 import type { NoteContext } from '../servers/server.ts';
 
-export type NoteHead = 'start' | 'load' | 'signal' | 'exit' | 'log' | 'flush' | 'wait';
+export type NoteHead = 'start' | 'load' | 'signal' | 'exit' | 'log' | 'flush' | 'wait' | 'probe' | 'exec';
 type DiskNoteHead = FileOperation['type'] | 'interrupted' | 'lost' | 'lostBeyondExt4';
 
 const unchanged: Delivery = { isLost: false, delayMs: 0 };
@@ -82,7 +82,7 @@ export class PodTracer {
   note(pod: NetworkHost | undefined, head: NoteHead | DiskNoteHead, text: string, context?: NoteContext): number {
     // A start only names its node, at which the search aims faults.
     const payload = (): string => (head === 'start' ? text : withoutPasswords(this.#secrets.redact(text)));
-    const traffic: Traffic = { type: 'note', head, sentName: `${head} ${text}`, payload, ...context };
+    const traffic: Traffic = { type: 'note', head, sentNames: [`${head} ${text}`], payload, ...context };
     return pod === undefined ? 0 : this.#record(pod, pod, traffic).delayMs;
   }
 

@@ -201,6 +201,7 @@ export class MessageLog extends Recorder {
       ...(query !== null && atMs + lateMs > query.deadlineMs ? { isOverdue: true } : {}),
       ...(traffic && { traffic: traffic.type }),
       ...(traffic?.connection && { connection: traffic.connection }),
+      ...(traffic?.isOfApi && { isOfApi: true }),
       ...(traffic?.name && { requestName: traffic.name }),
       ...(traffic?.blockers && { blockers: traffic.blockers }),
       ...(traffic?.isHeld && { heldUntilMs: null }),
@@ -267,7 +268,7 @@ export class MessageLog extends Recorder {
       const kind = withoutNumbers(
         `${message.from} ${traffic.head} ${asked instanceof TrafficBody && asked.traffic.head}`,
       );
-      return ofTraffic(traffic, (type, value) => ofPayload(type, value, (tree) => this.#abridger.lineOf(kind, tree)));
+      return ofTraffic(traffic, (tree, pinned) => this.#abridger.lineOf(kind, tree, pinned));
     }
     return describe(message, asked, (type, encoded) => {
       const payload = this.#decode(encoded, (path) => new ActorName(path));

@@ -62,3 +62,8 @@ export function memberOf(path: string): string {
 export function isSpawned(path: string): boolean {
   return /^(?!(master|node)-\d+(\/|$)|(main|machine)\/)[a-z0-9-]+(\/[a-z0-9-]+)*$/.test(path);
 }
+
+/** Returns the number of the last message before the first one of a workload's client, or 0 if there is no client. */
+export function endOfSetup(messages: readonly RunMessage[]): number {
+  return (messages.find(({ from }) => from.startsWith(clientPath('client-')))?.number ?? 1) - 1;
+}

@@ -4,7 +4,7 @@
  */
 import { changesText, type MessageChange, messageOf } from '../../engine/core/message-change.ts';
 import { briefText } from './lines.ts';
-import { isProgram } from './participants.ts';
+import { isProgram, programPath } from './participants.ts';
 import type { Part, RunMessage } from './run-message.ts';
 import type { Topic } from './topic.ts';
 import type { Trace } from './trace.ts';
@@ -29,10 +29,14 @@ export interface Preventing {
 const lateMs = 100;
 const shownMax = 3;
 
-/** Returns the changes to try. The likeliest causes come first, because the number of runs is limited. */
-export function changesToTry(trace: Evidence): readonly Changes[] {
+/**
+ * Returns the changes to try. The likeliest causes come first, because the number of runs is limited. The calls of
+ * `setup`, up to the message `setupEnd`, are left alone, because it is not under test.
+ */
+export function changesToTry(trace: Evidence, setupEnd = 0): readonly Changes[] {
   return bySuspicion(trace).flatMap((message): readonly Changes[] => {
-    const { number, from } = message;
+    const { number, from, to } = message;
+    if (number <= setupEnd && (from === programPath || to === programPath)) return [];
     // The test program's requests are only reordered, because losing one would remove the test itself.
     if (isProgram(from)) return [[{ first: number }]];
     const copies = trace.messages.filter((other) => isCopy(other, message)).map((copy) => ({ lose: copy.number }));

@@ -47,6 +47,8 @@ export interface RunMessage {
   readonly traffic?: Traffic['type'];
   /** The connection that carries it, or for which a server acts, if its protocol has sessions. @internal */
   readonly connection?: Connection;
+  /** True for the traffic between a pod and an API server. @internal */
+  readonly isOfApi?: true;
   /** What triggers call it, if that is not its type. @internal */
   readonly requestName?: string;
   /** For a server's wait for a lock. @internal */
@@ -83,6 +85,8 @@ export type Part = Fact & {
   readonly content?: string;
   /** The whole payload or value, of which `text` can be an excerpt. @internal */
   readonly whole?: string;
+  /** For a list that a pod gets from an API server: the name and the text of each object. @internal */
+  readonly items?: readonly (readonly [name: string, text: string])[];
   /** The uids of an object that an API server shows, and of its owners. Absent for other parts. */
   readonly uids?: { readonly own: string; readonly owners: readonly string[]; readonly isNamespaced: boolean };
 };

@@ -54,10 +54,14 @@ export class Topic {
     return this.#linked.has(path) || this.#linked.has(path.slice(path.lastIndexOf('/') + 1));
   }
 
-  /** Numbers with fewer than three digits are not searched for in contents, because they occur in too many values. */
-  #isNamed({ name, related, content = '' }: Part): boolean {
+  /** A number with fewer than three digits occurs in too many texts, so only a whole value of a payload counts. */
+  #isNamed({ name, related, content = '', whole = '' }: Part): boolean {
     const isIn = (each: string): boolean =>
-      hasName(name, each) || related.includes(each) || (!(isNumber(each) && each.length < 3) && hasName(content, each));
+      hasName(name, each) ||
+      related.includes(each) ||
+      (isNumber(each) && each.length < 3
+        ? new RegExp(String.raw`[[,:"/]${each}[\],}"\\]`).test(whole)
+        : hasName(content, each));
     return this.#names.some(isIn);
   }
 

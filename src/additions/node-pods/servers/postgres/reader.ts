@@ -7,7 +7,8 @@ import type { Traffic } from '../../../../runtime/host/traffic.ts';
 import type { ProtocolReader, StreamTraffic } from '../../protocols/protocol-reader.ts';
 import { redacted, type Secrets } from '../../protocols/secrets.ts';
 import { errorOf, type Message, MessageReader, startCodeOf, startCodes, startParametersOf } from './messages.ts';
-import { abridgedShape, mentionsPassword, nameOfShape, shapeOf } from './sql-text.ts';
+import { isWrite, namesOfQuery } from './sql-names.ts';
+import { abridgedShape, mentionsPassword, shapeOf } from './sql-text.ts';
 
 type Value = string | null;
 
@@ -98,25 +99,27 @@ export class PostgresReader implements ProtocolReader {
     const isSecret = mentionsPassword(statement.sql);
     const shown = isSecret ? text.replace(/\$(\w*)\$.*\$\1\$/, redacted) : text;
     const content = [...values, ...strings].map((value) => (isSecret ? redacted : value));
-    const name = nameOfShape(text);
-    const sentName = sql === statement.sql ? name : nameOfShape(shapeOf(statement.sql).text);
-    const wrote = this.#endOfWrites(sentName, content);
+    const names = namesOfQuery(sql);
+    const sent = sql === statement.sql ? names : namesOfQuery(statement.sql);
+    const wrote = this.#endOfWrites(sent.statements, content);
     this.#found.push({
       type: this.#unsynced === null ? 'request' : 'bytes',
       head: `SQL ${abridgedShape(shown)}`.trimEnd(),
-      name: `SQL ${name}`.trimEnd(),
-      sentName: `SQL ${sentName}`.trimEnd(),
+      name: `SQL ${names.main}`.trimEnd(),
+      sentNames: sent.all.map((name) => `SQL ${name}`),
       payload: () => this.#redacted(wrote.length > 0 ? { wrote } : content),
     });
     this.#unsynced ??= statement;
   }
 
   /** Returns the values of the transaction that a statement ends, so that the trace of an order has its COMMIT. */
-  #endOfWrites(name: string, values: readonly Value[]): readonly Value[] {
-    if (/^(?:INSERT|UPDATE|DELETE|MERGE)/.test(name))
-      this.#written = [...this.#written, ...values].slice(0, writtenMax);
-    if (name === 'BEGIN' || name === 'START') this.#written = [];
-    return name === 'COMMIT' || name === 'END' ? this.#written.splice(0) : [];
+  #endOfWrites(names: readonly string[], values: readonly Value[]): readonly Value[] {
+    if (/^(?:BEGIN|START)$/.test(names[0] ?? '')) this.#written = [];
+    const writes = names.some(isWrite);
+    if (writes) this.#written = [...this.#written, ...values].slice(0, writtenMax);
+    const wrote = names.some((name) => name === 'COMMIT' || name === 'END') ? this.#written.splice(0) : [];
+    // A query that writes and commits shows its own values.
+    return writes ? [] : wrote;
   }
 
   #ofServer(message: Message): void {

@@ -1,4 +1,4 @@
-/** Splits a file of SQL into what psql would send one by one. */
+/** Splits a file of SQL into what psql would send one by one, and a query into its statements. */
 import { ServerError } from '../errors.ts';
 
 export type ScriptStep =
@@ -22,6 +22,7 @@ const token = new RegExp(
     .join('|'),
   'uy',
 );
+const blank = /^(?:\s|--|\/\*)/;
 /** The commands of psql that have no effect on the database. pg_dump writes the first two. */
 const harmlessCommand = /^\\(?:restrict|unrestrict|echo|timing|set ON_ERROR_STOP (?:on|1|true))\b/;
 
@@ -35,7 +36,7 @@ export function* stepsOf(script: string): Generator<ScriptStep> {
     at += text.length;
     if (text.startsWith('\\')) yield* commandOf(text);
     else if (text !== ';' || depth > 0) {
-      const isBlank = /^(?:\s|--|\/\*)/.test(text);
+      const isBlank = blank.test(text);
       if (!isBlank) words.push(text.slice(0, 10).toLowerCase());
       if (words.length > 0) sql += text;
       depth = Math.max(0, depth + (isBlank ? 0 : nestingOf(words, depth)));
@@ -50,6 +51,27 @@ export function* stepsOf(script: string): Generator<ScriptStep> {
     }
   }
   if (words.length > 0) yield { type: 'statement', sql, rows: '' };
+}
+
+/** Returns the tokens of each statement in a query, without white space and comments. */
+export function statementsOf(query: string): readonly (readonly string[])[] {
+  const statements: string[][] = [];
+  let tokens: string[] = [];
+  let words: string[] = [];
+  let depth = 0;
+  for (let at = 0; at < query.length; ) {
+    const text = tokenAt(query, at);
+    at += text.length;
+    if (text === ';' && depth === 0) {
+      tokens = [];
+      words = [];
+    } else if (!blank.test(text)) {
+      if (tokens.push(text) === 1) statements.push(tokens);
+      words.push(text.slice(0, 10).toLowerCase());
+      depth = Math.max(0, depth + nestingOf(words, depth));
+    }
+  }
+  return statements;
 }
 
 function tokenAt(script: string, at: number): string {
@@ -71,6 +93,7 @@ function tokenAt(script: string, at: number): string {
 function nestingOf(words: readonly string[], depth: number): number {
   const word = words.at(-1);
   if (word === '(' || word === ')') return word === '(' ? 1 : -1;
+  if (words[0] !== 'create') return 0;
   if (!/^create (?:or replace )?(?:function|procedure)\b/.test(words.slice(0, 4).join(' '))) return 0;
   if ((word === 'atomic' && words.at(-2) === 'begin') || (word === 'case' && depth > 0)) return 1;
   return word === 'end' ? -1 : 0;

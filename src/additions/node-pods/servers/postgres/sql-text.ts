@@ -1,13 +1,10 @@
 /**
- * Extracts from an SQL statement what traces and the triggers of fault plans need: its shape, which is its text without
- * comments and string values, and a name such as `UPDATE accounts`. It also redacts passwords.
+ * Extracts from an SQL statement what traces need: its shape, which is its text without comments and string values. It
+ * also redacts passwords.
  */
 import { redacted } from '../../../../kubernetes/api/redaction.ts';
 
 const commentOrString = /--.*|\/\*[^]*?\*\/|"[^"]*"|\b[eE]'((?:[^'\\]|\\[^]|'')*)'|'((?:[^']|'')*)'/g;
-const table = String.raw`(?:ONLY )?((?:[\p{L}_]|${redacted})(?:[\p{L}\d_.]|${redacted})*)`;
-const writes = new RegExp(String.raw`(?<!FOR |KEY |DO )\b(INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) ${table}`, 'iu');
-const reads = new RegExp(String.raw`\bFROM ${table}`, 'iu');
 /** Of a longer statement, a line has only the first columns of each result. */
 const wholeLengthMax = 160;
 const lengthMax = 400;
@@ -29,19 +26,6 @@ export function abridgedShape(shape: string): string {
   if (shape.length <= wholeLengthMax) return shape;
   const text = shape.replace(/\b(SELECT [^,()]{1,80},) [^()]{40,}? (?=FROM )/gi, '$1 … ');
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax / 2)} … ${text.slice(-lengthMax / 2)}`;
-}
-
-/** Returns the command and the table of a shape, such as `COMMIT`, `UPDATE accounts` or `SELECT FROM accounts`. */
-export function nameOfShape(shape: string): string {
-  const text = shape.replaceAll('"', '');
-  const command = /[a-z]+/i.exec(text)?.[0].toUpperCase() ?? '';
-  const [, write, written] = (/^(?:INSERT|UPDATE|DELETE|MERGE|WITH)$/.test(command) && writes.exec(text)) || [];
-  if (write !== undefined) return `${write.toUpperCase()} ${written}`;
-  if (command !== 'SELECT' && command !== 'WITH') return command;
-  const [, source] = reads.exec(text) ?? [];
-  return source === undefined
-    ? `SELECT ${/^SELECT ([\w.]+)\(/i.exec(text)?.[1] ?? ''}`.trim()
-    : `SELECT FROM ${source}`;
 }
 
 export function mentionsPassword(text: string): boolean {

@@ -94,7 +94,7 @@ class RedisReader implements ProtocolReader {
     if (isRoutine) return [];
     const head = key === undefined ? command : `${command} ${this.#shown(key)}`;
     const payload = (): unknown => (rest.length === 0 ? undefined : isSecret ? redacted : this.#shown(rest));
-    return [{ type: hasReply ? 'request' : 'bytes', head: `Redis ${head}`, sentName: `Redis ${sent}`, payload }];
+    return [{ type: hasReply ? 'request' : 'bytes', head: `Redis ${head}`, sentNames: [`Redis ${sent}`], payload }];
   }
 
   #reply({ type, value }: Message): readonly Traffic[] {

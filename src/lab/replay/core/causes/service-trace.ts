@@ -11,9 +11,10 @@ import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
-import { isNumber } from '../../../stress/core/names.ts';
+import { hasName, isNumber } from '../../../stress/core/names.ts';
 import { seconds } from '../lines.ts';
 import { lossBeyondExt4 } from '../messages/pod-messages.ts';
+import { withNamedItems } from '../messages/pod-objects.ts';
 import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
@@ -27,6 +28,8 @@ import {
   valuesOf,
 } from './interrupted-calls.ts';
 import { isRead, lostUpdateIn } from './lost-updates.ts';
+import { numericIdIn } from './numeric-ids.ts';
+import { ownWritesIn } from './own-writes.ts';
 import { isRoutine, isSame, Sessions } from './sessions.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
@@ -49,6 +52,7 @@ const shownMax = {
   processes: 8,
   losses: 6,
   logs: 6,
+  probes: 4,
   news: 8,
   changes: 8,
   subscriptions: 3,
@@ -58,6 +62,8 @@ const commonFrom = 24;
 const stackFrame = /:\d+:\d+$/;
 /** A fault at a request begins this soon after it, also if it waits for the reply or looks up its pods. */
 const triggerWithinMs = 15;
+/** The stop of the cluster kills all containers within this time, which is no part of a failure. */
+const stopWithinMs = 50;
 const processEvents: ReadonlySet<string> = new Set(['starts', 'has loaded', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
@@ -79,19 +85,24 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const firstFault = beforeFirstFault(record, traffic);
   const series = [...groupBy(all, seriesOf).values()];
   const { named, term, terms } = namedIn(all, violation);
-  const focus = named[0]?.[0].number ?? end;
+  // A bare number is the last resort, because it is more often an amount than an id.
+  const numeric = numericIdIn(all, violation);
+  const numbered = numeric?.isLabelled || vaguenessOf(term ?? '') > 0 ? (numeric?.exchanges ?? []) : [];
+  const central = [...named, ...numbered];
+  const focus = (named[0] ?? (numeric?.isLabelled ? numbered[0] : undefined))?.[0].number ?? end;
   const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
   const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
     series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
   // A series that has an exchange which the violation names is already represented by that one.
-  const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
+  const unnamed = series.filter((same) => !same.some((exchange) => central.includes(exchange)));
   const changes = unnamed.flatMap((same) => changesIn(same, firstFault)).filter((each) => !isImplied(each, named));
   const triggers = nearest(triggersIn(record, all), shownMax.triggers);
   const logs = bounds(([{ type }]) => type === 'logs');
   const chosen = new Set([
-    ...named,
+    ...central,
     ...triggers,
+    ...failedProbesIn(series, firstFault).slice(0, shownMax.probes),
     ...all
       .filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from))
       .slice(-1)
@@ -115,11 +126,21 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
   for (const each of nearest(interrupted, shownMax.interrupted).flatMap((call) => contextOf(call, all, term)))
     chosen.add(each);
-  const { messages, suffixes, remarks } = withSessions(traffic, series, { named, terms }, chosen);
-  const advice = `To list all about a name or a pod, replay with --about ${terms[0] ?? 'NAME'}`;
+  const needsTerm = named.length > 0;
+  const { messages, suffixes, remarks } = withSessions(traffic, series, { named: central, terms, needsTerm }, chosen);
+  const subject = {
+    violation: violation.text,
+    central: [...central, ...interrupted].filter(isOfOneObject),
+    shown: [...chosen],
+    focus,
+  };
+  const isNamed = (name: string): boolean => hasName(violation.text, name) || terms.some((each) => hasName(name, each));
+  const lines = [...messages.map((each) => withNamedItems(each, isNamed)), ...ownWritesIn(record, end, subject)];
+  const name = (numeric?.isLabelled && vaguenessOf(terms[0] ?? '') > 0 ? numeric.id : terms[0]) ?? 'NAME';
+  const advice = `To list all about a name or a pod, replay with --about ${name}`;
   return {
     selection: {
-      messages: messages.sort((one, other) => one.number - other.number),
+      messages: lines.sort((one, other) => one.number - other.number),
       remarks: [],
       end,
       leftOut: 0,
@@ -141,12 +162,12 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
 function withSessions(
   traffic: readonly RunMessage[],
   series: readonly (readonly Exchange[])[],
-  { named, terms }: Omit<Named, 'term'>,
+  { named, terms, needsTerm }: Omit<Named, 'term'> & { readonly needsTerm: boolean },
   chosen: ReadonlySet<Exchange>,
 ): { readonly messages: RunMessage[]; readonly suffixes: Map<number, string>; readonly remarks: readonly string[] } {
   const all = series.flat().sort(([one], [other]) => one.number - other.number);
   const sessions = new Sessions(all);
-  const race = lostUpdateIn(all, sessions, { terms, needsTerm: named.length > 0 });
+  const race = lostUpdateIn(all, sessions, { terms, needsTerm });
   const context = sessions.contextOf(named, [...chosen]);
   const lost = sessions.lostSubscriptions().slice(0, shownMax.subscriptions);
   const shown = new Set([...chosen, ...[context, race, ...lost].flatMap(({ exchanges }) => exchanges)]);
@@ -155,6 +176,26 @@ function withSessions(
     suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
   const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
+}
+
+/** A list names all objects, and so says about none of them that it matters. */
+function isOfOneObject(exchange: Exchange): boolean {
+  return exchange.every((message) => (message?.parts[0]?.items?.length ?? 0) <= 1);
+}
+
+/**
+ * Returns where each kind of failed probe begins, and where it does so after the first fault, the latest first. A
+ * process refuses its probes at each start until it listens, so refusals come last, and none from before a fault.
+ */
+function failedProbesIn(series: readonly (readonly Exchange[])[], firstFault: number): readonly Exchange[] {
+  const isRefusal = ([{ parts }]: Exchange): boolean => parts[0]?.text.endsWith('connection refused') === true;
+  return series
+    .filter((same) => same[0]?.[0].type === 'fails')
+    .flatMap(
+      (same) => [...new Set([same[0], same.find(([{ number }]) => number > firstFault) ?? same[0]])] as Exchange[],
+    )
+    .filter((probe) => !isRefusal(probe) || probe[0].number > firstFault)
+    .sort((one, other) => Number(isRefusal(one)) - Number(isRefusal(other)) || other[0].number - one[0].number);
 }
 
 /** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
@@ -223,10 +264,15 @@ export function inServiceContext(
 }
 
 function trafficUntil(record: RunRecord, violation: RunViolation, end: number): readonly RunMessage[] {
-  // A client fails at the very moment at which its connection is refused.
-  const isLastCause = ({ traffic: type, atMs }: RunMessage): boolean =>
-    type === 'connection' && atMs === violation.atMs;
-  return record.messages.filter((each, index) => (index < end ? each.traffic !== undefined : isLastCause(each)));
+  // A client fails at the very moment at which its connection is refused, and so does a probe.
+  const isLastCause = ({ traffic, type, atMs }: RunMessage): boolean =>
+    (traffic === 'connection' || (traffic === 'note' && type === 'fails')) && atMs === violation.atMs;
+  const stoppedMs = record.events.find(({ text }) => text === 'stopped')?.atMs ?? Infinity;
+  const isOfStop = ({ type, atMs }: RunMessage): boolean =>
+    violation.atMs === null && type === 'exits' && stoppedMs - atMs < stopWithinMs;
+  return record.messages.filter((each, index) =>
+    index < end ? each.traffic !== undefined && !isOfStop(each) : isLastCause(each),
+  );
 }
 
 /** Returns the number of the last message before any fault. A container's crash counts too, but is no cluster event. */
@@ -298,7 +344,9 @@ function lengthOf(exchange: Exchange): number {
 
 /** Equal for exchanges of the same parties with the same kind of request and the same outcome. */
 function seriesOf([{ from, to, type, traffic, parts }, reply]: Exchange): string {
-  const what = withoutNumbers(traffic === 'note' ? `${type} ${parts[0]?.text}` : type);
+  // The status of a probe is its outcome.
+  const text = traffic === 'note' ? `${type} ${parts[0]?.text}` : type;
+  const what = type === 'fails' ? text : withoutNumbers(text);
   return [isProgram(from) ? withoutNumbers(from) : from, to, what, outcomeOf(reply)].join();
 }
 

@@ -21,7 +21,8 @@ const statementsMax = 8;
 const writersMax = 2;
 const waitsMax = 2;
 const begins = /^\w+ (?:BEGIN|START|MULTI)\b/i;
-const ends = /^\w+ (?:COMMIT|END|ROLLBACK(?! TO)|ABORT|EXEC|DISCARD)\b/i;
+/** The last statement of a query counts. A `$` after it closes the body of a function. */
+const ends = /(?:^\w+ |; ?)(?:COMMIT|END|ROLLBACK(?! TO)|ABORT|EXEC|DISCARD)\b[^;$]*$/i;
 const subscribes = /^\w+ (?:LISTEN|[PS]?SUBSCRIBE)\b/i;
 const writes = /^\w+ (?:INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) (.+)/;
 const reads = /^\w+ SELECT FROM (.+)/;
@@ -160,7 +161,7 @@ export class Sessions {
 
 /** Returns whether an exchange only opens a session, or begins or commits a transaction, and has succeeded. */
 export function isRoutine([{ connection, type }, reply]: Exchange): boolean {
-  const isFrame = /^\w+ (?:login|COMMIT)\b/i.test(type) || begins.test(type);
+  const isFrame = (/^\w+ (?:login|COMMIT)\b/i.test(type) || begins.test(type)) && !type.includes(';');
   return connection !== undefined && isFrame && /^(?:ready|BEGIN|START|COMMIT)/.test(reply?.parts[0]?.text ?? '');
 }
 

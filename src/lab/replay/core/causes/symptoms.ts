@@ -10,6 +10,8 @@ import { hasName, isNumber } from '../../../stress/core/names.ts';
 import { isProgram, isUser, programPath } from '../participants.ts';
 import { type Call, type Calls, callsWithId, canChange, isLeaseUpkeep } from './calls.ts';
 import { type Graph, type Link, ranked, workOf } from './graph.ts';
+import type { Exchange } from './interrupted-calls.ts';
+import { numericIdIn } from './numeric-ids.ts';
 import { idsIn, mentions, vaguenessOf } from './terms.ts';
 
 /** The latency of a message varies by about this time. */
@@ -17,7 +19,7 @@ const togetherMs = 2;
 
 /** `revision` is that of the change which has violated an invariant, or 0. */
 export function symptomsOf(graph: Graph, violation: RunViolation, revision: number): readonly Link[] {
-  return [...namedCalls(graph), ...lastSeen(graph, violation, revision)];
+  return [...namedCalls(graph), ...numberedCalls(graph, violation), ...lastSeen(graph, violation, revision)];
 }
 
 /** Returns whether a call mentions a term. Replies with lists do not count, because they mention nearly everything. */
@@ -72,6 +74,16 @@ function namedCalls(graph: Graph): readonly Link[] {
       (isUser(calls[0]?.party ?? '') ? 0 : 0.5);
     return ranked(calls.toReversed(), base, graph);
   });
+}
+
+/** Links to the calls about a numeric id, as in "job 3 has no result", unless the violation has a better name. */
+function numberedCalls({ all, terms }: Graph, violation: RunViolation): readonly Link[] {
+  if (terms.some((term) => vaguenessOf(term) === 0)) return [];
+  const calls = new Map<Exchange, Call>(
+    all.map((call) => [call.reply ? [call.message, call.reply] : [call.message], call]),
+  );
+  const { exchanges = [], isLabelled = false } = numericIdIn([...calls.keys()], violation) ?? {};
+  return exchanges.map((exchange) => [calls.get(exchange) as Call, isLabelled ? 0 : 1]);
 }
 
 /** Returns the change that has violated an invariant, or the last calls of the code that has thrown the error. */

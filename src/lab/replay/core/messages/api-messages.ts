@@ -30,7 +30,9 @@ export interface Document {
   readonly data?: unknown;
   readonly spec?: { readonly replicas?: number; readonly holderIdentity?: string };
   readonly status?: unknown;
-  readonly details?: { readonly name?: string };
+  readonly details?: { readonly name?: string; readonly uid?: string };
+  readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
+  readonly propagationPolicy?: string;
   readonly items?: readonly Document[];
   readonly reason?: string;
   readonly message?: string;
@@ -51,13 +53,14 @@ export function ofApiRequest(request: ApiRequest): Description {
     const text = listed(selector === '' ? name : `${name} with ${selector}`, version && `resourceVersion ${version}`);
     return described(type, [mention(name, text, valuesIn(selector))]);
   }
-  const text = body?.encoding === 'json' && verb !== 'delete' ? utf8Text(body.bytes) : '';
-  const object = documentOf(text);
+  const text = body?.encoding === 'json' ? utf8Text(body.bytes) : '';
+  const object = verb === 'delete' ? {} : documentOf(text);
   const { name, revision: basedOn, related: holders } = aboutObject(request, object);
   const patch = isSecret(name) ? '' : text;
   const whole = subresource === '' ? contentOf(object, name) : customFields({ status: object.status }, name);
-  const content = verb === 'patch' ? [abridged(patch)] : whole;
-  const description = listed(name, ...content, basedOn === 0 ? '' : `based on revision ${basedOn}`);
+  const content = verb === 'patch' ? patchOf(text, object, name) : whole;
+  const conditions = verb === 'delete' ? conditionsOf(documentOf(text), request) : [];
+  const description = listed(name, ...content, ...conditions, basedOn === 0 ? '' : `based on revision ${basedOn}`);
   if (parameters.dryRun !== undefined) return described(type, [mention(name, `${description} (dry run)`, holders)]);
   const values = withContent(verb === 'patch' && !patch.startsWith('{') ? patch : valuesOf(object, name));
   const reactsTo = Math.max(0, ...(request.because?.revisions ?? []));
@@ -90,10 +93,16 @@ function partOfWrite(request: ResourceRequest, object: Document, status: number)
   const about = aboutObject(request, object);
   const { name, revision, related } = about;
   // The reply to a deletion can be the last state of the object. The store's reply tells what was written.
-  if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined)
-    return mention(name, 'done', related);
+  if (revision === 0 || verb.startsWith('delete') || parameters.dryRun !== undefined) {
+    const lifecycle = verb === 'delete' ? [uidOf(object), ...deletionOf(object)] : [];
+    return mention(name, listed('done', ...lifecycle), related);
+  }
   const action = (verb === 'create' || status === 201) && subresource === '' ? 'created' : 'changed';
-  const text = listed(action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written', `revision ${revision}`);
+  const text = listed(
+    action === 'created' ? `created ${name}, ${uidOf(object)}` : 'written',
+    `revision ${revision}`,
+    ...(object.metadata?.deletionTimestamp === undefined ? [] : deletionOf(object)),
+  );
   return { type: 'written', action, text, ...about };
 }
 
@@ -101,7 +110,7 @@ function partsOfRead(request: ResourceRequest, reply: Document): readonly Part[]
   const partOf = (object: Document, content?: string): Part => {
     const about = aboutObject(request, object);
     const { name, revision } = about;
-    const text = listed(name, content ?? (listed(...contentOf(object, name)) || uidOf(object)), `revision ${revision}`);
+    const text = listed(name, content ?? listed(...contentOf(object, name)), `revision ${revision}`);
     return { type: isNewest(request) && revision > 0 ? 'read' : 'mention', text, ...about };
   };
   const objects = request.verb === 'list' ? reply.items : [reply];
@@ -119,8 +128,12 @@ export function ofApiItem(item: ApiStreamItem, request: ApiRequest): Description
     const about = aboutObject(request, object);
     if (type === 'ERROR') return [mention('', `it ends with the error ${object.reason}`)];
     if (action === undefined) return [];
-    const uid = action === 'changed' ? '' : uidOf(object);
-    const text = listed(`${type} ${about.name}`, uid, replicasOf(object), `revision ${about.revision}`);
+    const text = listed(
+      `${type} ${about.name}`,
+      replicasOf(object),
+      ...lifecycleOf(object),
+      `revision ${about.revision}`,
+    );
     return [{ type: 'event', action, text, ...about }];
   });
   return described(parts.length === 0 ? 'item' : 'events', parts);
@@ -158,15 +171,62 @@ function isSecret(path: string): boolean {
 }
 
 function contentOf(object: Document, path: string): readonly string[] {
-  const { metadata, data } = object;
-  const owners = metadata?.ownerReferences ?? [];
+  const { data } = object;
   return [
     data === undefined || isSecret(path) ? '' : abridged(JSON.stringify(data)),
     ...customFields(object, path),
     replicasOf(object),
     object.spec?.holderIdentity === undefined ? '' : `held by ${object.spec.holderIdentity || 'nobody'}`,
-    ...owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`),
-    metadata?.deletionTimestamp === undefined ? '' : 'being deleted',
+    ...lifecycleOf(object),
+  ];
+}
+
+/** Returns what tells an object from another one with its name, and what decides when it is deleted. */
+function lifecycleOf(object: Document): readonly string[] {
+  const owners = object.metadata?.ownerReferences ?? [];
+  const ownedBy = owners.map(({ kind, name, uid }) => `owned by ${kind} ${name} with ${shortUid(uid)}`);
+  return [uidOf(object), ...ownedBy, ...deletionOf(object)];
+}
+
+/** A merge patch removes all finalizers with a null. */
+function deletionOf({ metadata }: Document): readonly string[] {
+  const { finalizers, deletionTimestamp } = metadata ?? {};
+  const names = [finalizers ?? []].flat().join(' and ');
+  return [
+    finalizers === undefined ? '' : names === '' ? 'no finalizers' : `finalizers ${names}`,
+    deletionTimestamp === undefined ? '' : 'being deleted',
+  ];
+}
+
+/** An excerpt can lack the finalizers and owners, and the patch of a Secret is not shown at all. */
+function patchOf(text: string, object: Document, path: string): readonly string[] {
+  const excerpt = isSecret(path) ? '' : abridged(text);
+  return excerpt === text ? [text] : [excerpt, ...lifecycleOf(object), ...lifecycleOperationsOf(text)];
+}
+
+/** Returns the operations of a JSON patch on the finalizers, the owners and the uid. */
+function lifecycleOperationsOf(text: string): readonly string[] {
+  try {
+    const operations = (text.startsWith('[') ? JSON.parse(text) : []) as readonly Readonly<Record<string, unknown>>[];
+    return operations
+      .filter(({ path }) => /^\/metadata\/(?:finalizers|ownerReferences|uid)(?:\/|$)/.test(String(path)))
+      .map(({ op, path, value }) => `${op} ${path} ${JSON.stringify(value) ?? ''}`.trimEnd());
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the preconditions and the propagation policy of a deletion. */
+function conditionsOf(
+  { preconditions, propagationPolicy }: Document,
+  { parameters }: ResourceRequest,
+): readonly string[] {
+  const { uid, resourceVersion } = preconditions ?? {};
+  const policy = propagationPolicy ?? parameters['propagationPolicy'] ?? 'Background';
+  return [
+    uid ? `if it has ${shortUid(uid)}` : '',
+    resourceVersion ? `if it is still at revision ${resourceVersion}` : '',
+    policy === 'Background' ? '' : `propagationPolicy ${policy}`,
   ];
 }
 
@@ -194,8 +254,10 @@ function valuesIn(selector: string): readonly string[] {
   return selector.match(/(?<==)[\w.-]+/g) ?? [];
 }
 
-function uidOf({ metadata }: Document): string {
-  return shortUid(metadata?.uid);
+/** The Status of a deletion has the uid in its details. */
+function uidOf({ metadata, details }: Document): string {
+  const uid = metadata?.uid ?? details?.uid;
+  return uid === undefined ? '' : shortUid(uid);
 }
 
 function listed(...texts: readonly string[]): string {

@@ -29,8 +29,8 @@ export class PayloadAbridger {
   readonly #last = new Map<string, ReadonlyMap<string, Field>>();
   #count = 0;
 
-  /** Must be called with all payloads, in their order. */
-  lineOf(kind: string, tree: PayloadTree): string {
+  /** Must be called with all payloads, in their order. The fields whose paths match `pinned` are kept whole. */
+  lineOf(kind: string, tree: PayloadTree, pinned?: RegExp): string {
     const previous = this.#last.get(kind);
     this.#count += 1;
     const values = Array.from(valuesOf(tree, '', '', null), ([node, text]) => {
@@ -47,11 +47,12 @@ export class PayloadAbridger {
     const kept = new Map<string, string>();
     let room = lineMax;
     for (const { node, field } of values) {
-      const text = excerptOf(field);
+      const isPinned = pinned?.test(node.path) === true;
+      const text = isPinned ? field.text : excerptOf(field);
       const added: PayloadNode[] = [];
       for (let each: PayloadNode | null = node; each !== null && !kept.has(each.path); each = each.parent)
         added.push(each);
-      const length = added.reduce((sum, each) => sum + each.length, text.length);
+      const length = isPinned ? 0 : added.reduce((sum, each) => sum + each.length, text.length);
       if (length > room) continue;
       room -= length;
       for (const each of added) kept.set(each.path, each === node ? text : '');

@@ -6,6 +6,8 @@ import type { Blockers, Connection, Traffic } from '../../../../runtime/host/tra
 import { shortened } from '../../../reports/core/format.ts';
 import { displayNameOf } from '../participants.ts';
 import { type Description, described, mention, withContent } from '../run-message.ts';
+import { ofPayload } from './actor-messages.ts';
+import { type Abridge, ofObjects } from './pod-objects.ts';
 
 /** The type of a loss that needs a file system with weaker guarantees than ext4. */
 export const lossBeyondExt4 = 'loses (not on ext4)';
@@ -24,6 +26,8 @@ const notes: Readonly<Record<string, string>> = {
   signal: 'gets',
   exit: 'exits',
   log: 'logs',
+  probe: 'fails',
+  exec: 'fails',
   create: 'creates',
   delete: 'deletes',
   rename: 'renames',
@@ -38,10 +42,7 @@ const notes: Readonly<Record<string, string>> = {
   lostBeyondExt4: lossBeyondExt4,
 };
 
-export function ofTraffic(
-  { type, head, payload, blockers }: Traffic,
-  ofPayload: (type: string, payload: unknown) => Description,
-): Description {
+export function ofTraffic({ type, head, payload, blockers, isOfApi }: Traffic, abridge: Abridge): Description {
   if (type === 'connection') return described(connectionEnds[head] ?? head, [mention('')]);
   const value = payload?.();
   if (type === 'note') {
@@ -50,7 +51,7 @@ export function ofTraffic(
     const line = `${blockers === undefined ? '' : waitText(blockers)}${shortened(text, lineMax)}`;
     return described(notes[head] ?? head, [{ ...mention('', line), whole, ...withContent(whole) }]);
   }
-  const [part = mention('')] = ofPayload(head, value).parts;
+  const [part = mention('')] = isOfApi ? [ofObjects(value, abridge)] : ofPayload(head, value, abridge).parts;
   if (type === 'response') return described('answer', [{ ...part, text: `${head} ${part.text}`.trimEnd() }]);
   // A path and a query can have the names that a trace is asked about.
   return described(head, [{ ...part, ...withContent(`${head} ${part.content ?? ''}`) }]);

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { Secrets } from '../../../../../src/additions/node-pods/protocols/secrets.ts';
 import { encode, startMessage } from '../../../../../src/additions/node-pods/servers/postgres/messages.ts';
 import { PostgresReader } from '../../../../../src/additions/node-pods/servers/postgres/reader.ts';
+import { isTrafficNamed } from '../../../../../src/cluster/faults/core/requests.ts';
 
 const counted = (items: readonly string[]): string => `\0${String.fromCharCode(items.length)}${items.join('')}`;
 const values = (...all: readonly string[]): string =>
@@ -58,4 +59,12 @@ test('a stream that stops being the protocol is shown as bytes', () => {
   reader.read(startMessage({ user: 'shop' }), true);
   reader.read(encode('B', ''), true);
   expect(reader.read(sync, true)).toEqual([{ stream: 0, traffic: { type: 'bytes', head: 'bytes' } }]);
+});
+
+test('a simple query fires the trigger of each of its statements', () => {
+  const reader = new PostgresReader(new Secrets());
+  reader.read(startMessage({ user: 'shop' }), true);
+  const [{ traffic }] = reader.read(encode('Q', 'BEGIN; UPDATE stock SET n = 1; COMMIT\0'), true);
+  const names = ['SQL BEGIN', 'SQL UPDATE stock', 'SQL COMMIT', 'SQL ROLLBACK'];
+  expect(names.map((name) => isTrafficNamed(traffic, name))).toEqual([true, true, true, false]);
 });
