@@ -6,7 +6,7 @@ import { holdGlobals } from '../platform/nodejs/scopes/simulated-globals.ts';
 import { containTests } from './user-code/stray-errors.ts';
 
 export { runDesign } from './designs/compare-designs.ts';
-export { recordTrial } from './engine/recorded-trial.ts';
+export { recordOnThread as recordTrial } from './replay/quiet-runs.ts';
 
 containTests();
 holdGlobals();

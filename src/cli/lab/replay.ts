@@ -6,6 +6,7 @@ import { type Run, replay } from '../../lab/replay/replay.ts';
 import { cliAdditions } from '../cli-additions.ts';
 import type { ReplayRequest } from '../core/lab-replay.ts';
 import type { Terminal } from '../terminal.ts';
+import { ReplayProgress } from './replay-progress.ts';
 import { printReport } from './reports.ts';
 
 /** Returns 0 if the failure is not found any more, as after a correction of the test. */
@@ -13,13 +14,17 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   const { file, changes, about, until, html, tries } = request;
   const failure = await readFailure(file);
   if (failure.subject === 'program') return cliAdditions.get('lab replay').replayOperator(failure, request, terminal);
-  terminal.progress(`replaying ${file}`);
+  using progress = new ReplayProgress(terminal);
+  progress.begin(`replaying ${file}`);
   using original = await replay(file, {
     ...(request.runs === undefined ? {} : { runs: request.runs }),
-    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} variations of the saved faults`),
+    onProgress: ({ done, runs }) => {
+      if (done === 1) progress.begin(`the saved run no longer fails: trying up to ${runs} variations of its faults`);
+      progress.update(`tried ${done} of ${runs} variations of the saved faults`);
+    },
   });
   const run = changes.length === 0 ? original : await original.change(...changes);
-  terminal.progress('');
+  progress.end();
   const isDeterministic = original.divergence.length === 0;
   if (!original.isSame && isDeterministic)
     terminal.warn('This is not the run that failed: the test or the release has changed since the file was written.');
@@ -35,7 +40,7 @@ export async function runReplay(request: ReplayRequest, terminal: Terminal): Pro
   if (changes.length > 0) terminal.print(`${original.compare(run).text}\n`);
   const report = isUsual ? run : { text: requestedTrace(run, request), toHtml: () => run.toHtml() };
   await printReport(report, terminal, html === null ? [] : [html]);
-  if (run.violation !== null && tries && isUsual && isDeterministic) await tryChanges(run, terminal);
+  if (run.violation !== null && tries && isUsual && isDeterministic) await tryChanges(run, terminal, progress);
   return run.outcome === 'ok' ? 0 : 1;
 }
 
@@ -44,9 +49,11 @@ function requestedTrace(run: Run, { about, until }: ReplayRequest): string {
   return (until === null ? run.before(run.violation) : run.until(until)).text;
 }
 
-async function tryChanges(run: Run, terminal: Terminal): Promise<void> {
+async function tryChanges(run: Run, terminal: Terminal, progress: ReplayProgress): Promise<void> {
+  progress.begin('looking for changes that prevent the violation (--no-tries skips this)');
   const preventions = await run.preventions({
-    onProgress: ({ done, runs }) => terminal.progress(`tried ${done} of ${runs} changes`),
+    onProgress: ({ done, runs }) => progress.update(`tried ${done} of ${runs} changes`),
   });
+  progress.end();
   await printReport(preventions, terminal);
 }

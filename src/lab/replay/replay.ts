@@ -21,6 +21,7 @@ import { quoted } from '../../base/shell-word.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { checkArguments, positive } from '../common/argument-checks.ts';
+import { attempt } from '../common/attempt.ts';
 import { type Failure, FailureFileError } from '../engine/core/failure.ts';
 import { withNeededLayers } from '../engine/core/trial.ts';
 import { hasViolation, type RunViolation, violationsOf } from '../engine/core/violation.ts';
@@ -38,10 +39,12 @@ import { clusterAt } from './cluster-at.ts';
 import { changedTrial, positionOfChange, type RunChange } from './core/changed-trial.ts';
 import { type Comparison, comparisonOf } from './core/comparison.ts';
 import { type FoundMoment, findMoment } from './core/moment.ts';
+import { endOfSetup } from './core/participants.ts';
 import { changesToTry, type Preventing, type Prevention, preventionOf } from './core/preventions.ts';
 import type { RunMessage } from './core/run-message.ts';
 import { Topic } from './core/topic.ts';
 import { namesOf, type Trace, traceAbout, traceOf, traceUntil } from './core/trace.ts';
+import { quietly } from './quiet-runs.ts';
 import { recordedView } from './recorded-view.ts';
 import { tracePage } from './trace-page.ts';
 
@@ -83,7 +86,7 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   const pool = runnerFor(failure, file);
   const task: TrialTask = { trial: failure, record: 'messages' };
   const saved = await pool.run(task);
-  const second = [failure.trace, null].includes(saved.trace) ? saved : await pool.run(task);
+  const second = [failure.trace, null].includes(saved.trace) ? saved : await quietly(pool).run(task);
   const divergence = second.trace === saved.trace ? [] : divergenceOf([saved, second]);
   const runOf = (ran: TrialTask, recorded: RecordedTrial, search?: ReplaySearch): Run =>
     Object.assign(new Run(pool, ran, recorded, ran === task ? failure.trace : null, search), { divergence });
@@ -91,7 +94,7 @@ export async function replay(file: string, given: ReplayOptions = {}): Promise<R
   const isUndecidedAgain = saved.verdict.outcome === 'unknown' && [failure.trace, null].includes(saved.trace);
   if (saved.verdict.outcome === 'violated' || isUndecidedAgain) return runOf(task, saved);
   const test = failure.module === null ? null : await importTest(failure.module);
-  const { result, failing } = await searchVariations(failure, test, pool, given, saved);
+  const { result, failing } = await searchVariations(failure, test, quietly(pool), given, saved);
   if (failing === null) return runOf(task, saved, result);
   const found = { ...task, trial: failing };
   return runOf(found, await pool.run(found), result);
@@ -236,13 +239,16 @@ export class Run implements LabReport, Disposable {
     const { violation } = this;
     if (violation === null) return { changes: [], runs: 0, text: this.#withoutViolation() };
     const causes = this.before(violation);
-    const tries = changesToTry(causes).slice(0, options.runsMax ?? 40);
+    const tries = changesToTry(causes, endOfSetup(this.messages)).slice(0, options.runsMax ?? 40);
     let done = 0;
     const tryOne = async (changes: Preventing['changes']): Promise<readonly Preventing[]> => {
-      const { verdict, trace } = await this.#pool.run(this.#changed(changes));
+      const ran = await attempt(() => quietly(this.#pool).run(this.#changed(changes)));
       done += 1;
       options.onProgress?.({ done, runs: tries.length });
-      // A changed run that does not end prevents nothing.
+      if (ran.type !== 'done' && ran.error instanceof FailureFileError) throw ran.error;
+      // A change prevents nothing if it breaks the test itself, such as its `setup`, or if the run does not end.
+      if (ran.type !== 'done') return [];
+      const { verdict, trace } = ran.value;
       return trace === null || hasViolation(verdict, violation) ? [] : [{ changes, isOk: verdict.ok }];
     };
     const found = await runEach(tries, tryOne, { threads: this.#pool.threads });
