@@ -36,7 +36,7 @@ export interface Traffic {
    * nothing may show or save them.
    */
   readonly sentNames?: readonly string[];
-  /** True if the payload consists of Kubernetes objects. */
+  /** True if the payload consists of objects of the cluster's API. */
   readonly isOfApi?: boolean;
   /** The connection that carries it, or on whose behalf a server does what a note says. */
   readonly connection?: Connection | undefined;

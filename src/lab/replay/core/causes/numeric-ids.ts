@@ -86,7 +86,8 @@ function bounded(uses: readonly Exchange[], count: number): readonly Exchange[] 
     ([request, reply]) => `${request.type} ${reply?.parts[0]?.text}`,
   );
   const first = [...reads.values()].flatMap((same) => same.slice(0, 1)).slice(0, Math.min(2, count - kept.length));
-  return uses.filter((each) => kept.includes(each) || first.includes(each));
+  const chosen = new Set([...kept, ...first]);
+  return uses.filter((each) => chosen.has(each));
 }
 
 /** Any message to an actor can change its state. */

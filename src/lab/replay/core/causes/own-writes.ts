@@ -24,7 +24,8 @@ const shownMax = [8, 2, 2];
 export function ownWritesIn({ messages }: RunRecord, end: number, subject: Subject): readonly RunMessage[] {
   const setupEnd = endOfSetup(messages);
   const writes = messages.slice(0, end).filter(isOwnWrite);
-  const [central = [], shown = []] = [subject.central, subject.shown].map((some) => some.filter(isWithCluster));
+  const central = subject.central.filter((each) => isWithCluster(each) && isOfOneObject(each));
+  const shown = subject.shown.filter(isWithCluster);
   const rankOf = ({ number, from, line, parts: [part] }: RunMessage): number => {
     const name = lastSegment(part?.name ?? '');
     // A number is no name without the rest of its key.
@@ -51,6 +52,11 @@ export function ownWritesIn({ messages }: RunRecord, end: number, subject: Subje
 function isOwnWrite({ from, parts: [part] }: RunMessage): boolean {
   if (part?.type !== 'write' || /(?:^|\/)(?:leases|events)\//.test(part.name)) return false;
   return isCollector(from) ? part.isDeletion : isUser(from);
+}
+
+/** A list names all objects, and so says about none of them that it matters. */
+function isOfOneObject(exchange: Exchange): boolean {
+  return exchange.every((message) => (message?.parts[0]?.items?.length ?? 0) <= 1);
 }
 
 function isWithCluster([{ isOfApi, type }]: Exchange): boolean {

@@ -69,6 +69,7 @@ const processEvents: ReadonlySet<string> = new Set(['starts', 'has loaded', 'get
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);
 const databaseEvents: ReadonlySet<string> = new Set(['flushes', 'waits']);
+const advice = 'To list all about a name or a pod, replay with --about';
 const ext4Remark =
   'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. ' +
   'POSIX allows it, and other losses of the unsynced data may cause the same failure on ext4.';
@@ -84,12 +85,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   });
   const firstFault = beforeFirstFault(record, traffic);
   const series = [...groupBy(all, seriesOf).values()];
-  const { named, term, terms } = namedIn(all, violation);
-  // A bare number is the last resort, because it is more often an amount than an id.
-  const numeric = numericIdIn(all, violation);
-  const numbered = numeric?.isLabelled || vaguenessOf(term ?? '') > 0 ? (numeric?.exchanges ?? []) : [];
-  const central = [...named, ...numbered];
-  const focus = (named[0] ?? (numeric?.isLabelled ? numbered[0] : undefined))?.[0].number ?? end;
+  const { named, term, terms, central, focus = end, name } = subjectOf(all, violation);
   const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
   const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
@@ -128,16 +124,9 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     chosen.add(each);
   const needsTerm = named.length > 0;
   const { messages, suffixes, remarks } = withSessions(traffic, series, { named: central, terms, needsTerm }, chosen);
-  const subject = {
-    violation: violation.text,
-    central: [...central, ...interrupted].filter(isOfOneObject),
-    shown: [...chosen],
-    focus,
-  };
-  const isNamed = (name: string): boolean => hasName(violation.text, name) || terms.some((each) => hasName(name, each));
+  const subject = { violation: violation.text, central: [...central, ...interrupted], shown: [...chosen], focus };
+  const isNamed = (item: string): boolean => hasName(violation.text, item) || terms.some((each) => hasName(item, each));
   const lines = [...messages.map((each) => withNamedItems(each, isNamed)), ...ownWritesIn(record, end, subject)];
-  const name = (numeric?.isLabelled && vaguenessOf(terms[0] ?? '') > 0 ? numeric.id : terms[0]) ?? 'NAME';
-  const advice = `To list all about a name or a pod, replay with --about ${name}`;
   return {
     selection: {
       messages: lines.sort((one, other) => one.number - other.number),
@@ -153,9 +142,25 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       ...startRemarks(messages, traffic),
       ...silenceRemarks(record, all),
       ...(traffic.some(({ type }) => type === lossBeyondExt4) ? [ext4Remark] : []),
-      `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`,
+      `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice} ${name}.)`,
     ],
   };
+}
+
+/**
+ * Adds the exchanges about a numeric id to those that a violation names. `focus` is the number of the message around
+ * which the trace is built, and `name` the best one for `--about`.
+ */
+function subjectOf(
+  all: readonly Exchange[],
+  violation: RunViolation,
+): Named & { readonly central: readonly Exchange[]; readonly focus: number | undefined; readonly name: string } {
+  const { named, term, terms } = namedIn(all, violation);
+  const { id, isLabelled = false, exchanges = [] } = numericIdIn(all, violation) ?? {};
+  // A bare number is the last resort, because it is more often an amount than an id.
+  const central = isLabelled || vaguenessOf(term ?? '') > 0 ? [...named, ...exchanges] : named;
+  const name = (isLabelled && vaguenessOf(terms[0] ?? '') > 0 ? id : terms[0]) ?? 'NAME';
+  return { named, term, terms, central, focus: (isLabelled ? central : named)[0]?.[0].number, name };
 }
 
 /** Returns the messages of the chosen exchanges and of their context in sessions, with what their lines add. */
@@ -176,11 +181,6 @@ function withSessions(
     suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
   const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
-}
-
-/** A list names all objects, and so says about none of them that it matters. */
-function isOfOneObject(exchange: Exchange): boolean {
-  return exchange.every((message) => (message?.parts[0]?.items?.length ?? 0) <= 1);
 }
 
 /**
