@@ -11,9 +11,10 @@ import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
 import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
-import { isNumber } from '../../../stress/core/names.ts';
+import { hasName, isNumber } from '../../../stress/core/names.ts';
 import { seconds } from '../lines.ts';
 import { lossBeyondExt4 } from '../messages/pod-messages.ts';
+import { withNamedItems } from '../messages/pod-objects.ts';
 import { isProgram } from '../participants.ts';
 import type { RunMessage, RunRecord } from '../run-message.ts';
 import type { Explanation } from './explanation.ts';
@@ -27,6 +28,8 @@ import {
   valuesOf,
 } from './interrupted-calls.ts';
 import { isRead, lostUpdateIn } from './lost-updates.ts';
+import { numericIdIn } from './numeric-ids.ts';
+import { ownWritesIn } from './own-writes.ts';
 import { isRoutine, isSame, Sessions } from './sessions.ts';
 import { termsOf, vaguenessOf } from './terms.ts';
 
@@ -49,6 +52,7 @@ const shownMax = {
   processes: 8,
   losses: 6,
   logs: 6,
+  probes: 4,
   news: 8,
   changes: 8,
   subscriptions: 3,
@@ -58,11 +62,14 @@ const commonFrom = 24;
 const stackFrame = /:\d+:\d+$/;
 /** A fault at a request begins this soon after it, also if it waits for the reply or looks up its pods. */
 const triggerWithinMs = 15;
+/** The stop of the cluster kills all containers within this time, which is no part of a failure. */
+const stopWithinMs = 50;
 const processEvents: ReadonlySet<string> = new Set(['starts', 'has loaded', 'gets', 'exits']);
 
 const losses: ReadonlySet<string> = new Set(['is stopped at', 'loses', lossBeyondExt4]);
 const fileChanges: ReadonlySet<string> = new Set(['writes', 'truncates', 'renames', 'deletes', 'syncs']);
 const databaseEvents: ReadonlySet<string> = new Set(['flushes', 'waits']);
+const advice = 'To list all about a name or a pod, replay with --about';
 const ext4Remark =
   'A loss that is marked "not on ext4" needs a weaker file system than ext4 in its default mode. ' +
   'POSIX allows it, and other losses of the unsynced data may cause the same failure on ext4.';
@@ -78,20 +85,20 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   });
   const firstFault = beforeFirstFault(record, traffic);
   const series = [...groupBy(all, seriesOf).values()];
-  const { named, term, terms } = namedIn(all, violation);
-  const focus = named[0]?.[0].number ?? end;
+  const { named, term, terms, central, focus = end, name } = subjectOf(all, violation);
   const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
   const bounds = (isWanted: (exchange: Exchange) => boolean): readonly Exchange[] =>
     series.flatMap((same) => [...new Set([same[0], same.at(-1)])] as Exchange[]).filter(isWanted);
   // A series that has an exchange which the violation names is already represented by that one.
-  const unnamed = series.filter((same) => !same.some((exchange) => named.includes(exchange)));
+  const unnamed = series.filter((same) => !same.some((exchange) => central.includes(exchange)));
   const changes = unnamed.flatMap((same) => changesIn(same, firstFault)).filter((each) => !isImplied(each, named));
   const triggers = nearest(triggersIn(record, all), shownMax.triggers);
   const logs = bounds(([{ type }]) => type === 'logs');
   const chosen = new Set([
-    ...named,
+    ...central,
     ...triggers,
+    ...failedProbesIn(series, firstFault).slice(0, shownMax.probes),
     ...all
       .filter(([{ from, traffic: type }]) => type === 'request' && isProgram(from))
       .slice(-1)
@@ -115,11 +122,14 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
   const interrupted = [...chosen].filter((each) => isInterrupted(each, triggers));
   for (const each of nearest(interrupted, shownMax.interrupted).flatMap((call) => contextOf(call, all, term)))
     chosen.add(each);
-  const { messages, suffixes, remarks } = withSessions(traffic, series, { named, terms }, chosen);
-  const advice = `To list all about a name or a pod, replay with --about ${terms[0] ?? 'NAME'}`;
+  const needsTerm = named.length > 0;
+  const { messages, suffixes, remarks } = withSessions(traffic, series, { named: central, terms, needsTerm }, chosen);
+  const subject = { violation: violation.text, central: [...central, ...interrupted], shown: [...chosen], focus };
+  const isNamed = (item: string): boolean => hasName(violation.text, item) || terms.some((each) => hasName(item, each));
+  const lines = [...messages.map((each) => withNamedItems(each, isNamed)), ...ownWritesIn(record, end, subject)];
   return {
     selection: {
-      messages: messages.sort((one, other) => one.number - other.number),
+      messages: lines.sort((one, other) => one.number - other.number),
       remarks: [],
       end,
       leftOut: 0,
@@ -132,21 +142,37 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
       ...startRemarks(messages, traffic),
       ...silenceRemarks(record, all),
       ...(traffic.some(({ type }) => type === lossBeyondExt4) ? [ext4Remark] : []),
-      `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice}.)`,
+      `(${countText(traffic.length - messages.length, 'other message')} of pods omitted. ${advice} ${name}.)`,
     ],
   };
+}
+
+/**
+ * Adds the exchanges about a numeric id to those that a violation names. `focus` is the number of the message around
+ * which the trace is built, and `name` the best one for `--about`.
+ */
+function subjectOf(
+  all: readonly Exchange[],
+  violation: RunViolation,
+): Named & { readonly central: readonly Exchange[]; readonly focus: number | undefined; readonly name: string } {
+  const { named, term, terms } = namedIn(all, violation);
+  const { id, isLabelled = false, exchanges = [] } = numericIdIn(all, violation) ?? {};
+  // A bare number is the last resort, because it is more often an amount than an id.
+  const central = isLabelled || vaguenessOf(term ?? '') > 0 ? [...named, ...exchanges] : named;
+  const name = (isLabelled && vaguenessOf(terms[0] ?? '') > 0 ? id : terms[0]) ?? 'NAME';
+  return { named, term, terms, central, focus: (isLabelled ? central : named)[0]?.[0].number, name };
 }
 
 /** Returns the messages of the chosen exchanges and of their context in sessions, with what their lines add. */
 function withSessions(
   traffic: readonly RunMessage[],
   series: readonly (readonly Exchange[])[],
-  { named, terms }: Omit<Named, 'term'>,
+  { named, terms, needsTerm }: Omit<Named, 'term'> & { readonly needsTerm: boolean },
   chosen: ReadonlySet<Exchange>,
 ): { readonly messages: RunMessage[]; readonly suffixes: Map<number, string>; readonly remarks: readonly string[] } {
   const all = series.flat().sort(([one], [other]) => one.number - other.number);
   const sessions = new Sessions(all);
-  const race = lostUpdateIn(all, sessions, { terms, needsTerm: named.length > 0 });
+  const race = lostUpdateIn(all, sessions, { terms, needsTerm });
   const context = sessions.contextOf(named, [...chosen]);
   const lost = sessions.lostSubscriptions().slice(0, shownMax.subscriptions);
   const shown = new Set([...chosen, ...[context, race, ...lost].flatMap(({ exchanges }) => exchanges)]);
@@ -155,6 +181,21 @@ function withSessions(
     suffixes.set(number, `${suffixes.get(number) ?? ''}${text}`);
   const messages = [...new Set([...shown].flatMap((exchange) => withFileChanges(exchange, traffic)))];
   return { messages, suffixes, remarks: lost.map(({ remark }) => remark) };
+}
+
+/**
+ * Returns where each kind of failed probe begins, and where it does so after the first fault, the latest first. A
+ * process refuses its probes at each start until it listens, so refusals come last, and none from before a fault.
+ */
+function failedProbesIn(series: readonly (readonly Exchange[])[], firstFault: number): readonly Exchange[] {
+  const isRefusal = ([{ parts }]: Exchange): boolean => parts[0]?.text.endsWith('connection refused') === true;
+  return series
+    .filter((same) => same[0]?.[0].type === 'fails')
+    .flatMap(
+      (same) => [...new Set([same[0], same.find(([{ number }]) => number > firstFault) ?? same[0]])] as Exchange[],
+    )
+    .filter((probe) => !isRefusal(probe) || probe[0].number > firstFault)
+    .sort((one, other) => Number(isRefusal(one)) - Number(isRefusal(other)) || other[0].number - one[0].number);
 }
 
 /** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
@@ -223,10 +264,15 @@ export function inServiceContext(
 }
 
 function trafficUntil(record: RunRecord, violation: RunViolation, end: number): readonly RunMessage[] {
-  // A client fails at the very moment at which its connection is refused.
-  const isLastCause = ({ traffic: type, atMs }: RunMessage): boolean =>
-    type === 'connection' && atMs === violation.atMs;
-  return record.messages.filter((each, index) => (index < end ? each.traffic !== undefined : isLastCause(each)));
+  // A client fails at the very moment at which its connection is refused, and so does a probe.
+  const isLastCause = ({ traffic, type, atMs }: RunMessage): boolean =>
+    (traffic === 'connection' || (traffic === 'note' && type === 'fails')) && atMs === violation.atMs;
+  const stoppedMs = record.events.find(({ text }) => text === 'stopped')?.atMs ?? Infinity;
+  const isOfStop = ({ type, atMs }: RunMessage): boolean =>
+    violation.atMs === null && type === 'exits' && stoppedMs - atMs < stopWithinMs;
+  return record.messages.filter((each, index) =>
+    index < end ? each.traffic !== undefined && !isOfStop(each) : isLastCause(each),
+  );
 }
 
 /** Returns the number of the last message before any fault. A container's crash counts too, but is no cluster event. */
@@ -298,7 +344,9 @@ function lengthOf(exchange: Exchange): number {
 
 /** Equal for exchanges of the same parties with the same kind of request and the same outcome. */
 function seriesOf([{ from, to, type, traffic, parts }, reply]: Exchange): string {
-  const what = withoutNumbers(traffic === 'note' ? `${type} ${parts[0]?.text}` : type);
+  // The status of a probe is its outcome.
+  const text = traffic === 'note' ? `${type} ${parts[0]?.text}` : type;
+  const what = type === 'fails' ? text : withoutNumbers(text);
   return [isProgram(from) ? withoutNumbers(from) : from, to, what, outcomeOf(reply)].join();
 }
 
