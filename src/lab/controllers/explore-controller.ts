@@ -47,10 +47,7 @@ export async function exploreController(given: CrashOptions | CrashModuleOptions
   const byRun = new Map([first, ...results].map((result) => [result.run, result]));
   const escapes = new Set([...byRun.values()].flatMap(({ verdict }) => escapesOf(verdict)));
   const report = crashReport([...byRun.keys()], seed, omitted, [...escapes]);
-  const warnings = [...byRun.values()].flatMap(({ verdict: { warning } }) =>
-    warning && !escapes.has(warning) ? [`warning: ${warning}`] : [],
-  );
-  const lines = [report.text, profileNote([first.verdict.profile]), ...new Set(warnings)];
+  const lines = [report.text, profileNote([first.verdict.profile])];
   const shortest = report.failures[0] && byRun.get(report.failures[0]);
   const violation = shortest && violationsOf(shortest.verdict)[0];
   if (failureFile !== undefined && shortest !== undefined && violation !== undefined)

@@ -4,6 +4,7 @@ import {
   accepting,
   callback,
   exactFields,
+  listOf,
   numberFrom,
   text,
   trueOrFalse,
@@ -41,6 +42,8 @@ export interface CrashOptions {
    * operator process. Default: 10,000.
    */
   readonly settleMs?: number;
+  /** The names of the differences from a real cluster that the test accepts, such as `a real file`. */
+  readonly accept?: readonly string[];
   /**
    * Where to save the first failure for `threemaster lab replay`. Options with functions must then come from a
    * `module`.
@@ -73,6 +76,7 @@ export const sharedFields = {
 
 const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
   ...sharedFields,
+  accept: listOf(text()),
   setup: callback,
   bugs,
   fakeTimers: trueOrFalse,

@@ -11,11 +11,11 @@ import { readJson } from '../../../kubernetes/api/json/json-text.ts';
 import { type AnyObject, isBeingDeleted } from '../../../kubernetes/api/object-meta.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { feedsCaughtUp, type KeyChange, keys$ } from '../../../lab/checks/invariants/feed.ts';
+import { untilSteady } from '../../../lab/common/steady.ts';
 import { errorText, secondsText } from '../../../lab/reports/core/format.ts';
 import { locationOfLine } from '../../../lab/stress/core/source-line.ts';
 import { sourceOf } from '../../../lab/user-code/user-lines.ts';
 import { Deadline } from '../../../waiting/deadline.ts';
-import { waitUntil } from '../../../waiting/wait-until.ts';
 import { Activity } from '../core/activity.ts';
 import { subjectOf } from '../core/difference.ts';
 import { Election, type FailoverTimes } from '../core/election.ts';
@@ -263,7 +263,7 @@ export class OperatorRun {
     return this.#pace.differences.map((difference) => [subjectOf(difference), difference.text]);
   }
 
-  /** Repeats the user's check until it passes. Rejects with its error when the time of the operator is over. */
+  /** Repeats the user's check until it keeps passing. Rejects with its error when the time of the operator is over. */
   async #check(): Promise<void> {
     const { setup, cluster, clock } = this.#context;
     let failure: unknown;
@@ -277,7 +277,7 @@ export class OperatorRun {
         return false;
       }
     };
-    if (!(await waitUntil(new Deadline(clock, setup.settleMs), passes, () => recheckMs))) throw failure;
+    if (!(await untilSteady(clock, passes, Boolean, { withinMs: setup.settleMs, pauseMs: recheckMs }))) throw failure;
   }
 
   /** Throws if RBAC has refused a request during the scenario. Programs may try optional things when they start. */

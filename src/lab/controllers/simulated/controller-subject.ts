@@ -4,7 +4,8 @@
  */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { poll } from '../../common/attempt.ts';
+import { clockOf } from '../../common/attempt.ts';
+import { untilSteady } from '../../common/steady.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import type { TrialSubject } from '../../engine/subject.ts';
 import { controllerPath } from '../../replay/core/participants.ts';
@@ -57,11 +58,13 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   return {
     cluster: { ...options.cluster, ...(options.bugs === undefined ? {} : { bugs: options.bugs }) },
     run: (cluster, context) =>
-      runInScope(cluster, { ...context, fakeTimers: options.fakeTimers, onError }, () => explore(cluster, context)),
+      runInScope(cluster, { ...context, fakeTimers: options.fakeTimers, accept: options.accept, onError }, () =>
+        explore(cluster, context),
+      ),
   };
 }
 
-/** Runs the scenario and the check. A check that fails is repeated. */
+/** Runs the scenario and the check. The check is repeated until it keeps passing. */
 async function runScenario(
   options: CrashOptions,
   cluster: Cluster,
@@ -88,7 +91,8 @@ async function runScenario(
       await cluster.sleep(Math.ceil(Math.max(quietMs - controller.quietMs, controller.lateMs)));
     return resultOf(check);
   };
-  return poll(cluster, checkWhenSettled, ({ wrong }) => wrong === null, settleMs + controller.downtimeMs, checkRetryMs);
+  const pace = { withinMs: settleMs + controller.downtimeMs, pauseMs: checkRetryMs };
+  return untilSteady(clockOf(cluster), checkWhenSettled, ({ wrong }) => wrong === null, pace);
 }
 
 /** Returns one run in the form of a stress run, which `replay` can explain. `endMs` is the time of the last check. */

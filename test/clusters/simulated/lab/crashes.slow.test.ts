@@ -134,3 +134,15 @@ test('only reads that allow cached data get stale replies', async () => {
   const [run] = (await countBy({ resourceVersion: '0' })).failures;
   expect(run?.steps.join()).toContain('the response is stale');
 });
+
+test('a state that is only right now and then is no success of a controller', async () => {
+  let checks = 0;
+  const { ok, text } = await exploreCrashes({
+    cluster,
+    controller: ({ api }) => api.get('namespace/default'),
+    scenario: () => {},
+    check: () => expect((checks += 1) % 3).not.toBe(0),
+    settleMs: 4_000,
+  });
+  expect(ok, text).toBe(false);
+});

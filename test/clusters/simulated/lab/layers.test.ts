@@ -35,7 +35,8 @@ test.each<[string, object]>([
   ['the API in an actor that ignores errors', { setup: (cluster) => cluster.spawn('a', actor(reading)) }],
   ['the API in an actor that crashes', { setup: (cluster) => cluster.spawn('a', actor('context.api.get$("pod/a")')) }],
 ])('a test that uses %s gets its whole cluster', async (_, options) => {
-  const makeTest = () => ({ ...small, ...options });
+  const accept = ['only crashes are judged', 'actor a crashed with StatusError'];
+  const makeTest = () => ({ ...small, accept, ...options });
   const repeated = await recordTrial({ trial }, makeTest);
   const whole = await recordTrial({ trial: { ...trial, options: { layers: 'all' } } }, makeTest);
   expect(whole).toMatchObject({ needsAllLayers: true, verdict: { outcome: 'ok' } });

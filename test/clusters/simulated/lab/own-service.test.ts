@@ -62,7 +62,7 @@ test.each([
   const { verdict, outcomes, recording } = await stressService({ run, clients: 2 }, faults);
   expect(verdict.outcome, verdict.text).toBe('ok');
   expect(recording.clients.map(({ name }) => name)).toEqual(['client-0', 'client-1']);
-  const drawn = recording.clients.flatMap(({ operations }) => operations).filter(({ fromMs }) => fromMs < 4_000);
+  const drawn = recording.clients.flatMap(({ operations }) => operations).filter(({ atMs }) => atMs < 4_000);
   for (const kind of ['done', 'unclear'])
     expect(drawn.filter(({ result }) => result === kind)).toHaveLength(outcomes[kind].count);
   const { states } = recording.lanes.find(({ name }) => name === 'pod/web');

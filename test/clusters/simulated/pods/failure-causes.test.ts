@@ -63,6 +63,24 @@ test('a failed setup keeps its error, and adds the log of a pod that only looks 
   expect(error.stack).not.toMatch(/src.lab.stress|node:/);
 });
 
+const endingEarly = { simulated, endsEarly: true, workloads: [{ run: () => fetch('http://web'), rate: 2 }] };
+
+test('a crash while the causes of a failed setup are collected does not hide its error', async () => {
+  const setup = async (cluster: Cluster) => {
+    await cluster.apply({ apiVersion: 'example.com/v1', kind: 'Gateway', metadata: { name: 'web' } });
+    await cluster.apply(service('web'));
+    await cluster.sleep(3_000);
+  };
+  const running = stress({ ...withImages({ web: `throw new Error('no gateway')` }), ...endingEarly, setup });
+  await expect(running).rejects.toThrow(/no matches for kind "Gateway"/);
+});
+
+test('a package that is not installed is an obstacle, and no violation', async () => {
+  const setup = (cluster: Cluster) => deploy(cluster, 'web').then(() => cluster.sleep(3_000));
+  const { text } = await stress({ ...withImages({ web: `await import('hasher')` }), ...endingEarly, setup });
+  expect(text).toMatch(/^UNKNOWN.*1 obstacle.*'hasher'.*Install and build the project/s);
+});
+
 test('the parts of a manifest that are declared as not simulated succeed, and the verdict lists them', async () => {
   const exec = { exec: { command: ['./healthy'] }, periodSeconds: 1, failureThreshold: 1 };
   const proxy = { image: 'envoy', readinessProbe: { httpGet: { port: 9901 } }, livenessProbe: exec };

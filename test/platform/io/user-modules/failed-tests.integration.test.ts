@@ -60,3 +60,42 @@ test('failed tests print the path of their page, which has their line and no val
   expect(fuzzed?.line).toBe('lamp.test.js:20');
   expect(fuzzed?.rows.filter(({ isCause }) => isCause).map(({ text }) => text)).toContain('get key');
 }, 180_000);
+
+test('the crash of an actor fails its test, unless a fault explains it or the test accepts it', async () => {
+  const folder = temporaryProject({
+    'package.json': '{ "type": "module" }',
+    'vitest.config.js': 'export default { test: { server: { deps: { external: [/dist/] } } } };',
+    'worker.js': `import { defineActor } from 'threemaster';
+      export default defineActor(import.meta.url, ({ store }) => ({
+        tells: { count: (job) => job.items.length, save: () => store.put('job', 'done', { timeoutMs: 100 }) },
+      }));`,
+    'worker.test.js': `import { stress } from 'threemaster/lab';
+      import { clusterTest } from 'threemaster/vitest';
+      import { expect } from 'vitest';
+      import worker from './worker.js';
+      const options = { kubernetes: false, masters: 1, simulated: { seed: 1 } };
+      const telling = (type, isPaused) => async ({ cluster }) => {
+        const actor = await cluster.spawn('worker', worker);
+        if (isPaused) await cluster.pause('master-0');
+        actor.tell(type, {});
+        await cluster.sleep(1000);
+      };
+      clusterTest(options)('bug', telling('count'));
+      clusterTest(options)('bug during a fault', telling('count', true));
+      clusterTest(options)('timeout during a fault', telling('save', true));
+      clusterTest(options, { accept: ['actor worker crashed with TypeError'] })('accepted bug', telling('count'));
+      clusterTest(options)('caught expectation', async ({ cluster }) => {
+        const run = () => Promise.allSettled([(async () => expect(1).toBe(2))()]);
+        const { text } = await stress(cluster, { seconds: 1, workloads: [{ run, rate: 2 }] });
+        expect(text).toMatch(/^UNKNOWN.*swallowed an assertion.*expected 1 to be 2/s);
+      });`,
+  });
+  linkPackages(folder, 'threemaster', 'vitest');
+  const args = ['node_modules/vitest/vitest.mjs', 'run', '--reporter', 'json', '--outputFile', 'results.json'];
+  await promisify(execFile)(process.execPath, args, { cwd: folder }).catch((failure) => failure);
+  const [{ assertionResults }] = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')).testResults;
+  const failed = assertionResults.filter(({ status }) => status !== 'passed');
+  expect(assertionResults).toHaveLength(5);
+  expect(failed.map(({ title }) => title)).toEqual(['bug', 'bug during a fault']);
+  expect(failed[0].failureMessages.join()).toMatch(/crashed with TypeError.*worker\.js:3.*accept: /s);
+});
