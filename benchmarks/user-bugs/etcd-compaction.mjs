@@ -17,6 +17,7 @@ export const compactionTest = (hasBug) => ({
   masters: 3,
   serveEtcd: true,
   workloads: [{ run: () => call('PUT', `http://registry/routes/route-${++routes}`), clients: 2, rate: 4 }],
+  settleMs: 60_000,
   async check() {
     const stored = await routesOf('registry');
     for (const proxy of ['proxy-0', 'proxy-1']) {

@@ -12,6 +12,7 @@ const roles = { registry: durable, backend: { kind: 'StatefulSet', replicas: 2, 
 export const lapsedRegistration = (hasBug) => ({
   ...serviceTest('lapsed-registration', hasBug, roles),
   workloads: [{ run: greet, clients: 2, rate: 2 }],
+  settleMs: 60_000,
   async check() {
     for (const name of ['backend-0', 'backend-1']) {
       await call(`http://${name}.backend/hello`);

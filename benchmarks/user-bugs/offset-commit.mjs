@@ -17,6 +17,7 @@ export const offsetCommit = (hasBug) => ({
     () => (state = { next: 0, acknowledged: [] }),
   ),
   workloads: [{ run: publish, rate: 5 }],
+  settleMs: 60_000,
   async check() {
     const sent = await call('http://mailer/sent');
     for (const id of state.acknowledged) assert(sent.includes(id), `${id} was published and never sent`);

@@ -16,6 +16,7 @@ const roles = { shop: { kind: 'Deployment', replicas: 2 }, relay: { kind: 'Deplo
 export const cursorTest = (hasBug) => ({
   ...serviceTest('cursor', hasBug, roles, schema),
   workloads: [{ run: () => call('POST', `http://shop/orders/order-${++orders}`), clients: 3, rate: 5 }],
+  settleMs: 60_000,
   async check() {
     const [lost] = await rows('SELECT name FROM orders EXCEPT SELECT name FROM shipments');
     assert(!lost, `${lost?.name} was never shipped`);

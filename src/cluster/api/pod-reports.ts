@@ -60,9 +60,12 @@ export async function describePods(
   return (await Promise.all(shown.map(describe))).flat();
 }
 
-/** Resolves with the values of all Secrets, or with none if the API does not respond. */
-export async function readSecretValues(api: ApiClient, deadline: Deadline): Promise<SecretValues> {
-  const values = new SecretValues();
+/** Adds the values of all Secrets to `values`, or none if the API does not respond. */
+export async function readSecretValues(
+  api: ApiClient,
+  deadline: Deadline,
+  values = new SecretValues(),
+): Promise<SecretValues> {
   const secrets = await api.list<SecretData>('secrets', { namespace: '', ...remainderOf(deadline) }).catch(() => []);
   for (const secret of secrets) values.add(secret);
   return values;

@@ -32,7 +32,7 @@ export class IncidentLog {
   /** When `setup` ended. */
   loadMs = Infinity;
   /** They are hidden in the findings. */
-  secrets = new SecretValues();
+  readonly secrets = new SecretValues();
   readonly #cluster: Cluster;
   readonly #incidents: Incident[] = [];
   #onAdd = (_incident: Incident): void => {};
@@ -46,10 +46,11 @@ export class IncidentLog {
   }
 
   /** Follows the faults until the result is unsubscribed. `onViolation` comes soon after a violation. */
-  watch(onViolation: () => void = () => {}): Subscription {
+  watch(onViolation?: () => void): Subscription {
     const { events$, clock } = this.#cluster.inspection;
     const watching = new Subscription();
     watching.add(events$.subscribe((event) => this.faults.take(event)));
+    if (onViolation === undefined) return watching;
     this.#onAdd = (incident) => {
       const judge = (): void => void (this.unexplained().includes(incident) && onViolation());
       if (incident.topic.outcome === 'violated') watching.add(clock.after(eventSlackMs, judge));

@@ -53,6 +53,8 @@ export class Operation implements Observer {
   readonly #start: OperationStart;
   /** These wait for the outcome, which can allow them. Null afterwards. */
   #held: Incident[] | null = [];
+  /** Names a request that has ended after the signal. It has failed if the operation then fails. */
+  #cancelled: string | undefined;
   readonly #assertions = new Set<Error>();
 
   constructor(parts: OperationParts, start: OperationStart) {
@@ -66,12 +68,14 @@ export class Operation implements Observer {
     const sent = { kind: withoutNumbers(log.secrets.redact(request)), startMs: nowMs() };
     const end = this.requests.begin(request);
     this.sent += 1;
-    if (!log.accepted.includes(`${sent.kind} ended with ${failureOf(null)}`)) open?.add(sent);
+    const unanswered = `${sent.kind} ended with ${failureOf(null)}`;
+    if (!log.accepted.includes(unanswered)) open?.add(sent);
     return (reply) => {
       open?.delete(sent);
       if (reply === 'broken') return this.#failRequest(`${sent.kind} ended with a broken body`);
       // The end of the load cancels requests, which says nothing about those that had not waited for long.
-      if (reply === null && this.#start.signal?.aborted && nowMs() - sent.startMs < longOperationMs) return;
+      const isCancelled = reply === null && this.#start.signal?.aborted && nowMs() - sent.startMs < longOperationMs;
+      if (isCancelled) return void (this.#cancelled = unanswered);
       const failure = end(reply);
       onStatus?.(sent.kind, reply);
       if (failure !== null) this.#failRequest(`${sent.kind} ended with ${failure}`);
@@ -104,7 +108,7 @@ export class Operation implements Observer {
   /** Takes an error that a fault can cause. */
   fail(error: Error): void {
     const text = errorText(error);
-    const name = this.#nameOf(error);
+    const name = this.#cancelled ?? this.#nameOf(error);
     this.#record({ ...this.#incident(name), error: text, remedy: remedyFor(name, text) });
   }
 

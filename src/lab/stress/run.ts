@@ -193,7 +193,7 @@ export class StressRun {
   async #readSecrets(): Promise<void> {
     const { options, observer, clock } = this.#cluster.inspection;
     if (options.kubernetes && !hasFakeContainers(options))
-      this.#log.secrets = await readSecretValues(observer.api, new Deadline(clock, diagnosisMs));
+      await readSecretValues(observer.api, new Deadline(clock, diagnosisMs), this.#log.secrets);
   }
 
   /** A workload that fails without a fault leaves no trace, so the logs have to tell why. */
@@ -399,7 +399,7 @@ export class StressRun {
     if (options.scheduler?.modules.length) this.#model?.writers.customized.add('kube-scheduler');
     const log = this.#log;
     // The error of `setup` counts, and not what happens while its causes are collected.
-    this.#subscriptions.add(log.watch(() => this.#settings.endsEarly && !this.#hasSetupFailed && this.end()));
+    this.#subscriptions.add(log.watch(this.#settings.endsEarly ? () => this.#hasSetupFailed || this.end() : undefined));
     this.#subscriptions.add(watchActorCrashes(cluster.inspection, log));
     this.#subscriptions.add(this.#podCrashes.watch());
     this.#subscriptions.add(

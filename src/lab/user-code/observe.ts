@@ -4,7 +4,7 @@
  * undici, `node:http`, `node:http2` and gRPC.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { errorMonitor } from 'node:events';
+import { type EventEmitter, errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -87,7 +87,8 @@ function end(request: object, isBroken: boolean): void {
 const listeners = Object.entries<(exchange: Exchange) => void>({
   'net.client.socket': ({ socket }) => {
     const observer = currentObserver();
-    if (observer !== undefined) socket.once(errorMonitor, (error) => isBreak(error) && observer.onSocketError(error));
+    if (observer !== undefined)
+      (socket as EventEmitter).once(errorMonitor, (error: Error) => isBreak(error) && observer.onSocketError(error));
   },
   'undici:request:create': ({ request }) => {
     if (begin(request, request.method, request.path)?.closesConnections) request.addHeader?.('connection', 'close');

@@ -108,8 +108,7 @@ test('the parts of a manifest that are declared as not simulated succeed, and th
       await cluster.sleep(200);
     },
     workloads: [{ rate: 2, run: () => fetch('http://web') }],
-    settleMs: 0,
-    async check(cluster) {
+    async teardown(cluster) {
       const { status } = await cluster.api.get('pod/web');
       expect(status.containerStatuses.map(({ restartCount }) => restartCount)).toEqual([0, 0]);
       const startMs = cluster.nowMs();
