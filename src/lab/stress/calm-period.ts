@@ -1,7 +1,7 @@
 /**
- * The last part of a stress run, after the faults and the first `check`. It lasts until the user's system has shown that
- * it is well: its pods are ready, its workloads are served, its timers have fired, its probes pass and its Jobs have
- * ended. What has not happened in time becomes a finding.
+ * The last part of a stress run, after the faults and the first `check`. It lasts until the user's system has shown
+ * that it is well: its pods are ready, its workloads are served, its timers have fired, its probes pass and its Jobs
+ * have ended. What has not happened in time becomes a finding.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
@@ -13,8 +13,10 @@ import { gapsOf } from './core/evidence/rule.ts';
 import type { Topic } from './core/incidents.ts';
 import { type CheckResult, type Finding, findingOf, unknownFinding } from './core/verdict.ts';
 import { type Evidence, listManifests } from './evidence.ts';
+import { FinalCheck } from './final-check.ts';
 import type { IncidentLog } from './incident-log.ts';
 import type { Load } from './load.ts';
+import type { StressOptions } from './options.ts';
 import type { PodCrashes } from './pod-crashes.ts';
 import { failingProbes } from './probe-pods.ts';
 import { maxWaitMs } from './workload.ts';
@@ -37,7 +39,22 @@ interface PodState {
 
 const jobFailures: Topic = { about: 'pods', claim: 'their Jobs complete', outcome: 'unknown' };
 
-export class CalmPeriod {
+/** The operations and timers of the calm period change the state, so the check runs before and after it. */
+export async function checkAndCalm(
+  cluster: Cluster,
+  test: StressOptions,
+  parts: CalmParts,
+): Promise<readonly CheckResult[]> {
+  const { log, load, evidence, hasEnded } = parts;
+  const check = new FinalCheck(cluster, test, { log, hasEnded, requestsMin: evidence.requestsMin });
+  if (!(await check.run()) || hasEnded()) return check.results();
+  const troubles = await new CalmPeriod(cluster, parts).run();
+  if (!log.hasViolation && !troubles.some(({ outcome }) => outcome === 'violated')) await check.run();
+  const unserved = load.unserved({ exists: test.check !== undefined, wasServed: check.wasServed });
+  return [...check.results(), ...troubles, ...(troubles.length === 0 && !log.hasViolation ? unserved : [])];
+}
+
+class CalmPeriod {
   readonly #cluster: Cluster;
   readonly #parts: CalmParts;
   /** The Jobs that existed at the beginning, because a CronJob can always have one that is running. */

@@ -56,6 +56,7 @@ export class FinalCheck {
   /** Resolves with false if the check has failed for good, or has not ended. */
   async run(): Promise<boolean> {
     const { check, settleMs } = this.#options;
+    if (check === undefined) return true;
     const { requestsMin, hasEnded } = this.#parts;
     const cluster = this.#cluster;
     const beganMs = cluster.nowMs();
@@ -66,7 +67,7 @@ export class FinalCheck {
     let failures = 0;
     let passes = 0;
     let requests = 0;
-    while (check !== undefined && !hasEnded()) {
+    while (!hasEnded()) {
       const checked = await this.#attempt(check);
       if (checked === null) return this.#giveUp(null);
       const { error, isWrong } = checked;

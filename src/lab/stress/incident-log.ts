@@ -3,10 +3,12 @@
  * that decides which incidents have an explanation.
  */
 import { Subscription } from 'rxjs';
-import { logExcerpt } from '../../cluster/api/pod-reports.ts';
+import { diagnosisMs, logExcerpt, readSecretValues } from '../../cluster/api/pod-reports.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
+import { Deadline } from '../../waiting/deadline.ts';
 import { recoveryOf } from '../checks/core/exemptions.ts';
 import { groupBy } from '../common/core/collections.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
@@ -56,6 +58,13 @@ export class IncidentLog {
       if (incident.topic.outcome === 'violated') watching.add(clock.after(eventSlackMs, judge));
     };
     return watching;
+  }
+
+  /** Learns the present values of the Secrets, which the errors and requests of real programs can have. */
+  async readSecrets(): Promise<void> {
+    const { options, observer, clock } = this.#cluster.inspection;
+    if (options.kubernetes && !hasFakeContainers(options))
+      await readSecretValues(observer.api, new Deadline(clock, diagnosisMs), this.secrets);
   }
 
   add(incident: Incident): void {

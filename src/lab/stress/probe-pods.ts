@@ -1,14 +1,14 @@
 /**
- * Runs the probes of containers at once, so that a stress run need not wait until the kubelet does. The kubelet does not
- * learn these results.
+ * Runs the probes of containers at once, so that a stress run need not wait until the kubelet does. The kubelet does
+ * not learn these results.
  */
 
 import { podName } from '../../cluster/api/pod-reports.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { isBeingDeleted, nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
+import { probeActionOf, probeText } from '../../kubernetes/kinds/pod/probe-action.ts';
 import { containersOf, statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod, Probe } from '../../kubernetes/kinds/pod/types.ts';
-import { probeActionOf, probeText } from '../../kubernetes/protocol/probe-action.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { builtInPod } from './core/evidence/containers.ts';
 

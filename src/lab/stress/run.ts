@@ -7,7 +7,6 @@ import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { interval, Subscription } from 'rxjs';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
-import { diagnosisMs, readSecretValues } from '../../cluster/api/pod-reports.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
@@ -16,7 +15,6 @@ import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
-import { Deadline } from '../../waiting/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { auditClaims } from '../checks/core/claim.ts';
 import { Exemptions, recoveryOf } from '../checks/core/exemptions.ts';
@@ -29,7 +27,7 @@ import { type SubjectContext } from '../engine/subject.ts';
 import { startObserving } from '../user-code/observe.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { actorCrashes, watchActorCrashes } from './actor-crashes.ts';
-import { CalmPeriod } from './calm-period.ts';
+import { checkAndCalm } from './calm-period.ts';
 import { idleSteps } from './core/evidence/plan.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
@@ -50,7 +48,6 @@ import {
 import { WorkloadInvariant } from './core/workload-invariant.ts';
 import { Evidence } from './evidence.ts';
 import { runFaults } from './faults.ts';
-import { FinalCheck } from './final-check.ts';
 import { IncidentLog } from './incident-log.ts';
 import { invariantFinding, invariantsOf, judgeInvariants } from './invariants.ts';
 import { Load } from './load.ts';
@@ -184,16 +181,10 @@ export class StressRun {
     if (hasEndedSetup) this.#survey = await surveyPods(this.#cluster);
     if (!isBlocked(this.#survey))
       this.#survey = { ...this.#survey, obstacles: [...this.#survey.obstacles, ...obstacles] };
-    if (!log.isEmpty) await this.#readSecrets();
+    if (!log.isEmpty) await log.readSecrets();
     const topics = [hasFakeContainers(options) ? [] : podCrashes, spawned().length === 0 ? [] : actorCrashes].flat();
     // A crash can be the cause of the violation that has ended the run.
     return log.results(topics).filter(({ outcome }) => !this.#hasEnded || outcome === 'violated');
-  }
-
-  async #readSecrets(): Promise<void> {
-    const { options, observer, clock } = this.#cluster.inspection;
-    if (options.kubernetes && !hasFakeContainers(options))
-      await readSecretValues(observer.api, new Deadline(clock, diagnosisMs), this.#log.secrets);
   }
 
   /** A workload that fails without a fault leaves no trace, so the logs have to tell why. */
@@ -275,7 +266,13 @@ export class StressRun {
     const injected = typeof faults === 'function' ? null : ((report as FaultReport | undefined)?.faults ?? []);
     const planned = (report as Partial<FaultReport> | undefined)?.faults;
     if (Array.isArray(planned)) this.#log.faults.addStarts(planned);
-    const checked = await this.#checkAndCalm();
+    const checked = await checkAndCalm(cluster, this.#options, {
+      log: this.#log,
+      load: this.#load,
+      crashes: this.#podCrashes,
+      evidence: this.#evidence,
+      hasEnded: () => this.#hasEnded,
+    });
     const exemptions = new Exemptions(injected, recoveryOf(cluster.inspection.options.timing));
     const listed = this.#settings.changesMessages ? null : injected;
     for (const workload of this.#workloads) {
@@ -297,26 +294,6 @@ export class StressRun {
       if (this.#model === null) claim.skipAll('it needs a simulated cluster');
       this.#add(...claim.results());
     }
-  }
-
-  /** The operations and timers of the calm period change the state, so the check runs before and after it. */
-  async #checkAndCalm(): Promise<readonly CheckResult[]> {
-    const cluster = this.#cluster;
-    const parts = { log: this.#log, hasEnded: () => this.#hasEnded };
-    const check = new FinalCheck(cluster, this.#options, { requestsMin: this.#evidence.requestsMin, ...parts });
-    if (!(await check.run()) || this.#hasEnded) return check.results();
-    const calm = new CalmPeriod(cluster, {
-      load: this.#load,
-      crashes: this.#podCrashes,
-      evidence: this.#evidence,
-      ...parts,
-    });
-    const troubles = await calm.run();
-    if (troubles.some(({ outcome }) => outcome === 'violated') || this.#log.hasViolation)
-      return [...check.results(), ...troubles];
-    await check.run();
-    const unserved = this.#load.unserved({ exists: this.#options.check !== undefined, wasServed: check.wasServed });
-    return [...check.results(), ...troubles, ...(troubles.length === 0 ? unserved : [])];
   }
 
   /** For workloads. A failure counts, even if the cluster converges later. */
@@ -411,7 +388,7 @@ export class StressRun {
     this.#survey = survey;
     if (isBlocked(survey)) return this.end();
     this.#evidence.formerPods = pods;
-    await this.#readSecrets();
+    await log.readSecrets();
     const history = { isSimulated, startMs: cluster.nowMs(), file: historyFile, keepsAll: keepHistory };
     const { onOperation } = this.#settings;
     const onViolation = (finding: Finding): void => this.#violated(finding);

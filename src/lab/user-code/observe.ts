@@ -1,7 +1,7 @@
 /**
  * Tells an observer what a piece of the user's code does, without any change to that code: the reply to each of its
- * HTTP requests, the errors of the sockets that it opens, and each assertion that fails. It sees the requests of `fetch`,
- * undici, `node:http`, `node:http2` and gRPC.
+ * HTTP requests, the errors of the sockets that it opens, and each assertion that fails. It sees the requests of
+ * `fetch`, undici, `node:http`, `node:http2` and gRPC.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { type EventEmitter, errorMonitor } from 'node:events';
@@ -9,7 +9,6 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
 import type { Socket } from 'node:net';
 import { followAssertions } from '../../platform/nodejs/assertions.ts';
-import { restoreAll, whileUsed } from '../../platform/nodejs/patch.ts';
 import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
 import { followHttp2Requests } from '../../platform/nodejs/sockets/http2-requests.ts';
 import { isAbort, networkOutcome } from '../common/network-errors.ts';
@@ -139,15 +138,18 @@ function followStream(stream: ClientHttp2Stream): void {
     });
 }
 
+let users = 0;
+let restores: readonly (() => void)[] = [];
+
 /** Starts reporting to observers. Returns the function that stops it. */
-export const startObserving = whileUsed(() => {
-  for (const [channel, listener] of listeners) subscribe(channel, listener);
-  const restores = [
-    followHttp2Requests(followStream),
-    followAssertions((error) => currentObserver()?.onAssertion(error)),
-  ];
+export function startObserving(): () => void {
+  if (users++ === 0) {
+    for (const [channel, listener] of listeners) subscribe(channel, listener);
+    restores = [followHttp2Requests(followStream), followAssertions((error) => currentObserver()?.onAssertion(error))];
+  }
   return () => {
+    if (--users > 0) return;
     for (const [channel, listener] of listeners) unsubscribe(channel, listener);
-    restoreAll(restores);
+    for (const restore of restores) restore();
   };
-});
+}

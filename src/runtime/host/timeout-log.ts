@@ -2,6 +2,7 @@
  * Records the timeouts that the user's code sets in a simulation, so that a search for failures can choose faults that
  * last longer than they do, and so that a test can wait for those that are pending.
  */
+import type { PendingTimer } from '../ports/actor-scopes.ts';
 
 /**
  * Only timeouts in this range are recorded. Any fault outlasts a shorter timer, and a longer one is more likely a
@@ -15,14 +16,6 @@ export interface SeenTimeouts {
   readonly ofProgramMs: readonly number[];
   /** The timeouts that the test's clients have set. */
   readonly ofClientsMs: readonly number[];
-}
-
-/** One delay of a timeout or an interval. */
-export interface PendingTimer {
-  /** In the time of the simulation. */
-  readonly dueMs: number;
-  /** False if the timer is unreferenced, or if its process or actor has ended. */
-  isAwaited(): boolean;
 }
 
 export class TimeoutLog {

@@ -6,7 +6,6 @@
 
 import type { Random } from '../../base/random.ts';
 import type { HostAccess } from '../actor/actor.ts';
-import type { PendingTimer } from '../host/timeout-log.ts';
 
 export interface ScopeOwner {
   readonly host: HostAccess;
@@ -48,6 +47,14 @@ export interface ScopeSimulation {
   readonly noteTimeout: (delayMs: number) => void;
   /** Has the timers of the user's code while they are pending. */
   readonly pendingTimers: Set<PendingTimer>;
+}
+
+/** One delay of a timeout or an interval. */
+export interface PendingTimer {
+  /** In the time of the simulation. */
+  readonly dueMs: number;
+  /** False if the timer is unreferenced, or if its process or actor has ended. */
+  isAwaited(): boolean;
 }
 
 /** Something real that simulated code has used. */

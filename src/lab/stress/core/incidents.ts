@@ -47,7 +47,9 @@ export type Explanation = 'as the test expects' | 'during or after a fault' | 'w
 /** The event of a fault can come later than its first effect. */
 export const eventSlackMs = 250;
 
-/** Returns the explanation of each incident, or null for one that has none. They must be in the order of their times. */
+/**
+ * Returns the explanation of each incident, or null for one that has none. They must be in the order of their times.
+ */
 export function explain(
   incidents: readonly Incident[],
   { faultsMs, loadMs, recoveryMs, accepted }: Circumstances,

@@ -1,7 +1,8 @@
 /**
- * Adds to a verdict how its run differed from a real one. A leak is a use of the real world by simulated code, such as a
- * real timer or socket, or of something that the simulation lacks. Each difference makes the outcome `unknown`. A test
- * can accept it by name, unless it is an `escape` (code that faults cannot reach) or a `halt` (a server that cannot run).
+ * Adds to a verdict how its run differed from a real one. A leak is a use of the real world by simulated code, such as
+ * a real timer or socket, or of something that the simulation lacks. Each difference makes the outcome `unknown`. A
+ * test can accept it by name, unless it is an `escape` (code that faults cannot reach) or a `halt` (a server that
+ * cannot run).
  */
 import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
 import { acceptable, type Doubt } from './evidence/rule.ts';

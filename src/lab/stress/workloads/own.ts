@@ -38,7 +38,8 @@ export interface OwnWorkloadContext {
 }
 
 /**
- * Performs one operation and resolves. An error that a fault can cause needs such a fault, and any other is a violation.
+ * Performs one operation and resolves. An error that a fault can cause needs such a fault, and any other is a
+ * violation.
  */
 export type OwnWorkload = (context: OwnWorkloadContext) => Promise<unknown>;
 

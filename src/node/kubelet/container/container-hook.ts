@@ -1,7 +1,7 @@
 /** Runs a lifecycle hook of a container. Models kubernetes pkg/kubelet/lifecycle/handlers.go. */
 import { utf8Text } from '../../../base/bytes.ts';
+import { probeActionOf } from '../../../kubernetes/kinds/pod/probe-action.ts';
 import type { Container, Handler } from '../../../kubernetes/kinds/pod/types.ts';
-import { probeActionOf } from '../../../kubernetes/protocol/probe-action.ts';
 import { addressOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
 

@@ -4,8 +4,8 @@
  */
 import { utf8Text } from '../../../base/bytes.ts';
 import { isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
+import { probeActionOf, probeText } from '../../../kubernetes/kinds/pod/probe-action.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
-import { probeActionOf, probeText } from '../../../kubernetes/protocol/probe-action.ts';
 import type { ProbeType } from '../../../kubernetes/protocol/probe-change.ts';
 import type { RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';
 import { addressOf, type PodScope } from '../context/pod-context.ts';

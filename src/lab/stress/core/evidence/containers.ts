@@ -106,7 +106,9 @@ function choices(noun: string, names: readonly string[]): string {
   return names.length === 0 ? 'the test has no pods' : `the ${noun} are ${[...new Set(names)].sort().join(', ')}`;
 }
 
-/** A Deployment and a CronJob that has begun are judged by the objects that they make, and a failed Job as an incident. */
+/**
+ * A Deployment and a CronJob that has begun are judged by the objects that they make, and a failed Job as an incident.
+ */
 function needsPods(kind: string, { spec, status }: PodOwner): boolean {
   if (kind === 'deployment' || spec?.replicas === 0 || spec?.suspend === true) return false;
   if (status?.conditions?.some(({ type, status: isTrue }) => type === 'Failed' && isTrue === 'True')) return false;

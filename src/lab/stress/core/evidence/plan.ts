@@ -1,6 +1,6 @@
 /**
- * Finds the steps of a fault plan that had no effect, or none on the load. A stress run with such a step has not tested what the user meant,
- * so its outcome is `unknown` instead of `ok`.
+ * Finds the steps of a fault plan that had no effect, or none on the load. A stress run with such a step has not tested
+ * what the user meant, so its outcome is `unknown` instead of `ok`.
  */
 import { faultNames } from '../../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../../cluster/faults/core/plan.ts';
@@ -31,7 +31,7 @@ export function unusedTargets(faults: readonly InjectedFault[], { talkers, pods,
     if (pod !== undefined) return !usedPods.has(nameOf(pod));
     if (actors.includes(member)) return !usedMembers.has(member);
     const hasUsedPod = pods.some((each) => each.spec.nodeName === member && usedPods.has(nameOf(each)));
-    return /^node-/.test(member) && usedPods.size > 0 && areKnown && !hasUsedPod;
+    return member.startsWith('node-') && usedPods.size > 0 && areKnown && !hasUsedPod;
   };
   const reason = `the load has never used ${[...targets].join(', ')}. A Service chooses a pod for each connection, so send the header connection: close, or choose another target`;
   return [...targets].every(isUnused) ? [{ name: 'the faults miss the load', reason }] : [];
