@@ -16,6 +16,7 @@ const roles = { settings: { kind: 'StatefulSet', replicas: 2 } };
 export const relistenTest = (hasBug) => ({
   ...serviceTest('relisten', hasBug, roles, schema),
   workloads: [{ run: write, clients: 2, rate: 2 }],
+  settleMs: 60_000,
   async check() {
     const stored = await rows('SELECT name, value FROM settings');
     for (const pod of ['settings-0', 'settings-1']) {

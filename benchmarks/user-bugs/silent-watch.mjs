@@ -31,6 +31,7 @@ function prepare(cluster) {
 export const silentWatch = (hasBug) => ({
   ...serviceTest('silent-watch', hasBug, { controller: { ...stateless, port: null } }, prepare),
   workloads: [{ run: ({ cluster }) => cluster.api.create(site(`site-${++state.next}`)), rate: 2 }],
+  settleMs: 60_000,
   async check(cluster) {
     await cluster.apply(site('last'));
     for (const { metadata } of await cluster.api.list('configmaps'))
