@@ -1,13 +1,23 @@
 /**
- * An RxJS operator that removes the endpoints of a Service from a proxy's routes only after a random delay, as a real
+ * An RxJS operator that removes the endpoints of a Service from a proxy's routes only after a delay, as a real
  * kube-proxy lags behind the API. It does nothing unless `removesEndpointsLate` is set.
  */
-import { defer, filter, identity, type MonoTypeOperatorFunction, map, merge, mergeMap, of, timer } from 'rxjs';
+import {
+  defer,
+  filter,
+  identity,
+  type MonoTypeOperatorFunction,
+  map,
+  merge,
+  mergeMap,
+  of,
+  timeInterval,
+  timer,
+} from 'rxjs';
 import type { ProxyArgs } from '../../src/cluster/actor-args/proxy.ts';
 import type { RouteChanges } from '../../src/kubernetes/ports/routes.ts';
-import { endpointRemovalMs } from '../../src/node/network/limits.ts';
 import type { ServiceEndpoint } from '../../src/node/network/service-endpoint.ts';
-import { StaleEndpoints } from '../../src/node/network/stale-endpoints.ts';
+import { removalDelayMs, StaleEndpoints } from '../../src/node/network/stale-endpoints.ts';
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 
 export function withLateRemovals({
@@ -20,10 +30,11 @@ export function withLateRemovals({
     defer(() => {
       const stale = new StaleEndpoints();
       return changes$.pipe(
-        mergeMap((changes) => {
+        timeInterval(scheduler),
+        mergeMap(({ value: changes, interval }) => {
           const { now, kept } = stale.take(changes);
           if (kept.length === 0) return of(now);
-          const synced$ = timer(random.integer(endpointRemovalMs.min, endpointRemovalMs.max), scheduler);
+          const synced$ = timer(removalDelayMs(interval, random), scheduler);
           return merge(of(now), synced$.pipe(map(() => stale.remove(kept))));
         }),
         filter((changes) => changes !== null),

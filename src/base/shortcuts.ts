@@ -96,7 +96,7 @@ export interface ShortcutSettings {
 
 export const allShortcuts = Object.keys(shortcutTable) as readonly Shortcut[];
 
-/** These hide a failure instead of shortening a wait, so no profile takes them if it simulates a user's service. */
+/** These hide a failure instead of shortening a wait, so no profile takes them with the runtime `worker`. */
 export const hidingShortcuts: readonly Shortcut[] = [
   'repeatedWrites',
   'repeatedReads',

@@ -161,7 +161,7 @@ function withRegistryDefaults({ port = 0, users = {} }: RegistryOptions): Requir
 
 function sizedTiming(profile: ProfileName, timing: TimingOptions, nodes: number, given: ClusterOptions): TimingProfile {
   const chosen = refuse(timingOf(profile, timing));
-  const usual = given.simulated !== undefined && hasWorkers(given) ? withoutHiddenFailures(chosen) : chosen;
+  const usual = hasWorkers(given) ? withoutHiddenFailures(chosen) : chosen;
   // The controllers of another process would not know a grace period that follows from the nodes of this one.
   const isShared = given.etcd !== undefined && timing.nodeGraceMs === undefined;
   return isShared ? usual : forNodeCount(usual, profile, timing, nodes);

@@ -12,8 +12,7 @@ export const listenRetryMs = 5_000;
 /** The pause before an event that could not be written is retried. */
 export const eventRetryMs = 500;
 
-/**
- * How long a node still routes to a pod that has left its Service. kube-proxy needs tens of milliseconds to write its
- * rules, and does so at most once in its `minSyncPeriod` of a second.
- */
-export const endpointRemovalMs = { min: 20, max: 1_000 } as const;
+/** The time that kube-proxy needs to write its rules. */
+export const ruleWriteMs = 20;
+/** kube-proxy writes its rules at most once in this time, which is the default of its `minSyncPeriod`. */
+export const minSyncPeriodMs = 1_000;

@@ -1,6 +1,6 @@
 /**
- * Load-balances connections to Services, as kube-proxy does. A *route* maps one Service address to its endpoints, which
- * are used round-robin from a random start. With session affinity, a client keeps its endpoint until the client has
+ * Load-balances connections to Services, as kube-proxy does. A *route* maps one Service address to its endpoints, of
+ * which each connection gets a random one. With session affinity, a client keeps its endpoint until the client has
  * been idle for too long or the endpoint is gone. The cost does not depend on the number of Services and endpoints.
  */
 
@@ -12,8 +12,6 @@ import { affinityClientsMax, endpointAttemptsMax } from './limits.ts';
 
 interface Entry<Endpoint extends SocketAddress> {
   route: Route<Endpoint>;
-  /** Counts connections. */
-  turn: number;
   /** The last endpoint of each client. The client with the oldest connection comes first. */
   readonly clients: Map<string, Client>;
 }
@@ -38,7 +36,7 @@ export class RouteTable<Endpoint extends SocketAddress = SocketAddress> {
       const entry = this.#entries.get(key);
       gone.delete(key);
       if (entry !== undefined) entry.route = route;
-      else this.#entries.set(key, { route, turn: this.#random.integer(0, 0xffff), clients: new Map() });
+      else this.#entries.set(key, { route, clients: new Map() });
     }
     for (const key of gone) this.#entries.delete(key);
   }
@@ -63,9 +61,9 @@ export class RouteTable<Endpoint extends SocketAddress = SocketAddress> {
     const { endpoints, affinityMs } = entry.route;
     if (endpoints.length === 0 || !admits(entry.route, client)) return [];
     const known = affinityMs > 0 ? knownEndpoint(entry, client, nowMs) : -1;
-    const first = known === -1 ? entry.turn++ % endpoints.length : known;
+    const first = known === -1 ? this.#random.integer(0, endpoints.length - 1) : known;
     if (affinityMs > 0) remember(entry, client, { endpoint: nameOf(endpoints[first]), lastMs: nowMs });
-    return entry.route.triesOneEndpoint ? endpoints.slice(first, first + 1) : inTurn(endpoints, first);
+    return entry.route.triesOneEndpoint ? endpoints.slice(first, first + 1) : startingAt(endpoints, first);
   }
 }
 
@@ -76,10 +74,10 @@ export function admits({ sources }: Route, client: string): boolean {
 
 /** Chooses as `RouteTable.choose` does, for a caller that keeps no table. */
 export function chooseOnce<Endpoint>(endpoints: readonly Endpoint[], random: Random): readonly Endpoint[] {
-  return endpoints.length === 0 ? [] : inTurn(endpoints, random.integer(0, endpoints.length - 1));
+  return endpoints.length === 0 ? [] : startingAt(endpoints, random.integer(0, endpoints.length - 1));
 }
 
-function inTurn<Endpoint>(endpoints: readonly Endpoint[], first: number): readonly Endpoint[] {
+function startingAt<Endpoint>(endpoints: readonly Endpoint[], first: number): readonly Endpoint[] {
   assert(first >= 0 && first < endpoints.length, 'a connection goes to an endpoint of its Service', {
     first,
     endpoints: endpoints.length,

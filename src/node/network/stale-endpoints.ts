@@ -4,7 +4,9 @@
  * effect at once, because delaying them would not expose any failure.
  */
 
+import type { Random } from '../../base/random.ts';
 import { type Route, type RouteChanges, routeKey } from '../../kubernetes/ports/routes.ts';
+import { minSyncPeriodMs, ruleWriteMs } from './limits.ts';
 import type { ServiceEndpoint } from './service-endpoint.ts';
 
 type Changes = RouteChanges<ServiceEndpoint>;
@@ -58,6 +60,16 @@ export class StaleEndpoints {
     this.#entries.set(key, entry);
     return { ...route, endpoints: [...route.endpoints, ...stale.map(({ endpoint }) => endpoint)] };
   }
+}
+
+/**
+ * Returns how long a node still routes to a pod that has left its Service, `sinceChangeMs` after the previous change of
+ * its routes. That change began a sync period, whose end the removal must wait for. In a rollout this is nearly the
+ * whole period, because the old pod is deleted as soon as the new one was added. Otherwise the delay is random, since
+ * the other Services of a production cluster begin periods at any time.
+ */
+export function removalDelayMs(sinceChangeMs: number, random: Random): number {
+  return Math.max(minSyncPeriodMs - sinceChangeMs, random.integer(ruleWriteMs, minSyncPeriodMs));
 }
 
 function addressOf({ host, port }: ServiceEndpoint): string {

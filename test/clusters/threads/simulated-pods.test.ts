@@ -30,24 +30,25 @@ async function expectedBodies(): Promise<string[]> {
   return pods.map(({ metadata }) => `simulated container web of pod default/${metadata.name}: GET /\n`).toSorted();
 }
 
-async function expectRoundRobin(address: string): Promise<void> {
-  const twoBodies = async (): Promise<string[]> => [await bodyAt(address), await bodyAt(address)].toSorted();
-  await expect.poll(twoBodies, patience).toEqual(await expectedBodies());
+async function expectAllPods(address: string): Promise<void> {
+  const bodies = new Set<string>();
+  const bodiesSoFar = async (): Promise<string[]> => [...bodies.add(await bodyAt(address))].toSorted();
+  await expect.poll(bodiesSoFar, patience).toEqual(expect.arrayContaining(await expectedBodies()));
 }
 
-test('a published port and an Ingress balance requests round robin', async () => {
-  await expectRoundRobin(published);
+test('a published port and an Ingress balance requests over all pods', async () => {
+  await expectAllPods(published);
   const { status } = await cluster.waitFor(
     'ingress/web',
     (each) => each.status?.loadBalancer?.ingress?.[0]?.ports?.length === 2,
   );
   const [{ ip, ports }] = status.loadBalancer.ingress;
-  await expectRoundRobin(`${ip}:${ports[0].port}`);
+  await expectAllPods(`${ip}:${ports[0].port}`);
 });
 
-test.runIf(has('loopbackNetwork'))('a node port balances requests round robin', async () => {
+test.runIf(has('loopbackNetwork'))('a node port balances requests over all pods', async () => {
   const [{ spec }, { status }] = await Promise.all([cluster.api.get('service/web'), cluster.api.get('node/node-1')]);
-  await expectRoundRobin(`${status.addresses[0].address}:${spec.ports[0].nodePort}`);
+  await expectAllPods(`${status.addresses[0].address}:${spec.ports[0].nodePort}`);
 });
 
 test('a program of the machine that listens at the target port of all addresses is not taken for a pod', async () => {
@@ -57,7 +58,7 @@ test('a program of the machine that listens at the target port of all addresses 
   const ports = [{ port: 8_000, targetPort: (other.address() as AddressInfo).port }];
   const spec = { selector: { app: 'web' }, ports };
   await cluster.api.create({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'shadowed' }, spec });
-  await expectRoundRobin(await publish('shadowed'));
+  await expectAllPods(await publish('shadowed'));
 });
 
 test('a real program reaches them by a cluster IP, a headless Service and an external name', async () => {

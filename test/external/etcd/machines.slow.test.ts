@@ -237,8 +237,8 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     for (const machine of [0, 1]) {
       const visit = (): Promise<string> => network.fetch(machine, `http://${clusterIP}`).catch(String);
       await expect.poll(visit, patience).toContain('nginx');
-      // Endpoints are used in turn, so this reaches the pods of the other machine, too.
-      for (let visits = 0; visits < 4; visits += 1) expect(await visit()).toContain('nginx');
+      // Half of the endpoints are on the other machine, so 20 random choices nearly always include one.
+      for (let visits = 0; visits < 20; visits += 1) expect(await visit()).toContain('nginx');
     }
     for (const { metadata } of await list('namespaces/default/pods')) {
       const pod = `/api/v1/namespaces/default/pods/${metadata.name}`;

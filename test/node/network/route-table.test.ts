@@ -26,21 +26,29 @@ function tableOf(route: Route, seed = 1): RouteTable {
 const chosen = (table: RouteTable, client = 'x', nowMs = 0): string | undefined =>
   table.choose(key, client, nowMs)?.[0]?.host;
 
-test('connections are balanced round robin, with the other endpoints as fallbacks', () => {
+const choices = (table: RouteTable, count: number): string[] =>
+  Array.from({ length: count }, () => chosen(table) ?? '');
+
+test('a connection gets any endpoint, with the others as fallbacks', () => {
   const table = tableOf(routeTo('a b c'));
-  const orders = Array.from({ length: 3 }, () =>
+  const orders = Array.from({ length: 100 }, () =>
     table
       .choose(key, 'x', 0)
       ?.map(({ host }) => host)
       .join(''),
   );
-  expect(orders.toSorted()).toEqual(['abc', 'bca', 'cab']);
-  expect(chosen(table)).toBe(orders[0]?.[0]);
+  expect(new Set(orders)).toEqual(new Set(['abc', 'bca', 'cab']));
 });
 
-test('round robin starts at an arbitrary endpoint', () => {
-  const firsts = Array.from({ length: 50 }, (_, seed) => chosen(tableOf(routeTo('a b c'), seed)));
-  expect(new Set(firsts).size).toBe(3);
+test('a client that uses only every second connection still reaches both of two endpoints', () => {
+  const used = choices(tableOf(routeTo('a b')), 100).filter((_, index) => index % 2 === 0);
+  expect(new Set(used)).toEqual(new Set(['a', 'b']));
+});
+
+test('the seed decides the choices', () => {
+  const choicesWith = (seed: number): string[] => choices(tableOf(routeTo('a b c'), seed), 50);
+  expect(choicesWith(1)).toEqual(choicesWith(1));
+  expect(choicesWith(1)).not.toEqual(choicesWith(2));
 });
 
 test('distinguishes a Service without endpoints from an unknown one', () => {
@@ -53,14 +61,14 @@ test('distinguishes a Service without endpoints from an unknown one', () => {
 
 test('with session affinity a client stays until it was silent for too long, or its endpoint is gone', () => {
   const table = tableOf(routeTo('a b c', 1_000));
-  const first = chosen(table, 'x', 0);
-  const other = chosen(table, 'y', 0);
-  expect(other).not.toBe(first);
-  expect([chosen(table, 'x', 900), chosen(table, 'x', 1_800)]).toEqual([first, first]);
-  expect(chosen(table, 'x', 2_800)).not.toBe(first);
-  const last = chosen(table, 'x', 2_900) ?? '';
+  const seenBy = (clientOf: (index: number) => string, fromMs: number, everyMs: number): number =>
+    new Set(Array.from({ length: 100 }, (_, index) => chosen(table, clientOf(index), fromMs + index * everyMs))).size;
+  expect(seenBy((index) => `client-${index}`, 0, 0)).toBe(3);
+  expect(seenBy(() => 'x', 0, 999)).toBe(1);
+  expect(seenBy(() => 'x', 100_000, 1_000)).toBe(3);
+  const last = chosen(table, 'x', 200_000) ?? '';
   table.apply({ isWhole: false, set: [routeTo('a b c'.replace(last, 'd'), 1_000)], removed: [] });
-  expect(chosen(table, 'x', 2_950)).not.toBe(last);
+  expect(chosen(table, 'x', 200_050)).not.toBe(last);
 });
 
 test('a whole table replaces the former one', () => {

@@ -94,7 +94,8 @@ test('10,000 connections spread evenly', () => {
       }
       expect(hits.size).toBe(count);
       const mean = 10_000 / count;
-      for (const hit of hits.values()) expect(Math.abs(hit - mean)).toBeLessThanOrEqual(mean * 0.05);
+      // The standard deviation is below the root of the mean, and chance exceeds seven of them once in 10^10 times.
+      for (const hit of hits.values()) expect(Math.abs(hit - mean)).toBeLessThanOrEqual(7 * Math.sqrt(mean));
     }),
     { numRuns: 20 },
   );

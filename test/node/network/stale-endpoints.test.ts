@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
 import { type RouteChanges, routeKey } from '../../../src/kubernetes/ports/routes.ts';
 import type { ServiceEndpoint } from '../../../src/node/network/service-endpoint.ts';
-import { StaleEndpoints } from '../../../src/node/network/stale-endpoints.ts';
+import { removalDelayMs, StaleEndpoints } from '../../../src/node/network/stale-endpoints.ts';
 
 const address = { protocol: 'tcp', host: '10.96.0.9', port: 80 } as const;
 
@@ -35,4 +36,13 @@ test('a late removal takes away no pod that has returned, and brings back no rou
   const second = stale.take(routeTo());
   stale.take({ isWhole: false, set: [], removed: [routeKey(address)] });
   expect(stale.remove(second.kept)).toBeNull();
+});
+
+test('a removal waits for the end of the sync period that the previous change began, and for a second at most', () => {
+  const random = new Random(1);
+  const delaysAfter = (sinceChangeMs: number): number[] =>
+    Array.from({ length: 500 }, () => removalDelayMs(sinceChangeMs, random));
+  expect(Math.min(...delaysAfter(10))).toBe(990);
+  expect(Math.min(...delaysAfter(5_000))).toBeLessThan(100);
+  expect(Math.max(...delaysAfter(0), ...delaysAfter(5_000))).toBe(1_000);
 });

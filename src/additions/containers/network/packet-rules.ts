@@ -191,7 +191,7 @@ function isOfCluster({ host, port, endpoints }: Route): boolean {
 function translation({ endpoints, affinityMs }: Route): string {
   const [first] = endpoints;
   if (endpoints.length === 1) return `ip protocol tcp dnat to ${first?.host}:${first?.port}`;
-  const choice = affinityMs > 0 ? 'jhash ip saddr' : 'numgen inc';
+  const choice = affinityMs > 0 ? 'jhash ip saddr' : 'numgen random';
   const mapEntries = endpoints.map(({ host, port }, index) => `${index} : ${host} . ${port}`);
   return `ip protocol tcp dnat to ${choice} mod ${endpoints.length} map { ${mapEntries.join(', ')} }`;
 }

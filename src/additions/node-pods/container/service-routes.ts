@@ -82,7 +82,7 @@ export class ServiceRoutes {
     return this.#table.get(key);
   }
 
-  /** Returns the next endpoint. Each thread has its own round robin. */
+  /** Returns the endpoint for the next datagram or connection. */
   next(key: string): SocketAddress | undefined {
     return this.#table.choose(key, this.address, performance.now())?.[0];
   }

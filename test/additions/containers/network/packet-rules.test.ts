@@ -37,11 +37,11 @@ test('the rules are one line, which replaces the former ones', () => {
 });
 
 describe('a Service', () => {
-  test('uses its endpoints in turn', () => {
+  test('chooses an endpoint at random', () => {
     const { services, service0 } = chainsOf({ routes: [route()] });
     expect(services).toContain('vmap { 127.201.0.7 . 80 : goto service0 }');
     expect(service0).toBe(
-      'ip protocol tcp dnat to numgen inc mod 2 map { 0 : 127.70.0.3 . 8080, 1 : 127.70.0.4 . 8080 }',
+      'ip protocol tcp dnat to numgen random mod 2 map { 0 : 127.70.0.3 . 8080, 1 : 127.70.0.4 . 8080 }',
     );
   });
 

@@ -23,11 +23,11 @@ async function start(nodes: number, replicas: number): Promise<void> {
   );
 }
 
-test("requests to a Service's name or address are balanced round robin", async () => {
+test("requests to a Service's name or address are balanced over all its pods", async () => {
   await start(2, 3);
   const client = new ServiceClient(cluster, 'node-1');
   const outcomes: Outcome[] = [];
-  for (let each = 0; each < 3; each += 1) outcomes.push(await client.get('default/web', 'http'));
+  for (let each = 0; each < 60; each += 1) outcomes.push(await client.get('default/web', 'http'));
   expect(new Set(outcomes.map((outcome) => (outcome.type === 'replied' ? outcome.pod : outcome))).size).toBe(3);
   const { spec } = (await cluster.api.get('service/web')) as unknown as { spec: { clusterIP: string } };
   expect((await client.get(spec.clusterIP, 80)).type).toBe('replied');
