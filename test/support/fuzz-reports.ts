@@ -29,7 +29,7 @@ export function singleFaultsAt(places: readonly string[]): SingleFault[] {
       .flatMap((fault, column) =>
         (lasting.includes(fault) ? durations.slice(0, 1 + (row % 5)) : ['']).map((duration, index) => {
           const runs = row === places.length - 1 || index > 2 ? 0 : (row + column + index) % 4;
-          return { place, fault, duration, runs };
+          return { place, fault, duration, runs, failures: 0 };
         }),
       ),
   );

@@ -8,7 +8,8 @@ import { isValidPlan, reduce } from './reduce.ts';
 
 /**
  * Shrinks a failing fault plan. Resolves with a plan that fails, but passes if any step is removed or any of its times
- * is halved. `fails` runs a plan and must be deterministic, for example by using a simulated cluster with a fixed seed.
+ * is halved. A step with `skip` may move to earlier occurrences of its trigger, if that makes other steps needless.
+ * `fails` runs a plan and must be deterministic, for example by using a simulated cluster with a fixed seed.
  * Rejects with RangeError if the given plan does not fail.
  * @example
  * const test = { module: 'seats.mjs', simulated: { seed } };

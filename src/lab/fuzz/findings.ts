@@ -24,12 +24,11 @@ export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShor
   readonly onFound?: ((text: string) => void) | undefined;
   /** Takes a line after each run that shrinks a failure, and whether that run has made it smaller. */
   readonly onShrinking?: ((line: string, isSmaller: boolean) => void) | undefined;
+  /** Takes the steps of a failed run, and those that shrinking has left of them so far. */
+  readonly onShrunk?: (planned: Trial['steps'], needed: Trial['steps']) => void;
 }
 
 type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
-
-/** The most steps that one kind of fault needs. In a longer plan, some steps often only shift the timing of another. */
-const plainStepsMax = 2;
 
 export class Findings {
   /** By the kind of failure. */
@@ -38,16 +37,18 @@ export class Findings {
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #options: FindingsOptions;
-  /**
-   * The violations whose shrunk plan still has many steps, by kind. A second failure replaces one if it needs fewer.
-   */
-  readonly #replaceable = new Map<string, { readonly found: Found; readonly steps: number; readonly save: Save }>();
   #reduced: Promise<void> = Promise.resolve();
+  #failsWithoutFaults = false;
 
   constructor(destination: FailureDestination, runner: TrialRunner, options: FindingsOptions) {
     this.#destination = destination;
     this.#runner = runner;
     this.#options = options;
+  }
+
+  /** True once a violation has happened with an empty plan, in the search or while it was shrunk. */
+  get failsWithoutFaults(): boolean {
+    return this.#failsWithoutFaults;
   }
 
   /** Resolves when all failures so far are reduced. Rejects like a run. */
@@ -61,12 +62,12 @@ export class Findings {
     const [violation] = isViolated ? violationsOf(verdict) : undecidedOf(verdict);
     if (violation === undefined) return;
     const all = isViolated ? this.violated : this.undecided;
-    const kind = kindOfFailure(trial, violation);
+    // An earlier report that blames a fault must not hide that the same violation needs none.
+    const kind = kindOfFailure(trial, violation) + (isViolated && trial.steps.length === 0 ? ' without faults' : '');
     const known = all.get(kind);
     const failedRun = { trial, trace, violation, coverage };
     if (known !== undefined) {
       all.set(kind, { ...known, runs: known.runs + 1 });
-      if (isViolated && known.runs === 1) this.#enqueue(() => this.#reduceSecond(kind, failedRun));
       return;
     }
     const { files, vitest, ...origin } = this.#destination;
@@ -81,6 +82,7 @@ export class Findings {
         servers: verdict.servers,
         trial: { ...failed.trial, ...origin, ...(vitest && { vitest }), ...(anchored && { anchored }) },
       });
+      this.#failsWithoutFaults ||= isViolated && failed.trial.steps.length === 0;
       const runs = all.get(kind)?.runs ?? 1;
       const found = {
         claim,
@@ -102,11 +104,7 @@ export class Findings {
     const found = save(failedRun);
     if (!isViolated) return;
     this.#options.onFound?.(foundNote(found));
-    this.#enqueue(() => this.#reduceFirst(kind, failedRun, found, save));
-  }
-
-  #enqueue(reduction: () => Promise<void>): void {
-    this.#reduced = this.#reduced.then(reduction);
+    this.#reduced = this.#reduced.then(() => this.#shrink(failedRun, found, save));
     // The caller of `reduced` gets the error.
     this.#reduced.catch(() => {});
   }
@@ -114,29 +112,19 @@ export class Findings {
   /**
    * Shrinks the first failure of a kind. Each smaller plan is saved at once, because the process can end at any moment.
    */
-  async #reduceFirst(kind: string, first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
+  async #shrink(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     let saved = { failed: first, found: firstFound };
     const reduced = await this.#reduce(first, (runs, failed) => {
       const isSmaller = failed !== saved.failed;
-      if (isSmaller) saved = { failed, found: save(failed) };
+      if (isSmaller) {
+        saved = { failed, found: save(failed) };
+        this.#options.onShrunk?.(first.trial.steps, failed.trial.steps);
+      }
       this.#options.onShrinking?.(shrinkingText(saved.found, runs), isSmaller);
     });
     save(reduced);
     const rerun = await this.#rerun(reduced);
-    if (rerun === null) return;
-    const found = save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, traceLinesOf(rerun));
-    const steps = found.placed?.steps.length ?? 0;
-    if (steps > plainStepsMax && isSettled(kind, reduced, rerun)) this.#replaceable.set(kind, { found, steps, save });
-  }
-
-  async #reduceSecond(kind: string, second: FailedTrial): Promise<void> {
-    const first = this.#replaceable.get(kind);
-    if (first === undefined) return;
-    const reduced = await this.#reduce(second, (runs) =>
-      this.#options.onShrinking?.(shrinkingText(first.found, runs), false),
-    );
-    const rerun = reduced.trial.steps.length < first.steps ? await this.#rerun(reduced) : null;
-    if (rerun !== null && isSettled(kind, reduced, rerun)) first.save(rerun.failed, traceLinesOf(rerun));
+    if (rerun !== null) save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, traceLinesOf(rerun));
   }
 
   #reduce(failed: FailedTrial, onRun: NonNullable<ReduceOptions['onRun']>): Promise<ReducedTrial> {
@@ -156,11 +144,6 @@ export class Findings {
     );
     return signal?.aborted ? null : rerun;
   }
-}
-
-/** Returns whether a reduction has come to its end, and its rerun has failed in the same way. */
-function isSettled(kind: string, { stoppedAfter }: ReducedTrial, { failed, notes }: Rerun): boolean {
-  return stoppedAfter === undefined && notes.length === 0 && kindOfFailure(failed.trial, failed.violation) === kind;
 }
 
 function traceLinesOf({ failed, recorded, notes }: Rerun): readonly string[] {

@@ -48,7 +48,7 @@ export interface FuzzOptions {
   readonly minutes?: number;
   /** Start no new run after this many. Default: no limit. */
   readonly runsMax?: number;
-  /** Stop after this many distinct failures. Default: no limit. */
+  /** Stop after this many distinct failures. Default: no limit. A failure without any fault always ends the search. */
   readonly failuresMax?: number;
   /** The number of threads. Default: one for each processor. */
   readonly threads?: number | undefined;
@@ -124,7 +124,11 @@ export async function fuzzWith(
   const runner = toleratingErrors(trials, signal);
   const { threads } = runner;
   const fuzzer = new Fuzzer(generator);
-  const findings = new Findings(destination, runner, { ...options, mayShorten: generator.choosesLength });
+  const findings = new Findings(destination, runner, {
+    ...options,
+    mayShorten: generator.choosesLength,
+    onShrunk: (planned, needed) => generator.blame?.(planned, needed),
+  });
   const startedMs = performance.now();
   const counts = { runs: 0, endless: 0, situations: 0 };
   let newPointMs = startedMs;
@@ -143,7 +147,7 @@ export async function fuzzWith(
       minutes,
       runsMax,
       signal,
-      isOver: () => isHalted || findings.violated.size >= failuresMax,
+      isOver: () => isHalted || findings.failsWithoutFaults || findings.violated.size >= failuresMax,
       onResult: (trial, result) => {
         if (fuzzer.points.size > counts.situations) newPointMs = performance.now();
         counts.situations = fuzzer.points.size;

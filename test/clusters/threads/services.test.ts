@@ -156,7 +156,6 @@ test('a program in a pod reaches Services by every form of connect and send, and
   const replies = JSON.parse(told) as Record<string, string[]>;
   const names = expect.stringMatching(/^(one|two|three)$/);
   expect(replies).toMatchObject({ forms: [names, names, names, names], datagrams: [names, names] });
-  expect(new Set(replies['forms']).size).toBe(3);
   expect(new Set(replies['sticky']).size).toBe(1);
   expect(replies['empty']).toBe(`connect ECONNREFUSED ${empty}:80`);
   expect(replies['limited']).toEqual([`connect ECONNREFUSED ${limited}:80`, 'ECONNREFUSED', names]);
@@ -169,8 +168,10 @@ test.runIf(has('loopbackNetwork'))(
   async () => {
     const { clusterIP = '', ports = [] } = (await expose('outer', { type: 'NodePort' })).spec;
     await expect.poll(() => ask(clusterIP, 80)).toMatch(/^(one|two|three)$/);
-    const replies = [await ask(clusterIP, 80), await ask(clusterIP, 80), await ask(clusterIP, 80)];
-    expect(replies.toSorted()).toEqual(['one', 'three', 'two']);
+    const replies = new Set<unknown>();
+    // The chance that 60 random choices miss one of three pods is below one in 10^10.
+    for (let count = 0; count < 60; count += 1) replies.add(await ask(clusterIP, 80));
+    expect(replies).toEqual(new Set(['one', 'two', 'three']));
     const nodes = (await cluster.api.list('nodes')) as unknown as { status: { addresses: { address: string }[] } }[];
     for (const { status } of nodes) {
       const address = status.addresses[0]?.address ?? '';

@@ -33,9 +33,32 @@ for (const count of [10, 100])
 
 browserTest('the faults of requests, pods and nodes fit the screen together', async () => {
   const singleFaults = ['request', 'pod', 'node'].flatMap((place) =>
-    Array.from({ length: 7 }, (_, index) => ({ place, fault: `${place} ${index}`, duration: 'beyond 30s', runs: 0 })),
+    Array.from({ length: 7 }, (_, index) => ({
+      place,
+      fault: `${place} ${index}`,
+      duration: 'beyond 30s',
+      runs: 0,
+      failures: 0,
+    })),
   );
   const page = await openHtml(reportHtml(fuzzPage(reportWith({ singleFaults }), 60)));
   expect(await page.getByRole('img').count()).toBe(singleFaults.length);
   await lookAtDrawings(page, 'grids');
+});
+
+browserTest('a fault that broke the test has a mark of its own, and the headline names it with the error', async () => {
+  const singleFaults = [
+    { place: 'node-0', fault: 'cut the power', duration: 'brief', runs: 3, failures: 2 },
+    { place: 'node-0', fault: 'drain', duration: '', runs: 1, failures: 0 },
+  ];
+  const placed = { steps: [{ at: '1s', kill: 'node-0', for: '20ms' }] };
+  const failure = { claim: 'a: b', runs: 2, firstRun: 4, placed, error: 'order-3 is lost', story: [], file: 'a.json' };
+  const page = await openHtml(reportHtml(fuzzPage(reportWith({ singleFaults }, [failure]), 60)));
+  expect(await page.getByRole('region', { name: 'Result' }).textContent()).toMatch(/order-3 is lost.*kill node-0/);
+  const marks = await page.getByRole('region', { name: 'Faults by place' }).getByRole('img').all();
+  expect(await Promise.all(marks.map((mark) => mark.getAttribute('aria-label')))).toEqual([
+    'brief: broke the test in 2 of 3 runs',
+    'tried in 1 run',
+  ]);
+  await lookAtDrawings(page, 'grid-failing');
 });

@@ -65,3 +65,18 @@ test('a repeated step keeps only the stretch of occurrences that matters', async
 test('a plan that does not fail is refused', async () => {
   await expect(shrink(plan, () => false)).rejects.toThrow('this plan does not fail');
 });
+
+test('steps that only shift the timing of a race are left out', async () => {
+  const racing = { when: 'any client sends POST /claim', at: '4ms', kill: 'leader', for: '10ms' } as const;
+  const shifting = [1, 2, 3].map((skip) => ({ ...racing, when: 'any client sends POST /other', skip }) as const);
+  // With all other steps, the 31st claim is slow enough for a kill after 4 ms. Otherwise the 20th is, for 2 ms.
+  const fails = ({ steps }: FaultPlan): boolean => {
+    const [occurrence, withinMs] = shifting.every((step) => steps.includes(step)) ? [30, 4] : [19, 2];
+    return steps.some(
+      ({ when, skip = 0, times = 1, at }) =>
+        when === racing.when && skip <= occurrence && occurrence < skip + times && Number.parseFloat(at) <= withinMs,
+    );
+  };
+  const smallest = await shrink({ steps: [{ ...racing, skip: 30 }, ...shifting] }, fails);
+  expect(smallest.steps).toEqual([{ ...racing, at: '2.0ms', skip: 19, times: 1 }]);
+});

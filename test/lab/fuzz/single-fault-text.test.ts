@@ -6,7 +6,13 @@ import { coveredNote } from '../../../src/lab/fuzz/core/single-fault-text.ts';
 import { reportWith, singleFaultsAt } from '../../support/fuzz-reports.ts';
 import { blocksOf } from '../../support/report-pages.ts';
 
-const row = (place: string, fault: string, duration: string, runs: number) => ({ place, fault, duration, runs });
+const row = (place: string, fault: string, duration: string, runs: number, failures = 0) => ({
+  place,
+  fault,
+  duration,
+  runs,
+  failures,
+});
 const singleFaults = [
   row('POST /a', 'hold', 'brief', 2),
   row('POST /a', 'hold', 'beyond 5s', 0),
@@ -92,7 +98,7 @@ test('a failure comes first, and a doubt is no pass', () => {
   const failed = reportWith({ singleFaults, runsLeft: 80 }, [failure]);
   expect(failed.text).not.toContain('single fault');
   expect(fuzzPage(failed, 60)).toMatchObject({
-    result: 'Violated within 40 runs: check: no loss',
+    result: 'Violated within 40 runs: “lost”, without any fault.',
     sections: [{ title: 'Report' }, { title: 'Single faults' }],
   });
   expect(fuzzPage(reportWith({ doubts: ['no fault was injected'] }), 60)).toMatchObject({
@@ -101,6 +107,19 @@ test('a failure comes first, and a doubt is no pass', () => {
     warnings: ['no fault was injected'],
     sections: [{ title: 'Report' }],
   });
+});
+
+test('the text lists the faults that broke the test, and the headline has the error and the plan', () => {
+  const failing = [row('node-0', 'cut the power', 'brief', 3, 2), row('node-1', 'cut the power', 'brief', 1, 1)];
+  const placed = { steps: [{ at: '1s', kill: 'node-0', for: '20ms' }] };
+  const report = reportWith({ singleFaults: [...singleFaults, ...failing] }, [{ ...failure, placed, error: 'a\nb' }]);
+  expect(report.text.split('\n').slice(-3, -1)).toEqual([
+    'Single faults that broke the test:',
+    '  cut the power (brief): node-0; node-1',
+  ]);
+  expect(fuzzPage(report, 60).result).toBe(
+    'Violated within 40 runs: “a”, with the fault plan: kill node-0 for 20ms at 1s.',
+  );
 });
 
 test.for(['--html', '--report'])('lab fuzz %s names the file of the page', (flag) => {

@@ -34,7 +34,14 @@ const everyFaultHappens = ({ steps }) =>
 
 function search(
   options = {},
-  { runs = 100, placesOf = (_) => service, happenedIn = everyFaultHappens, seed = 1, ttlsMs = [] } = {},
+  {
+    runs = 100,
+    placesOf = (_) => service,
+    happenedIn = everyFaultHappens,
+    seed = 1,
+    ttlsMs = [],
+    breaks = (_) => false,
+  } = {},
 ) {
   const labTest = { runtime: 'worker', nodes: 2, workloads: [{ run() {} }], ...options };
   const generator = generatorOf(labTest as never, { module: null, options: {} }, new Random(seed));
@@ -44,11 +51,13 @@ function search(
     if (trial.steps.length > 0) parseFaultPlan({ steps: trial.steps });
     const seen = { places: placesOf(trial), ttlsMs, isTruncated: false };
     const ofCluster = { messages: 1, injectionPoints: [], clients: [], actors: [], newPoints: 0, hasFailed: false };
-    generator.learn(trial, { ...ofCluster, seen, timeouts, happened: happenedIn(trial) });
+    // A run that ends at a violation has no report of its faults.
+    const result = breaks(trial) ? { hasFailed: true, isBrokenByFault: true } : { happened: happenedIn(trial) };
+    generator.learn(trial, { ...ofCluster, seen, timeouts, ...result });
     return trial;
   });
   const steps = trials.flatMap((trial) => trial.steps);
-  return { trials, steps, plans: trials.map(planText).join('\n'), ...generator.covered() };
+  return { generator, trials, steps, plans: trials.map(planText).join('\n'), ...generator.covered() };
 }
 
 const untriedOf = ({ singleFaults }) => singleFaults.filter(({ runs }) => runs === 0);
@@ -92,6 +101,27 @@ test('faults that overlap in a shared run are tried again, each alone', () => {
   expect(early.plans).toMatch(/charge.*refund|refund.*charge/);
   expect(holdsOf(early)).toEqual([0, 0, 0, 0, 0, 0]);
   expect(holdsOf(search({}, { placesOf, happenedIn }))).not.toContain(0);
+});
+
+const failingOf = ({ singleFaults }) =>
+  singleFaults.filter(({ failures }) => failures > 0).map(({ fault, place, runs }) => [fault, place, runs > 0]);
+const losesCharge = ({ steps }) => steps.some(({ when, drop }) => when === charge.name && drop === 'that request');
+
+test('a fault that breaks the test counts as tried and failing, unlike those that shared its run', () => {
+  const result = search({}, { placesOf: () => [charge, request('POST /refund')], breaks: losesCharge, runs: 150 });
+  expect(failingOf(result)).toEqual([['lose the request', charge.name, true]]);
+  expect(untriedOf(result)).toEqual([]);
+});
+
+test('shrinking tells which fault of a shared run broke the test, or that none did', () => {
+  const { generator, trials } = search({}, { placesOf: () => [charge, request('POST /refund')], runs: 30 });
+  const { steps } = trials.find(losesCharge);
+  const needed = steps.filter(({ when }) => when === charge.name).slice(0, 1);
+  expect(new Set(steps.map(({ when }) => when)).size).toBe(2);
+  generator.blame(steps, [{ ...needed[0], skip: 99 }]);
+  expect(failingOf(generator.covered())).toEqual([['lose the request', charge.name, true]]);
+  generator.blame(steps, []);
+  expect(failingOf(generator.covered())).toEqual([]);
 });
 
 test('a fault of two steps does not count if only one has happened', () => {

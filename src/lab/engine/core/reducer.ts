@@ -24,13 +24,12 @@ const shortestMs = 10;
 /** Returns steps of which none can be left out, repeated less often, or have one of its times halved. */
 export function* reduceSteps<Step extends object>(all: readonly Step[]): Reduction<Step> {
   if (all.length === 0 || (yield [])) return [];
-  let steps = all;
-  let previous: readonly Step[];
-  do {
-    previous = steps;
-    steps = yield* withShorterSteps(yield* withFewerOccurrences(yield* withFewerSteps(steps)));
-  } while (steps !== previous);
-  return steps;
+  let steps = yield* withOneTrigger(yield* withFewerSteps(all));
+  for (;;) {
+    const smaller = yield* withFewerSteps(yield* withShorterSteps(yield* withFewerOccurrences(steps)));
+    if (smaller === steps) return steps;
+    steps = smaller;
+  }
 }
 
 /** Leaves out each half, each quarter, and so on. Later steps go first, because that keeps more of a run as it was. */
@@ -45,11 +44,50 @@ function* withFewerSteps<Step>(all: readonly Step[]): Reduction<Step> {
   return steps;
 }
 
+/**
+ * Tries the steps of each trigger alone, with many more chances. If a fault must win a race, such as a kill between a
+ * commit and its reply, other steps can seem necessary only because they shift the timing. Duplicates are left out,
+ * because they multiply.
+ */
+function* withOneTrigger<Step extends object>(all: readonly Step[]): Reduction<Step> {
+  const groups = [...groupBy(all, occurrencesOf).values()];
+  for (const group of groups.length > 1 ? groups.toReversed() : []) {
+    const { when, every, within }: FaultTiming = group[0] ?? {};
+    if (when === undefined || (every ?? within) !== undefined || group.some((step) => 'duplicate' in step)) continue;
+    const alone = sweepOf(group, all.length);
+    if (!(yield alone)) continue;
+    const fewer = yield* withFewerSteps(alone);
+    return fewer.length < all.length ? yield* withOneTrigger(fewer) : fewer;
+  }
+  return all;
+}
+
+/**
+ * Returns a plan of at most `stepsMax` steps, which repeats the steps of one trigger at each occurrence up to their
+ * last one. If they have a delay, the occurrences are divided into stretches with ever shorter delays.
+ */
+function sweepOf<Step extends object>(group: readonly Step[], stepsMax: number): readonly Step[] {
+  const { skip = 0, times = 1 }: FaultTiming = group[0] ?? {};
+  const total = skip + times;
+  const count = group.some((step) => 'at' in step) ? Math.min(total, Math.floor(stepsMax / group.length)) : 1;
+  const firstOf = (stretch: number): number => Math.floor((stretch * total) / count);
+  const inStretch = ({ skip: _, ...step }: FaultTiming, stretch: number): FaultTiming => ({
+    ...step,
+    times: firstOf(stretch + 1) - firstOf(stretch),
+    ...(stretch > 0 && { skip: firstOf(stretch) }),
+    ...(stretch > 0 && step.at && { at: `${((1 - stretch / count) * offset.convert(step.at)).toFixed(1)}ms` }),
+  });
+  return Array.from({ length: count }, (_, stretch) => group.map((step) => inStretch(step, stretch) as Step)).flat();
+}
+
+function occurrencesOf({ when, skip, times }: FaultTiming): string {
+  return [when, skip, times].join();
+}
+
 /** Bisects the occurrences of each trigger. Steps that wait for the same occurrences stay together. */
 function* withFewerOccurrences<Step extends object>(all: readonly Step[]): Reduction<Step> {
-  const keyOf = ({ when, skip, times }: FaultTiming): string => [when, skip, times].join();
   let steps = all;
-  for (const group of groupBy([...all.entries()], ([, step]) => keyOf(step)).values()) {
+  for (const group of groupBy([...all.entries()], ([, step]) => occurrencesOf(step)).values()) {
     const untried = halvesOf(group[0]?.[1] ?? {});
     for (let half = untried.shift(); half !== undefined; half = untried.shift()) {
       const fewer = steps.map((step, index) => (group.some(([own]) => own === index) ? { ...step, ...half } : step));

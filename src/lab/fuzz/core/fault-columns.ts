@@ -289,6 +289,9 @@ const memberColumns: readonly Column[] = [
   },
 ];
 
+/** What happens to each workload in production every day, in the order in which a search begins with it. */
+export const routineFaults: readonly string[] = ['delete', 'kill', 'rollout'];
+
 /** Planned maintenance, as opposed to failures. If a test sets `zeroDowntime`, no request may fail during it. */
 export const maintenance: readonly Column[] = [
   {

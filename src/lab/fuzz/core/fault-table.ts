@@ -25,9 +25,10 @@ export interface Row {
    */
   readonly shownBy: Trial;
   /**
-   * `tries` counts the runs that planned this fault, and `runs` those in which it happened without overlapping another.
+   * `tries` counts the runs that planned this fault, and `runs` those without a violation in which it happened without
+   * overlapping another. `failedPlans` has the plan of each run that it broke.
    */
-  readonly tally: { tries: number; runs: number };
+  readonly tally: { tries: number; runs: number; readonly failedPlans: Set<Trial['steps']> };
 }
 
 /** The run length for a test of pods that sets none. It leaves time for container restarts, which take seconds. */
@@ -89,7 +90,7 @@ export class FaultTable {
         )
         .map(({ column, timeoutMs, rank }) => {
           const key = [place.type, place.name, column.name, timeoutMs].join('\n');
-          const tally = this.#tallies.get(key) ?? { tries: 0, runs: 0 };
+          const tally = this.#tallies.get(key) ?? { tries: 0, runs: 0, failedPlans: new Set() };
           this.#tallies.set(key, tally);
           return { place, column, timeoutMs, rank, shownBy, tally };
         }),
@@ -101,9 +102,10 @@ export class FaultTable {
     const faults = this.rows().flatMap((row) => {
       const { place, column, timeoutMs, tally } = row;
       const duration = timeoutMs > 0 ? `beyond ${timeoutMs / 1_000}s` : column.outlasts === undefined ? '' : 'brief';
-      return isSingle(row) ? [{ place: place.name, fault: column.name, duration, runs: tally.runs }] : [];
+      const counts = { runs: runsOf(row), failures: tally.failedPlans.size };
+      return isSingle(row) ? [{ place: place.name, fault: column.name, duration, ...counts }] : [];
     });
-    return this.#isTruncated ? [...faults, omitted] : faults;
+    return this.#isTruncated ? [...faults, { ...omitted, failures: 0 }] : faults;
   }
 
   #isPossible(column: Column, place: Place): boolean {
@@ -149,4 +151,9 @@ export class FaultTable {
 
 export function isSingle({ shownBy }: Row): boolean {
   return shownBy.steps.length === 0;
+}
+
+/** Returns the number of runs that have tried a row. */
+export function runsOf({ tally }: Row): number {
+  return tally.runs + tally.failedPlans.size;
 }

@@ -36,6 +36,8 @@ export interface Feedback
   readonly newPoints: number;
   /** A failed run gets no further faults, because they would only hide its failure. */
   readonly hasFailed: boolean;
+  /** The run has a violation, and a fault had begun before it. */
+  readonly isBrokenByFault?: boolean;
   /** The test has used more of the cluster than the store. */
   readonly needsAllLayers?: boolean | undefined;
   /** The requests and watches of a tested controller. Absent for workloads. */
@@ -57,6 +59,8 @@ export interface FuzzGenerator extends Required<TrialGenerator<Trial, Feedback>>
   readonly marks?: readonly Mark[];
   /** Returns the single faults of a user's test, and how often they have happened so far. */
   covered?(): Covered;
+  /** Takes the steps that shrinking has left of the plan of a failed run. */
+  blame?(planned: Trial['steps'], needed: Trial['steps']): void;
   /** Returns whether a situation can make a difference to the test. Default: each can. */
   matters?(situation: RareSituation): boolean;
 }

@@ -4,18 +4,22 @@
  */
 
 import { groupBy } from '../../common/core/collections.ts';
-import { countText } from '../../reports/core/format.ts';
+import { countText, shortened } from '../../reports/core/format.ts';
 import type { FaultGrid, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
-import type { FuzzReport } from './report.ts';
+import { planText } from './plan-text.ts';
+import type { FuzzFailure, FuzzReport } from './report.ts';
 import { coveredNote } from './single-fault-text.ts';
 import type { SingleFault } from './single-faults.ts';
+
+/** The room for an error or a fault plan in the headline. The report below it has them in full. */
+const headlineLength = 160;
 
 /** `seconds` is the real time of the search. */
 export function fuzzPage(report: FuzzReport, seconds: number): ReportPage {
   const { outcome, failures, undecided, doubts, warnings, runs, text, singleFaults = [] } = report;
   const hasFailed = failures.length > 0;
   const result = hasFailed
-    ? [`Violated within ${countText(runs, 'run')}: ${failures.map(({ claim }) => claim).join('; ')}`]
+    ? [`Violated within ${countText(runs, 'run')}: ${failures.map(headlineOf).join(' ')}`]
     : [
         `${outcome === 'ok' ? 'No failure found in' : 'Undecided after'} ${countText(runs, 'run')}.`,
         ...coveredNote(report, { runs, seconds }),
@@ -31,6 +35,13 @@ export function fuzzPage(report: FuzzReport, seconds: number): ReportPage {
     warnings: [...new Set([...doubts, ...undecided.map(({ claim }) => `Undecided: ${claim}`), ...warnings])],
     sections: hasFailed ? [printed, ...grids] : [...grids, printed],
   };
+}
+
+/** Names the error and the faults of a failure. For a controller, the claim has the faults. */
+function headlineOf({ claim, error, placed, wrong }: FuzzFailure): string {
+  const [firstLine = ''] = error.trim().split('\n');
+  const faults = placed === null ? 'without any fault' : `with the fault plan: ${planText(placed)}`;
+  return `“${shortened(firstLine, headlineLength)}”, ${shortened(wrong === undefined ? faults : claim, headlineLength)}.`;
 }
 
 /** Separates places that have no fault in common, such as requests and nodes, so that each grid has few columns. */
@@ -52,7 +63,7 @@ function gridOf(singleFaults: readonly SingleFault[]): FaultGrid {
     ([name, rows]) => ({
       name,
       cells: faults.map((fault) =>
-        rows.filter((row) => row.fault === fault).map(({ duration, runs }) => ({ duration, runs })),
+        rows.filter((row) => row.fault === fault).map(({ duration, runs, failures }) => ({ duration, runs, failures })),
       ),
     }),
   );

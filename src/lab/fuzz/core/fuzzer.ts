@@ -87,13 +87,14 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
     this.#checks.take(verdict);
     this.#timeouts.learn(coverage.timeouts);
+    const isViolated = verdict.outcome === 'violated';
     const happened = happenedIn(verdict);
     this.#longestFaultMs = Math.max(this.#longestFaultMs, longestFaultMs(trial, happened));
     if (verdict.profile !== undefined) this.#profiles.add(verdict.profile);
     for (const warning of verdict.warning?.split(warningSeparator) ?? []) this.#warnings.add(warning);
     for (const reason of escapesOf(verdict)) this.#escapes.add(reason);
     for (const { workload } of verdict.workloads) this.#workloads.add(workload);
-    const hasFailed = verdict.outcome === 'violated' || undecidedOf(verdict).length > 0;
+    const hasFailed = isViolated || undecidedOf(verdict).length > 0;
     const gaps = verdict.findings.filter(isGap);
     if (!hasFailed) this.#gaps = fewer(this.#gaps, gaps);
     if (!hasFailed && trial.steps.length === 0)
@@ -103,7 +104,8 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       );
     const newPoints = this.points.size - known;
     const requests = controller?.requests;
-    this.#generator.learn(trial, { ...coverage, happened, newPoints, hasFailed, needsAllLayers, requests });
+    const result = { hasFailed, isBrokenByFault: isViolated && coverage.faults.length > 0 };
+    this.#generator.learn(trial, { ...coverage, ...result, happened, newPoints, needsAllLayers, requests });
   }
 
   /** Returns what the runs so far have left out. */

@@ -182,21 +182,23 @@ export class PlaceLog {
   #podPlaces(): readonly Place[] {
     const pods = [...this.#pods].toSorted(([left], [right]) => (left < right ? -1 : 1));
     const members = pods.map(([pod]) => pod);
+    const firstPods = this.#firstPods(members);
     const places = pods.flatMap(([pod, details]) => {
       const others = members.filter((other) => other !== pod);
-      const place = this.#memberPlace('pod', pod, { others, ...details });
       const atMs = this.#startsMs.get(pod);
-      if (atMs === undefined) return [place];
-      return [{ ...place, atMs }, { ...place, type: 'start', name: `start of ${place.name}`, atMs } as const];
+      const place = this.#memberPlace('pod', pod, { others, atMs: atMs ?? 0, ...details });
+      const start = { ...place, type: 'start', name: `start of ${place.name}` } as const;
+      return [{ ...place, isOfRoutine: firstPods.has(pod) }, ...(atMs === undefined ? [] : [start])];
     });
     const groupOf = (type: PlaceType, name: string, group: typeof pods): Place => {
       const names = group.map(([pod]) => pod);
       const nodes = this.#nodesOf(names);
       const isServer = group.some(([, pod]) => pod.isServer);
-      return placeOf(type, name, { members: type === 'node' ? nodes : names, nodes, isServer });
+      const isOfRoutine = type === 'workload' && names.some((pod) => firstPods.has(pod));
+      return placeOf(type, name, { members: type === 'node' ? nodes : names, nodes, isServer, isOfRoutine });
     };
     const nodes = [...groupBy(pods, ([, pod]) => pod.nodes.join())];
-    const workloads = [...groupBy(pods, ([pod]) => pod.replace(generatedSuffix, '-*').replace(ordinal, '-*'))];
+    const workloads = [...groupBy(pods, ([pod]) => workloadOf(pod))];
     return [
       ...places,
       ...workloads.flatMap(([name, group]) => (name.includes('*') ? [groupOf('workload', name, group)] : [])),
@@ -204,6 +206,16 @@ export class PlaceLog {
       ...nodes.map(([node, group]) => groupOf('node', node, group)),
       ...(nodes.length > 1 ? [groupOf('node', 'every node', pods)] : []),
     ];
+  }
+
+  /**
+   * Returns the first pod of each workload. Workloads that start during the run count as one if their names differ only
+   * in numbers, because a test can create a Job for each operation.
+   */
+  #firstPods(pods: readonly string[]): ReadonlySet<string> {
+    const early = new Set(pods.filter((pod) => !this.#startsMs.has(pod)).map(workloadOf));
+    const keyOf = (pod: string): string => (early.has(workloadOf(pod)) ? workloadOf(pod) : roleOf(workloadOf(pod)));
+    return new Set([...groupBy(pods, keyOf).values()].flatMap((group) => group.slice(0, 1)));
   }
 
   /** Returns a name that is the same for every seed, such as `pod/web-* #2`, because generated pod names are not. */
@@ -279,4 +291,9 @@ export class PlaceLog {
     const seconds = Number(ttlSeconds ?? spec?.leaseDurationSeconds);
     if (seconds > 0) this.#ttlsMs.set(sender, (this.#ttlsMs.get(sender) ?? new Set<number>()).add(1_000 * seconds));
   }
+}
+
+/** Returns a name that the pods of one controller share, such as `pod/web-*`. A bare pod keeps its own. */
+function workloadOf(pod: string): string {
+  return pod.replace(generatedSuffix, '-*').replace(ordinal, '-*');
 }

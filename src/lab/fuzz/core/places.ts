@@ -42,11 +42,13 @@ export interface Place {
   readonly isRead: boolean;
   /** One of its pods runs a database. */
   readonly isServer: boolean;
+  /** It stands for a workload, whose routine faults come first: it is the workload itself, or its first pod. */
+  readonly isOfRoutine: boolean;
 }
 
 export function placeOf(type: PlaceType, name: string, details: Partial<Place> = {}): Place {
   const lists = { members: [name], nodes: [], senders: [], others: [], servers: [], repliesMs: [] };
-  return { type, name, ...lists, count: 0, atMs: 0, isRead: false, isServer: false, ...details };
+  return { type, name, ...lists, count: 0, atMs: 0, isRead: false, isServer: false, isOfRoutine: false, ...details };
 }
 
 export function isRequest({ type }: Place): boolean {

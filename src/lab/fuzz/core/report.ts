@@ -11,7 +11,7 @@ import { assumptions } from './actor-faults.ts';
 import { type AppliedCheck, checkLines } from './check-tally.ts';
 import { planText, stepText } from './plan-text.ts';
 import type { RareSituation } from './rare-situations.ts';
-import { coveredNote, untriedLines, untriedNames } from './single-fault-text.ts';
+import { coveredNote, failingLines, untriedLines, untriedNames } from './single-fault-text.ts';
 import type { SingleFault } from './single-faults.ts';
 
 const errorLinesMax = 10;
@@ -131,7 +131,9 @@ export function fuzzReport(
   const outcome = outcomeOf(failures, [...undecided, ...doubts]);
   const text = [
     ...failures.map((each) => `${each.text}\n`),
-    ...(failures.length > 0 ? [effortText(progress)] : [progressText(progress), ...gapLines(gaps, progress)]),
+    ...(failures.length > 0
+      ? [...failingLines(gaps), effortText(progress)]
+      : [progressText(progress), ...gapLines(gaps, progress)]),
     ...gaps.warnings.filter((warning) => !doubts.includes(warning)).map((warning) => `warning: ${warning}`),
     ...doubts.map((doubt) => `UNKNOWN  ${doubt}`),
     ...undecided.map((each) => each.text),

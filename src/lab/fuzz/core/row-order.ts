@@ -5,8 +5,8 @@
 
 import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
-import { holding } from './fault-columns.ts';
-import { isSingle, type Row } from './fault-table.ts';
+import { holding, routineFaults } from './fault-columns.ts';
+import { isSingle, type Row, runsOf } from './fault-table.ts';
 import { isFromOutside, isRequest, roleOf } from './places.ts';
 
 /** The most untried rows that share a run. */
@@ -42,6 +42,17 @@ export class RowOrder {
   }
 }
 
+/** Returns the next routine fault of a workload that no run has had yet. Each of these gets a run of its own. */
+export function nextRoutine(rows: readonly Row[]): Row | undefined {
+  return sortedBy(rows.filter(isNewRoutine), ({ column }) => [routineFaults.indexOf(column.name)])[0];
+}
+
+function isNewRoutine(row: Row): boolean {
+  const { place, column, timeoutMs, tally } = row;
+  const isRoutine = place.isOfRoutine && routineFaults.includes(column.name) && timeoutMs === 0;
+  return isRoutine && isSingle(row) && tally.tries === 0;
+}
+
 /** Returns about how many runs would try the single faults that still have a try to come. */
 export function runsFor(rows: readonly Row[]): number {
   const left = rows.filter((row) => levelOf(row) === 0);
@@ -55,14 +66,14 @@ export function runsFor(rows: readonly Row[]): number {
  * fault was tried. A fault that did not happen, or only together with another one, gets a second run before that.
  */
 function levelOf(row: Row): number {
-  return Math.max(row.tally.runs, row.tally.tries - 1) + (isSingle(row) ? 0 : 1);
+  return Math.max(runsOf(row), row.tally.tries - 1) + (isSingle(row) ? 0 : 1);
 }
 
 /** Brief faults can follow each other in one run, and a request that is held on its connection stops no other. */
 function canShare(row: Row): boolean {
   const { place, column, timeoutMs, tally } = row;
   const isIndependent = timeoutMs === 0 || (column === holding && place.type === 'socket');
-  return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent;
+  return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent && !isNewRoutine(row);
 }
 
 function groupOf({ place, column, timeoutMs }: Row): string {

@@ -5,7 +5,9 @@
  */
 
 import type { Random } from '../../../base/random.ts';
+import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
+import type { TrialStep } from '../../engine/core/trial.ts';
 import { holding, logUniform } from './fault-columns.ts';
 import { isSingle, type Row } from './fault-table.ts';
 import type { Happened } from './feedback.ts';
@@ -29,6 +31,7 @@ interface Burst {
   readonly times: number;
 }
 
+const identifyingFields: ReadonlySet<string> = new Set(['when', ...faultNames]);
 const aftermathMs = 2_000;
 /** After an outage, a retransmission or a retry with backoff can take this fraction of the outage's length to come. */
 const backoffShare = 0.3;
@@ -73,6 +76,24 @@ export function triedRows({ uses = [] }: Pick<RowFaultPlan, 'uses'>, happened: r
   );
   const tried = uses.filter(({ steps }) => steps.every((index) => counted.some(({ step }) => step === index)));
   return new Set(tried.map(({ row }) => row));
+}
+
+/**
+ * Returns the row that explains a failure: the only one that has all the `needed` steps among the `planned` ones. Times
+ * and occurrences are not compared, because shrinking changes them.
+ */
+export function rowToBlame(
+  { uses = [] }: Pick<RowFaultPlan, 'uses'>,
+  planned: readonly TrialStep[],
+  needed: readonly TrialStep[],
+): Row | undefined {
+  const keyOf = (step: TrialStep | undefined): string =>
+    JSON.stringify(Object.entries(step ?? {}).filter(([name]) => identifyingFields.has(name)));
+  const explaining = uses.filter(({ steps }) =>
+    needed.every((step) => steps.some((index) => keyOf(planned[index]) === keyOf(step))),
+  );
+  const [row, ...others] = new Set(explaining.map((use) => use.row));
+  return needed.length > 0 && others.length === 0 ? row : undefined;
 }
 
 /**

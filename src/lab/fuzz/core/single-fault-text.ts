@@ -18,7 +18,7 @@ export interface Effort {
 }
 
 interface Group {
-  /** What was never tried at each of the places. */
+  /** The fault and the durations that are listed for each of the places. */
   readonly faults: string;
   readonly places: readonly string[];
   readonly count: number;
@@ -46,10 +46,22 @@ export function untriedLines({ singleFaults = [] }: Covered): readonly string[] 
     ...(spared.length === 0 ? [] : [{ faults: 'any fault', places: placesOf(spared), count: spared.length }]),
     ...groupsOf(singleFaults.filter((row) => !isTried(row) && hit.has(row.place))),
   ];
+  return groupLines('Never tried:', groups);
+}
+
+/** Lists the largest groups of the faults that broke the test. */
+export function failingLines({ singleFaults = [] }: Covered): readonly string[] {
+  return groupLines(
+    'Single faults that broke the test:',
+    groupsOf(singleFaults.filter(({ failures }) => failures > 0)),
+  );
+}
+
+function groupLines(title: string, groups: readonly Group[]): readonly string[] {
   if (groups.length === 0) return [];
   const rest = groups.slice(groupsShown).reduce((sum, { count }) => sum + count, 0);
   return [
-    'Never tried:',
+    title,
     ...groups.slice(0, groupsShown).map(({ faults, places }) => `  ${faults}: ${placesText(places)}`),
     ...(rest === 0 ? [] : [`  and ${countText(rest, 'more single fault')}, which lab fuzz --html FILE shows`]),
   ];
@@ -69,9 +81,9 @@ function placesOf(rows: readonly SingleFault[]): readonly string[] {
   return [...new Set(rows.map(({ place }) => place))];
 }
 
-/** The durations of a fault share a group if they are missing at the same places. */
-function groupsOf(untried: readonly SingleFault[]): readonly Group[] {
-  const groups = [...groupBy(untried, ({ fault }) => fault)].flatMap(([fault, rows]) => {
+/** The durations of a fault share a group if they are listed for the same places. */
+function groupsOf(listed: readonly SingleFault[]): readonly Group[] {
+  const groups = [...groupBy(listed, ({ fault }) => fault)].flatMap(([fault, rows]) => {
     const placesWith = (duration: string): string =>
       JSON.stringify(placesOf(rows.filter((row) => row.duration === duration)).toSorted());
     return Array.from(groupBy(rows, ({ duration }) => placesWith(duration)).values(), (group): Group => {

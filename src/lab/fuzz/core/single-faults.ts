@@ -11,8 +11,10 @@ export interface SingleFault {
   readonly fault: string;
   /** Such as `brief` or `beyond 30s`. Empty for a fault without a duration. */
   readonly duration: string;
-  /** The number of runs in which it has happened for that long, while no other fault was in effect. */
+  /** The number of runs in which it broke the test, or happened for that long while no other fault was in effect. */
   readonly runs: number;
+  /** The number of these runs in which it broke the test. */
+  readonly failures: number;
 }
 
 export interface Covered {

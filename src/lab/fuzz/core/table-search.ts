@@ -1,8 +1,8 @@
 /**
  * Generates the trials (the individual test runs) of `fuzz` for a user's own test. A run without faults reveals the
  * places: the kinds of requests and the members that a fault can hit. A table has a row for each place, fault and
- * duration. Each further run tries the least-tried row, except for a fixed share of random runs.
- * docs/internals/search-heuristics.md has the reasons.
+ * duration. The next runs delete, kill and roll out each workload. Each further run tries the least-tried row, except
+ * for a fixed share of random runs. docs/internals/search-heuristics.md has the reasons.
  */
 
 import type { Mark } from '../../../base/marks.ts';
@@ -16,8 +16,8 @@ import type { Feedback, FuzzGenerator } from './feedback.ts';
 import { isActor } from './places.ts';
 import { doActorsTalk, randomPlans } from './random-plans.ts';
 import { noticedBy, type RareSituation } from './rare-situations.ts';
-import { RowOrder, runsFor } from './row-order.ts';
-import { planInTurn, type RowFaultPlan, triedRows } from './row-plans.ts';
+import { nextRoutine, RowOrder, runsFor } from './row-order.ts';
+import { planInTurn, type RowFaultPlan, rowToBlame, triedRows } from './row-plans.ts';
 import type { Covered } from './single-faults.ts';
 import type { Setup } from './workload-generator.ts';
 
@@ -37,8 +37,9 @@ export class TableSearch implements FuzzGenerator {
   readonly #table: FaultTable;
   readonly #order = new RowOrder();
   readonly #orderOfRevealed = new RowOrder();
-  /** For each running trial: the rows in its plan, or the trial as `clusterGenerator` has drawn it. */
-  readonly #plans = new Map<Trial, Pick<RowFaultPlan, 'uses'>>();
+  /** The rows in the steps of each trial. A random run tries none of them, unless one breaks the test. */
+  readonly #plans = new WeakMap<Trial['steps'], Pick<RowFaultPlan, 'uses'> & { readonly isRandom: boolean }>();
+  /** Each running trial of `clusterGenerator`, as that has drawn it. */
   readonly #drawn = new Map<Trial, Trial>();
   #peers: readonly (readonly string[])[] = [];
   /** The length of the longest run without faults. */
@@ -90,6 +91,8 @@ export class TableSearch implements FuzzGenerator {
     const ofMaintenance = this.#setup.zeroDowntime ? rows.filter(({ column }) => maintenance.includes(column)) : [];
     this.#wasMaintenance = !this.#wasMaintenance && ofMaintenance.length > 0;
     if (this.#wasMaintenance) return this.#leastTried(ofMaintenance);
+    const routine = nextRoutine(rows);
+    if (routine !== undefined) return this.#leastTried([routine], new RowOrder());
     this.#runs += 1;
     if (this.#runs % faultFreeEvery === 0) return this.#trialOf(faultFree);
     const isRandom = rows.length === 0 || this.#runs % this.#randomEvery() === 0;
@@ -100,8 +103,10 @@ export class TableSearch implements FuzzGenerator {
     const { seen, happened = [], hasFailed, needsAllLayers = false } = feedback;
     const drawn = this.#drawn.get(trial);
     if (drawn !== undefined) this.#clusterGenerator.learn(drawn, feedback);
-    for (const { tally } of triedRows(this.#plans.get(trial) ?? {}, happened)) tally.runs += 1;
-    for (const running of [this.#drawn, this.#plans]) running.delete(trial);
+    this.#drawn.delete(trial);
+    const plan = this.#plans.get(trial.steps);
+    if (feedback.isBrokenByFault) this.blame(trial.steps, trial.steps);
+    else if (plan?.isRandom === false) for (const { tally } of triedRows(plan, happened)) tally.runs += 1;
     this.#needsAllLayers ||= needsAllLayers;
     const isFaultFree = trial.steps.length === 0;
     this.#table.timeouts.learn(feedback.timeouts, !isFaultFree);
@@ -111,6 +116,12 @@ export class TableSearch implements FuzzGenerator {
     this.#table.learn(withNeededLayers(trial, { needsAllLayers }), seen);
     const peers = peerGroups(feedback.actors, seen.places);
     if (peers.flat().length >= this.#peers.flat().length) this.#peers = peers;
+  }
+
+  blame(planned: Trial['steps'], needed: Trial['steps']): void {
+    const plan = this.#plans.get(planned) ?? { uses: [] };
+    for (const { row } of plan.uses ?? []) row.tally.failedPlans.delete(planned);
+    rowToBlame(plan, planned, needed)?.tally.failedPlans.add(planned);
   }
 
   #randomEvery(): number {
@@ -132,7 +143,7 @@ export class TableSearch implements FuzzGenerator {
     const plans = randomPlans({ singles, peers: this.#peers, usualMs: this.#table.usualMs, random: this.#random });
     const followUp = (): Trial => this.#leastTried(revealed, this.#orderOfRevealed);
     return this.#random.pick([
-      ...plans.map((draw) => () => this.#trialOf({ ...draw(), uses: [] })),
+      ...plans.map((draw) => () => this.#trialOf(draw(), true)),
       ...(revealed.length > 0 ? [followUp, followUp] : []),
       ...(plans.length === 0 || testsCluster || !hasSockets ? [() => this.#clusterTrial()] : []),
     ])();
@@ -146,7 +157,7 @@ export class TableSearch implements FuzzGenerator {
     return trial;
   }
 
-  #trialOf({ steps, rows, uses = [], neededMs }: RowFaultPlan): Trial {
+  #trialOf({ steps, rows, uses = [], neededMs }: RowFaultPlan, isRandom = false): Trial {
     const { module, options, replicatedOptions = options, mayLastLonger, seconds: chosen } = this.#setup;
     const shown = rows.find((row) => needsItsSeed(row, steps))?.shownBy;
     const prefix = shown?.steps ?? [];
@@ -161,7 +172,8 @@ export class TableSearch implements FuzzGenerator {
       steps: withFewDuplicates([...prefix, ...steps]),
     });
     const trial = withNeededLayers(drawn, { needsAllLayers: this.#needsAllLayers });
-    this.#plans.set(trial, {
+    this.#plans.set(trial.steps, {
+      isRandom,
       uses: uses.map((use) => ({ ...use, steps: use.steps.map((step) => prefix.length + step) })),
     });
     return trial;

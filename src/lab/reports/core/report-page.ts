@@ -57,6 +57,8 @@ export interface FaultGrid {
 export interface GridMark {
   readonly duration: string;
   readonly runs: number;
+  /** The number of these runs in which the fault broke the test. */
+  readonly failures: number;
 }
 
 /** One figure for each setup. */

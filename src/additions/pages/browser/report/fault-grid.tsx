@@ -11,6 +11,7 @@ export function FaultGrids({ grids }: { readonly grids: readonly FaultGrid[] }):
   return (
     <>
       <ul class="legend">
+        <li class="mark failing">broke the test</li>
         <li class="mark tried">tried</li>
         <li class="mark untried">never tried</li>
         <li>Each mark is one duration. A fault without a mark does not apply to that place.</li>
@@ -38,11 +39,16 @@ function gridView({ faults, places }: FaultGrid, index: number): VNode {
   );
 }
 
-function markView({ duration, runs }: GridMark): VNode {
-  const state = runs === 0 ? 'never tried' : `tried in ${countText(runs, 'run')}`;
+function markView({ duration, runs, failures }: GridMark): VNode {
+  const kind = failures > 0 ? 'failing' : runs > 0 ? 'tried' : 'untried';
+  const state = {
+    failing: `broke the test in ${failures} of ${countText(runs, 'run')}`,
+    tried: `tried in ${countText(runs, 'run')}`,
+    untried: 'never tried',
+  }[kind];
   const label = duration === '' ? state : `${duration}: ${state}`;
   return (
-    <div class={runs === 0 ? 'mark untried' : 'mark tried'} role="img" aria-label={label} title={label}>
+    <div class={`mark ${kind}`} role="img" aria-label={label} title={label}>
       {duration}
     </div>
   );
