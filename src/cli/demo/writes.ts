@@ -21,13 +21,13 @@ const writesAfter = 40;
 /** Creates objects one after another, and kills the leader in between. */
 export async function writeThroughKill(cluster: Cluster, kill: () => Promise<void>): Promise<Writing> {
   const acknowledged: string[] = [];
-  let killing: Promise<void> | null = null;
-  let killedAtMs = 0;
+  let killedAtMs: number | undefined;
   let failoverMs: number | undefined;
   for (let n = 0; n < writesBefore + writesAfter; n += 1) {
     if (n === writesBefore) {
       killedAtMs = cluster.nowMs();
-      killing = kill();
+      // A write that is lost with the leader would wait for its timeout, as in Kubernetes.
+      await kill();
     }
     const name = `write-${n}`;
     const object: AnyObject & { readonly data: object } = {
@@ -39,12 +39,11 @@ export async function writeThroughKill(cluster: Cluster, kill: () => Promise<voi
     try {
       await cluster.api.create(object);
       acknowledged.push(name);
-      if (killing !== null) failoverMs ??= cluster.nowMs() - killedAtMs;
+      if (killedAtMs !== undefined) failoverMs ??= cluster.nowMs() - killedAtMs;
     } catch {
       // Not acknowledged: the object may or may not exist.
     }
   }
-  await killing;
   return { acknowledged, failoverMs };
 }
 

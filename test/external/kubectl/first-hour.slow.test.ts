@@ -182,6 +182,9 @@ describe.runIf(canRun).each(withSecondRuns(['simulated', 'worker']))('with %s po
     await run('kubectl patch deployment web --patch-file draining.yaml && kubectl rollout status deployment/web');
     await expect.poll(() => get('pods -l app=web', '{.items[*].metadata.name}'), eventually).toMatch(/^\S+ \S+$/);
     const request = 'curl -fsS -m 20 http://$WEB:8080/';
+    // The pods without the hook are gone, but stay in the routes for up to a second.
+    const probes = `for i in $(seq 40); do ${request} &> /dev/null || echo LOST; done`;
+    await expect.poll(() => run(probes), eventually).not.toMatch(/^LOST/m);
     const output = await walk('Scale and update', async (line) => {
       if (line.startsWith('kubectl scale')) await run(`while [ ! -e done ]; do ${request} || echo LOST; done &> log &`);
     });
@@ -194,8 +197,9 @@ describe.runIf(canRun).each(withSecondRuns(['simulated', 'worker']))('with %s po
       .poll(() => get('pods -l app=web', '{..spec.containers[0].image}'), eventually)
       .toMatch(/^(nginx:1.28 ?){4}$/);
 
-    const twelve = `for i in $(seq 12); do ${request}spread; done 2>&1`;
-    const served = await run(isSimulated ? twelve : `${twelve}; kubectl logs -l app=web --prefix --tail=20`);
+    // The chance that 80 random choices miss one of four pods is below one in 10^9.
+    const many = `for i in $(seq 80); do ${request}spread; done 2>&1`;
+    const served = await run(isSimulated ? many : `${many}; kubectl logs -l app=web --prefix --tail=100`);
     const pods = served.split('\n').flatMap((line) => (line.includes('GET /spread') ? /web-\w+-\w+/.exec(line) : []));
     expect(new Set(pods).size).toBe(4);
   });
