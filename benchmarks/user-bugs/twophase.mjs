@@ -86,6 +86,7 @@ export const twophase = (hasBug) => ({
   workloads: [
     { rate: 6, run: ({ cluster, random }) => cluster.actor('coordinator').ask('transfer', `t${random.uint32()}`) },
   ],
+  settleMs: 60_000,
   async check({ store }) {
     const all = new Map((await store.range({ start: 'b', end: 'e' })).keyValues.map((row) => [row.key, textOf(row)]));
     for (const [key, value] of all) {

@@ -21,7 +21,7 @@ test('on threads, a crash is a violation, podLog has it, and a sidecar can be le
     },
   });
   expect(log).toMatch(/TypeError: Cannot read properties/);
-  expect(verdict.text).toMatch(/^VIOLATED.*pod\/job, container job, exited with code 1: TypeError.*container wait/s);
+  expect(verdict.text).toMatch(/^VIOLATED.*pod\/job, container job exited with code 1: TypeError.*container wait/s);
 });
 
 test.each([

@@ -14,7 +14,8 @@ describe.runIf(installedRedis !== null)('with Redis', () => {
     const steps = [
       { when: 'any client sends Redis RPUSH payments', at: '1ms', kill: 'pod/redis-0', times: 5 },
     ] as const;
-    const verdict = await stress({ module, simulated: { seed: 1 }, faults: { steps }, failureFile });
+    // A kill can also come before the transaction or after its reply, so the run has room for all five.
+    const verdict = await stress({ module, simulated: { seed: 1 }, seconds: 8, faults: { steps }, failureFile });
     const [, order] = /(order-\d+) was paid twice/.exec(verdict.text) ?? [];
     expect(order, verdict.text).toBeDefined();
     const { redis, valkey } = JSON.parse(readFileSync(failureFile, 'utf8'));

@@ -436,9 +436,8 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     says: /succeeded|talked to a pod/,
     needsSimulation: true,
   },
-  // A stopping pod can leave its routes after 20 ms, and a request must come before that.
   'errors during a rollout': violated(
-    { ...rollout, handler: 'if (isStopping) return 503', rate: 200 },
+    { ...rollout, handler: 'if (isStopping) return 503' },
     /during a rollout/,
     { ...slow, ...ofStatus },
   ),

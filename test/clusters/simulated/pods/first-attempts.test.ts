@@ -37,7 +37,7 @@ test('a crash at a limit of the simulation is undecided, and no violation', asyn
     server(`if (count === 2) spawn('ls')`, `import { spawn } from 'node:child_process'`),
   );
   expect(outcome, text).toBe('unknown');
-  expect(text).toMatch(/pod\/web, container web: .*cannot use/);
+  expect(text).toMatch(/pod\/web, container web\n.*cannot use/);
 });
 
 test('a workload with a single request may leave the time after a fault to its check', async () => {

@@ -78,7 +78,7 @@ test('a workload that gets only server errors is untested, whatever it does with
       details: [expect.stringMatching(/every HTTP reply to it was a server error \(\d+ with status 500/)],
     },
     { about: 'http' },
-    { about: 'mixed', details: [expect.stringMatching(/every GET \/bad has failed: HTTP status 500/)] },
+    ...Array(3).fill({ details: [expect.stringMatching(/^GET \/bad ended with HTTP status 500 4 times before any/)] }),
   ]);
 });
 

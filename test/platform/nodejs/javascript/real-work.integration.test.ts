@@ -57,7 +57,8 @@ test.each(Object.keys({ ...escapes, ...warned }))('the verdict names the line th
     workloads,
   });
   expect(verdict.text).toMatch(new RegExp(`real-work-actor\\.mjs:\\d+ calls ${name}, which is real`));
-  expect(verdict.outcome).toBe(name in escapes ? 'unknown' : 'ok');
+  expect(verdict.outcome).toBe('unknown');
+  expect(verdict.text.includes('add accept:'), 'only an escape cannot be accepted').toBe(!(name in escapes));
 });
 
 test('a workload that uses a socket from before the test is undecided', async () => {
