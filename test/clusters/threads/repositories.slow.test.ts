@@ -12,11 +12,17 @@ const options = { masters: 1, nodes: 1, runtime: 'worker' } as const;
 
 test('repositories run', () => checkRepositories({}), 120_000);
 
-test('with the profile fast, the stop signal reaches the program through a shell', async () => {
-  const { files, imagesIn } = imagesOf(baseImages.dash, [{ command: ['npm', 'start'] }]);
-  await using cluster = await Cluster.start({ ...options, images: imagesIn(temporaryProject(files)) });
-  expect(await outcomeInPod(cluster, 'case-0')).toBe('handled');
-});
+test.each([
+  ['worker', 'ended'],
+  ['simulated', 'handled'],
+] as const)(
+  'with the profile fast and the runtime %s, the stop signal for a worker behind a shell is %s',
+  async (runtime, outcome) => {
+    const { files, imagesIn } = imagesOf(baseImages.dash, [{ command: ['npm', 'start'] }]);
+    await using cluster = await Cluster.start({ ...options, runtime, images: imagesIn(temporaryProject(files)) });
+    expect(await outcomeInPod(cluster, 'case-0', {}, { runtimeClassName: 'worker' })).toBe(outcome);
+  },
+);
 
 test('a pause reaches the children of a shell, and their exceptions reach the verdict', async () => {
   const folder = temporaryProject({

@@ -90,12 +90,21 @@ export function outcomeOf(exitCode: number): string {
 }
 
 /** Starts a pod, deletes it once its program runs, and resolves with how its container has ended. */
-export async function outcomeInPod(cluster: Cluster, name: string, container: object = {}): Promise<string> {
-  const spec = { containers: [{ name, image: name, ...container }], terminationGracePeriodSeconds: graceSeconds };
+export async function outcomeInPod(
+  cluster: Cluster,
+  name: string,
+  container: object = {},
+  pod: object = {},
+): Promise<string> {
+  const spec = {
+    containers: [{ name, image: name, ...container }],
+    terminationGracePeriodSeconds: graceSeconds,
+    ...pod,
+  };
   await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name, finalizers: ['example.com/keep'] }, spec });
   await cluster.waitFor(`pod/${name}`, 'Ready', { timeoutMs: 60_000 });
   while (!(await podLog(cluster, name)).includes('running')) await cluster.sleep(100);
   await cluster.api.delete(`pod/${name}`);
   const endOf = ({ status }) => status.containerStatuses[0].state.terminated;
-  return outcomeOf(endOf(await cluster.waitFor(`pod/${name}`, (pod) => endOf(pod) !== undefined)).exitCode);
+  return outcomeOf(endOf(await cluster.waitFor(`pod/${name}`, (each) => endOf(each) !== undefined)).exitCode);
 }

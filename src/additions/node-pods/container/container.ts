@@ -105,8 +105,8 @@ export class Container {
   }
 
   /**
-   * Sets the handler for the request to stop. Without a handler, the program ends with the exit code 143. It is killed
-   * when its grace period is over.
+   * Sets the handler for the request to stop. Without a handler, the program ignores the request as PID 1 does, or else
+   * ends with the exit code 143 (see docs/reference/runtimes.md#sigterm). It is killed when its grace period is over.
    */
   onSignal(handler: ((signal: 'SIGTERM') => void) | null): void {
     this.#onSignal = handler;
