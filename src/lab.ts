@@ -30,6 +30,7 @@ export {
   type HistoryVerdict,
   parseHistory,
 } from './lab/checks/core/linearizability/history.ts';
+export type { SequentialModel } from './lab/checks/core/linearizability/sequential-model.ts';
 export { builtInInvariants } from './lab/checks/invariants/built-in.ts';
 export { type KeyChange, keys$ } from './lab/checks/invariants/feed.ts';
 export { leaderClaims$, type ObjectsSeen, objects$ } from './lab/checks/invariants/streams.ts';

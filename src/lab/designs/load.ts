@@ -71,7 +71,15 @@ export async function runLoad(
     const writes: Promise<unknown>[] = [];
     const operate = async (): Promise<Pick<Attempt<unknown>, 'type'>> => {
       if (workload)
-        return measure(region, () => workload({ cluster, client, random, signal, record: (_call, run) => run() }));
+        return measure(region, () =>
+          workload({
+            cluster,
+            client,
+            random,
+            signal,
+            record: <Reply>(_call: object, run: () => Promise<Reply>) => run(),
+          }),
+        );
       const write = measure(region, () => createOnce(cluster.api, note, timeoutMs));
       writes.push(write);
       if (rate === Infinity) await write;

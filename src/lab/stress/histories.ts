@@ -1,17 +1,31 @@
 /**
  * The histories of keys: calls with their times and replies. The history of a key is checked and dropped as soon as the
  * key is not used any more, so the memory use does not grow with the length of a run. On real threads, Piscina checks
- * histories on other threads. In simulation, this thread does it, so that runs are repeatable.
+ * histories on other threads. In simulation, this thread does it, so that runs are repeatable. It also checks
+ * the histories of a user's model, because functions cannot be sent to another thread.
  */
 
 import { appendFileSync } from 'node:fs';
+import { ArgumentError } from '../../base/argument-checks.ts';
 import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { textOf } from '../../store/client/store-client.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
-import { type Conflict, conflictOf } from '../checks/core/linearizability/conflict.ts';
-import type { HistoryRecord, HistoryVerdict } from '../checks/core/linearizability/history.ts';
+import { type Conflict, conflictOf, objectConflictOf } from '../checks/core/linearizability/conflict.ts';
+import {
+  checkObject,
+  type HistoryRecord,
+  type HistoryVerdict,
+  type Recorded,
+} from '../checks/core/linearizability/history.ts';
+import {
+  briefJson,
+  keyOfCall,
+  type ModelCall,
+  recordedCopy,
+  type SequentialModel,
+} from '../checks/core/linearizability/sequential-model.ts';
 import { judgeHistory, judgeUsedKey } from '../checks/core/linearizability/windows.ts';
-import { attempt, hadNoEffect } from '../common/attempt.ts';
+import { asError, attempt, hadNoEffect } from '../common/attempt.ts';
 import { addTo } from '../common/core/collections.ts';
 import { type Finding, findingOf, type Sight, unknownFinding } from './core/verdict.ts';
 
@@ -41,9 +55,15 @@ export interface HistoryOptions {
   readonly keepsAll: boolean;
   /** Allows that keys had values before the run. */
   readonly areKeysUsed?: boolean;
+  /** The model of all calls, instead of registers, and the key of the calls if the model gives them none. */
+  readonly object?: { readonly model: SequentialModel; readonly name: string } | undefined;
 }
 
+type RecordedCall = KeyCall | { readonly op: 'call'; readonly key: string; readonly call: unknown };
+type Judgement = { readonly type: 'OK' | 'UNKNOWN' } | { readonly type: 'ILLEGAL'; readonly conflict: Conflict };
+
 const judges = { judgeHistory, judgeUsedKey };
+const registerOps: readonly unknown[] = ['put', 'get', 'cas', 'delete'];
 const judgingThreads = 1;
 const nanosecondsPerMs = 1e6;
 
@@ -60,6 +80,7 @@ export class Histories {
   readonly #seen: Sight[] = [];
   readonly #conflicts: Conflict[] = [];
   readonly #undecided: string[] = [];
+  readonly #modelErrors: string[] = [];
   #judged = 0;
   #hasCalls = false;
   #canConflict = false;
@@ -75,19 +96,20 @@ export class Histories {
   }
 
   /** Runs a call and records it. Rejects like the call. `isVoid` tells whether a failed call had no effect. */
-  async record<Reply extends KeyAnswer>(
+  async record<Reply>(
     client: string,
-    call: KeyCall,
+    given: KeyCall | object,
     run: () => Promise<Reply>,
     isVoid = hadNoEffect,
   ): Promise<Reply> {
     const { startMs } = this.#options;
+    const call = this.#callOf(given);
     this.#hasCalls = true;
     const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
     const outcome = await attempt(run);
     const return_ns = Math.ceil((this.#nowMs() - startMs) * nanosecondsPerMs);
     if (outcome.type === 'done') {
-      this.#add({ ...call, client, call_ns, return_ns, ...resultOf(call, outcome.value) });
+      this.#add({ ...call, client, call_ns, return_ns, ...this.#resultOf(call, outcome.value) });
       return outcome.value;
     }
     if (!isVoid(outcome) && call.op !== 'get') this.#add({ ...call, client, call_ns, unknown: true });
@@ -111,6 +133,7 @@ export class Histories {
     for (const key of this.#open.keys()) this.retire(key);
     await Promise.all(this.#judging);
     this.#pool.close();
+    if (this.#modelErrors.length > 0) return findingOf(about, 'its model can check its history', this.#modelErrors);
     if (this.#judged === 0) return null;
     const claim = `${this.#judged} operations are linearizable`;
     if (this.#illegal.length > 0)
@@ -119,24 +142,65 @@ export class Histories {
     return first === undefined ? findingOf(about, claim, []) : unknownFinding(about, claim, first);
   }
 
+  #callOf(given: KeyCall | object): RecordedCall {
+    const { object } = this.#options;
+    if (object === undefined) {
+      if (registerOps.includes((given as KeyCall | undefined)?.op)) return given as KeyCall;
+      const remedy = 'or give the workload a model for other calls';
+      throw new ArgumentError(`record got ${briefJson(given)}: use the op put, get, cas or delete, ${remedy}`);
+    }
+    const call = recordedCopy('call', given);
+    return { op: 'call', key: keyOfCall(object.model, call) ?? object.name, call };
+  }
+
+  #resultOf(call: RecordedCall, reply: unknown): Pick<HistoryRecord, 'value' | 'ok' | 'reply'> {
+    if (call.op !== 'call') return resultOf(call, reply as KeyAnswer);
+    try {
+      return { reply: recordedCopy('reply', reply) };
+    } catch (error) {
+      // The call has taken effect, so the history is of no use without it, even if the workload catches the error.
+      this.#modelErrors[0] ??= asError(error).message;
+      throw error;
+    }
+  }
+
   #add(record: HistoryRecord): void {
     addTo(this.#open, record.key, record);
   }
 
   async #judge(key: string, records: readonly HistoryRecord[]): Promise<void> {
+    const { object } = this.#options;
+    const verdict = object ? this.#judgeObject(object.model, records) : await this.#judgeRegister(records);
+    this.#judged += records.length;
+    if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
+    if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.conflict);
+    if (verdict.type === 'UNKNOWN')
+      this.#undecided.push(`${key}: too many concurrent or indeterminate operations to check linearizability`);
+  }
+
+  async #judgeRegister(records: readonly HistoryRecord[]): Promise<Judgement> {
     const name = this.#options.areKeysUsed ? 'judgeUsedKey' : 'judgeHistory';
     const verdict = this.#options.isSimulated
       ? judges[name](records)
       : await this.#pool.run<readonly HistoryRecord[], HistoryVerdict>(name, records);
-    this.#judged += records.length;
-    if (verdict.type !== 'OK' || this.#options.keepsAll) this.kept.push(...records);
-    if (verdict.type === 'ILLEGAL') this.#addIllegal(key, verdict.stuck, records);
-    if (verdict.type === 'UNKNOWN')
-      this.#undecided.push(`${key}: too many concurrent operations to check linearizability`);
+    return verdict.type === 'ILLEGAL' ? { type: 'ILLEGAL', conflict: conflictOf(records, verdict.stuck) } : verdict;
   }
 
-  #addIllegal(key: string, stuck: HistoryRecord, records: readonly HistoryRecord[]): void {
-    this.#conflicts.push(conflictOf(records, stuck));
+  #judgeObject(model: SequentialModel, records: readonly HistoryRecord[]): Judgement {
+    try {
+      const result = checkObject(model, records);
+      if (result.type !== 'ILLEGAL') return result;
+      const { record } = result.stuck as Recorded<ModelCall>;
+      return { type: 'ILLEGAL', conflict: objectConflictOf(model, records, record, result.state.value) };
+    } catch (error) {
+      this.#modelErrors.push(asError(error).message);
+      return { type: 'UNKNOWN' };
+    }
+  }
+
+  #addIllegal(key: string, conflict: Conflict): void {
+    const { stuck } = conflict;
+    this.#conflicts.push(conflict);
     this.#illegal.push(`${key}: no linearization explains ${JSON.stringify(stuck)}`);
     const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
     this.#seen.push({ atMs, names: [key] });

@@ -20,6 +20,7 @@ import { faultNames } from '../../cluster/faults/core/kinds.ts';
 import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import { type ClusterOptions, ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Invariant } from '../checks/core/invariants/operators.ts';
+import { type SequentialModel, sequentialModel } from '../checks/core/linearizability/sequential-model.ts';
 import type { Fields } from '../common/argument-checks.ts';
 import { checkArguments, clusterFields, file, finite, positive, seed } from '../common/argument-checks.ts';
 import { layerNames } from '../engine/core/trial.ts';
@@ -46,6 +47,8 @@ export interface WorkloadOptions {
    * `conflict` has no effect and needs no fault, and undefined leaves the error to the built-in rules.
    */
   readonly classify?: (error: Error) => 'refused' | 'indeterminate' | 'conflict' | 'violation' | undefined;
+  /** The object whose calls your function passes to `record`, such as a queue. Default: a register for each key. */
+  readonly model?: SequentialModel;
 }
 
 export interface StressOptions {
@@ -135,6 +138,7 @@ const workloadFields: Fields<Omit<WorkloadOptions, 'run'>> = {
   clients: wholeNumber(1, 10_000),
   rate: positive,
   classify: callback,
+  model: sequentialModel,
 };
 const workloadName = either('the name of a workload, or a function', text(), callback);
 const workloadWithOptions = exactFields({ run: workloadName }, workloadFields, 'a name, a function, or { run }');
@@ -201,10 +205,10 @@ export function checkOptions(options: StressOptions): readonly CheckedWorkload[]
   });
 }
 
-function checkWorkload({ run, name, clients, rate, classify }: WorkloadOptions): CheckedWorkload {
+function checkWorkload({ run, name, clients, rate, classify, model }: WorkloadOptions): CheckedWorkload {
   if (typeof run === 'function')
     return {
-      make: (context) => new Own(context, run, classify),
+      make: (context) => new Own(context, run, classify, model),
       name: name ?? (run.name || 'own'),
       clients: clients ?? 1,
       rate: rate ?? null,
@@ -215,6 +219,8 @@ function checkWorkload({ run, name, clients, rate, classify }: WorkloadOptions):
     );
   if (classify !== undefined)
     throw new ClusterOptionsError(`classify is only for your own functions: remove it from the workload ${run}`);
+  if (model !== undefined)
+    throw new ClusterOptionsError(`model is only for your own functions: remove it from the workload ${run}`);
   const known = catalog[run];
   return { make: known.make, name: name ?? run, clients: clients ?? known.clients, rate: rate ?? known.rate };
 }

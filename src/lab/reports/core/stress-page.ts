@@ -107,6 +107,7 @@ function conflictSection(conflict: Conflict): ReportSection {
     title: `The history of ${conflict.stuck.key} is not linearizable`,
     blocks: [
       { type: 'conflict', rows: conflictRows(conflict) },
+      ...(conflict.note === undefined ? [] : [{ type: 'note', text: conflict.note } as const]),
       { type: 'note', text: 'The bars show the order of calls and returns, and are not to scale.' },
     ],
   };

@@ -7,6 +7,7 @@ import { must } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { StoreRequestError } from '../../../store/client/store-request-error.ts';
+import type { SequentialModel } from '../../checks/core/linearizability/sequential-model.ts';
 import type { Attempt } from '../../common/attempt.ts';
 import { attempt, hadNoEffect } from '../../common/attempt.ts';
 import { isAbort, networkOutcome } from '../../common/network-errors.ts';
@@ -31,10 +32,13 @@ export interface OwnWorkloadContext {
   /** Aborted when the clients stop, and the current call should then end. Calls after `check` get a new signal. */
   readonly signal: AbortSignal;
   /**
-   * Runs and records a call that reads or writes one value. The history of all recorded calls must be linearizable.
-   * Resolves or rejects as the call does.
+   * Runs and records a call that reads or writes one value, or any call of the workload's `model`. The history of all
+   * recorded calls must be linearizable. Resolves or rejects as the call does.
    */
-  readonly record: <Reply extends KeyAnswer>(call: KeyCall, run: () => Promise<Reply>) => Promise<Reply>;
+  readonly record: {
+    <Reply extends KeyAnswer>(call: KeyCall, run: () => Promise<Reply>): Promise<Reply>;
+    <Reply>(call: object, run: () => Promise<Reply>): Promise<Reply>;
+  };
 }
 
 /**
@@ -76,9 +80,10 @@ export class Own extends Workload {
   readonly #onOperation: WorkloadContext['onOperation'];
   readonly #parts: OperationParts;
 
-  constructor(context: WorkloadContext, run: OwnWorkload, classify?: Classifier) {
+  constructor(context: WorkloadContext, run: OwnWorkload, classify?: Classifier, model?: SequentialModel) {
+    const object = model && { model, name: context.name };
     // Its operations are drawn in the lanes of their clients, not in one for the workload.
-    super({ ...context, onOperation: undefined, history: { ...context.history, areKeysUsed: true } });
+    super({ ...context, onOperation: undefined, history: { ...context.history, areKeysUsed: true, object } });
     const { log, cluster, name } = context;
     this.firstFailure = null;
     this.progress = new Progress(() => log.faults.lastMs);
@@ -102,7 +107,7 @@ export class Own extends Workload {
   async operate(client: number, random: Random): Promise<Attempt<unknown>> {
     const { signal, histories, name, progress } = this;
     const { cluster, name: lane } = must(this.#clients[client], 'each client is open');
-    const record: OwnWorkloadContext['record'] = (call, run) =>
+    const record = <Reply>(call: object, run: () => Promise<Reply>): Promise<Reply> =>
       histories.record(`${name}-${client}`, call, run, (outcome) => {
         const judged = this.#judged(outcome);
         // A client that retries reports only its last attempt, so a refused connection proves nothing.

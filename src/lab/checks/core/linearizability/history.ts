@@ -1,19 +1,41 @@
 /**
- * Histories of puts, gets, compare-and-swaps and deletes, with one JSON object per line, and the check of them. Each
- * key is checked separately, because a history is linearizable if the history of each key is. Operations with unknown
- * outcome may have taken effect at any time after their call, or never. Gets with unknown outcome, and puts that were
- * certainly not applied, are skipped.
+ * Histories of puts, gets, compare-and-swaps, deletes and the calls of a user's model, with one JSON object per line,
+ * and the check of them. Each key is checked separately, because a history is linearizable if the history of each key
+ * is. Operations with unknown outcome may have taken effect at any time after their call, or never. Gets with unknown
+ * outcome, and puts that were certainly not applied, are skipped.
  */
 
-import { accepting, text as anyText, requireArgument } from '../../../../base/argument-checks.ts';
+import {
+  ArgumentError,
+  accepting,
+  text as anyText,
+  exactFields,
+  numberFrom,
+  requireArgument,
+} from '../../../../base/argument-checks.ts';
 import { addTo } from '../../../common/core/collections.ts';
-import { checkLinearizable, type Operation } from './checker.ts';
+import { type CheckResult, checkLinearizable, type Operation } from './checker.ts';
 import { type RegisterCall, register } from './register.ts';
+import {
+  adaptModel,
+  briefJson,
+  keyOfCall,
+  type ModelCall,
+  type ModelState,
+  type SequentialModel,
+  sequentialModel,
+} from './sequential-model.ts';
 
 export interface HistoryRecord {
   readonly client: string | number | boolean | null;
-  readonly op: 'put' | 'get' | 'cas' | 'delete';
+  /** `call` is an operation of a `SequentialModel`, and the others are those of a register. */
+  readonly op: 'put' | 'get' | 'cas' | 'delete' | 'call';
+  /** For a model without `key`, this is the name of the workload. */
   readonly key: string;
+  /** What the model's `step` receives. */
+  readonly call?: unknown;
+  /** The reply to `call`. */
+  readonly reply?: unknown;
   readonly value?: string | null;
   readonly expected?: string | null;
   readonly ok?: boolean;
@@ -29,18 +51,43 @@ export type HistoryVerdict =
 
 /**
  * Checks that the history of each key is linearizable. A violation takes precedence over a key that could not be
- * decided.
+ * decided within `stepsMax` steps, which by default take some seconds. Records with the op `call` need their `model`.
+ * Throws a TypeError if the model is invalid or throws.
  * @example console.log(checkHistory(parseHistory(readFileSync('history.jsonl', 'utf8'))));
  */
-export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number): HistoryVerdict {
+export function checkHistory<State, Call>(
+  records: Iterable<HistoryRecord>,
+  options: { readonly model?: SequentialModel<State, Call>; readonly stepsMax?: number } = {},
+): HistoryVerdict {
   requireArgument('records', iterable, records);
+  requireArgument('options', historyOptions, options);
+  const { model, stepsMax } = options;
+  const { registers, objects } = byKey(records, model);
+  if (model !== undefined && objects.size === 0 && registers.size > 0)
+    throw new ArgumentError("the model applies to records with the op 'call', and this history has none");
   let verdict: HistoryVerdict = { type: 'OK' };
-  for (const [key, operations] of byKey(records)) {
-    const result = checkLinearizable(register, operations, stepsMax);
-    if (result.type === 'ILLEGAL') return { type: 'ILLEGAL', key, stuck: (result.stuck as Recorded).record };
+  for (const [key, result] of results()) {
+    if (result.type === 'ILLEGAL') return { type: 'ILLEGAL', key, stuck: (result.stuck as Recorded<unknown>).record };
     if (result.type === 'UNKNOWN') verdict = { type: 'UNKNOWN', key };
   }
   return verdict;
+
+  function* results(): Generator<readonly [string, CheckResult<unknown, unknown>]> {
+    for (const [key, operations] of registers) yield [key, checkLinearizable(register, operations, stepsMax)];
+    for (const [key, calls] of objects) yield [key, checkObject(model as SequentialModel, calls, stepsMax)];
+  }
+}
+
+/** Checks the calls of one object. Throws ArgumentError if the model fails. */
+export function checkObject(
+  model: SequentialModel,
+  records: readonly HistoryRecord[],
+  stepsMax?: number,
+): CheckResult<ModelState, ModelCall> {
+  const operations = records.map((record) =>
+    recorded(record, { call: record.call, reply: record.unknown === true ? undefined : (record.reply ?? null) }),
+  );
+  return checkLinearizable(adaptModel(model), operations, stepsMax);
 }
 
 /**
@@ -69,19 +116,39 @@ const iterable = accepting(
   (value) => typeof value === 'object' && value !== null && Symbol.iterator in value,
 );
 
-interface Recorded extends Operation<RegisterCall> {
+const historyOptions = exactFields(
+  {},
+  { model: sequentialModel, stepsMax: numberFrom(1) },
+  'options such as { model, stepsMax }',
+);
+
+export interface Recorded<Call> extends Operation<Call> {
   readonly record: HistoryRecord;
 }
 
-function byKey(records: Iterable<HistoryRecord>): Map<string, Recorded[]> {
-  const keys = new Map<string, Recorded[]>();
+function recorded<Call>(record: HistoryRecord, call: Call): Recorded<Call> {
+  const returned = record.unknown === true ? null : (record.return_ns as number);
+  return { call, called: record.call_ns, returned, record };
+}
+
+interface Partitions {
+  readonly registers: Map<string, Recorded<RegisterCall>[]>;
+  readonly objects: Map<string, HistoryRecord[]>;
+}
+
+function byKey(records: Iterable<HistoryRecord>, model: SequentialModel | undefined): Partitions {
+  const { registers, objects }: Partitions = { registers: new Map(), objects: new Map() };
   for (const record of records) {
     const call = callOf(record);
-    if (call === null) continue;
-    const returned = record.unknown === true ? null : (record.return_ns as number);
-    addTo(keys, record.key, { call, called: record.call_ns, returned, record });
+    if (call !== null) addTo(registers, record.key, recorded(record, call));
+    if (record.op !== 'call') continue;
+    if (model === undefined)
+      throw new ArgumentError(`the calls of ${record.key} need their model: use checkHistory(records, { model })`);
+    const problem = problemOf(record);
+    if (problem !== null) throw new ArgumentError(`the record ${briefJson(record)} is invalid: ${problem}`);
+    addTo(objects, keyOfCall(model, record.call) ?? record.key, record);
   }
-  return keys;
+  return { registers, objects };
 }
 
 function callOf({ op, value = null, expected = null, ok, unknown = false }: HistoryRecord): RegisterCall | null {
@@ -94,14 +161,17 @@ function callOf({ op, value = null, expected = null, ok, unknown = false }: Hist
       return { type: 'cas', expected, value: value as string, ok: unknown ? null : (ok as boolean) };
     case 'delete':
       return { type: 'delete', ok: unknown ? null : (ok ?? null) };
+    case 'call':
+      return null;
   }
 }
 
 function problemOf(record: HistoryRecord): string | null {
   if (typeof record !== 'object' || record === null) return 'not an object';
-  if (!['put', 'get', 'cas', 'delete'].includes(record.op)) return `unknown op ${record.op}`;
+  if (!['put', 'get', 'cas', 'delete', 'call'].includes(record.op)) return `unknown op ${record.op}`;
   if (typeof record.key !== 'string') return 'no key';
   if (!Number.isSafeInteger(record.call_ns)) return 'no call_ns';
+  if (record.op === 'call' && record.call === undefined) return 'no call';
   const writes = record.op === 'put' || record.op === 'cas';
   if (writes && typeof record.value !== 'string') return `${record.op} without a value`;
   if (record.unknown === true) return null;
