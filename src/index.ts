@@ -34,6 +34,7 @@ export type {
 export type { Applied, ApplyOptions } from './cluster/api/apply-manifest.ts';
 export type { CoordinationOptions, LockHandle } from './cluster/api/coordination.ts';
 export type { Dashboard, DashboardOptions } from './cluster/api/dashboard.ts';
+export { ExecError, type ExecOptions } from './cluster/api/exec-error.ts';
 export type { MetricPublisher, MetricReference, MetricValue } from './cluster/api/metric-publisher.ts';
 export type { PodLogOptions } from './cluster/api/pod-log.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
@@ -227,5 +228,5 @@ const hint = clientNodeHint(process.versions.node);
 // process.emitWarning would write a moment later, and the failed import may have ended the process by then.
 if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
 
-export { deleteKey, isAbsent, putKey, readKey, valueIs } from './cluster/api/transaction-parts.ts';
+export { deleteKey, isAbsent, putKey, readKey, revisionIs, valueIs } from './cluster/api/transaction-parts.ts';
 export type { MemberRestartOptions } from './cluster/lifecycle/graceful-stop.ts';

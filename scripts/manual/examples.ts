@@ -15,6 +15,12 @@ const preparations: readonly (readonly [RegExp, string])[] = [
   [/pod\/a'/, `await create('Pod', 'a');`],
   [/pod\/web-0/, `await create('Pod', 'web-0', 'shop');`],
   [/podLog/, `await create('Pod', 'shop'); await cluster.waitFor('pod/shop', 'Ready');`],
+  [
+    /pod\/tools/,
+    `const containers = [{ name: 'tools', image: 'busybox', command: ['sleep', '3600'] }];
+    await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tools' }, spec: { containers } });
+    await cluster.waitFor('pod/tools', 'Ready');`,
+  ],
   [/waitForNewLeader/, `await cluster.kill('master-0');`],
   [/promoteMaster/, 'await cluster.addMaster({ learner: true });'],
   [/cluster\.recover/, `await cluster.kill('master-0'); await cluster.kill('master-1');`],
@@ -62,7 +68,13 @@ export function examplesTest(isSlow: boolean): string {
 }
 
 function testOf(code: string): string {
-  const options = needsThreads.test(code) ? { registry: true } : { masters: 3, nodes: 2, simulated: { seed: 1 } };
+  const simulated = {
+    masters: 3,
+    nodes: 2,
+    simulated: { seed: 1 },
+    ...(/\.exec\(/.test(code) && { runtime: 'worker' }),
+  };
+  const options = needsThreads.test(code) ? { registry: true } : simulated;
   return `test(${JSON.stringify(code)}, { timeout: 0 }, async () => {
     const cluster = await Cluster.start(${JSON.stringify(options)});
     const create = creator(cluster);

@@ -29,6 +29,7 @@ import {
   tryLockTimeoutMs,
 } from './api/coordination.ts';
 import type { Dashboard, DashboardOptions } from './api/dashboard.ts';
+import type { ExecOptions } from './api/exec-error.ts';
 import { MetricPublisher } from './api/metric-publisher.ts';
 import { type PodLogOptions, readPodLog } from './api/pod-log.ts';
 import type { ProgramClient } from './api/program-client.ts';
@@ -227,6 +228,25 @@ export class Cluster implements AsyncDisposable {
     // A kubelet that shuts down completes its streams, however much of a log it has sent.
     if (this.#running.queue.isClosed) throw serviceUnavailable(stoppedText(`the log of ${pod}`));
     return log;
+  }
+
+  /**
+   * Runs a command in a container, as `kubectl exec` does, and resolves with its output. For a workload or a Service,
+   * such as `deployment/shop`, it chooses one running pod. Rejects with ExecError if the exit code is not 0, with
+   * ClusterOptionsError for a fake container, which runs no code, and with StatusError if the container is not running.
+   * After `timeoutMs`, by default 60 s, or a broken connection, the StatusError has the code 504, and the command may
+   * have run. It is never retried.
+   * @example const { stdout } = await cluster.exec('pod/tools', ['sh', '-c', 'echo $HOSTNAME']);
+   */
+  async exec(
+    pod: string,
+    command: readonly string[],
+    options: ExecOptions = {},
+  ): Promise<{ readonly stdout: string; readonly stderr: string }> {
+    const { execInPod } = await this.#fabric.whileStill(() => import('./api/exec.ts'));
+    const { parts, queue } = this.#running;
+    const notRun = parts.options.notSimulated.containers ?? [];
+    return execInPod({ client: this.#client, notRun, queue }, pod, command, options);
   }
 
   /**

@@ -57,6 +57,7 @@ import type {
   ApiRequest,
   ApiResponse,
   ApiServerRef,
+  ApiSessionItem,
   ApiStreamItem,
   ResourceRequest,
 } from '../../kubernetes/protocol/apiserver.ts';
@@ -361,6 +362,14 @@ export class ApiClient {
     };
     const whole$ = concat(items$.pipe(catchError(end$)), defer(end$));
     return this.#fabric.observable(this.#gate.watch(request.resource, whole$, request.verb === 'watch'));
+  }
+
+  /** Opens a session without input, such as that of an exec, at one server. @internal */
+  openSession(request: ResourceRequest): Observable<ApiSessionItem> {
+    const to = this.#server();
+    if (to === undefined) throw serviceUnavailable(noServerText);
+    const session = { request, sessionId: newUid(this.#parts.random), port: null };
+    return this.#bridge.stream(to, { type: 'session', request: session });
   }
 
   /** Sends any typed request. Resolves with the object in the response, or rejects with StatusError. */

@@ -60,7 +60,7 @@ async function headlineOf({ text }: { readonly text: string }, api: ApiClient, d
 }
 
 /** Resolves with the pod itself, or with the pods that a workload or a Service selects. */
-async function podsOf(api: ApiClient, object: KubernetesObject, deadline: Deadline): Promise<readonly Pod[]> {
+export async function podsOf(api: ApiClient, object: KubernetesObject, deadline: Deadline): Promise<readonly Pod[]> {
   if (object.kind === 'Pod') return [object as unknown as Pod];
   const selector = selectorOf(object);
   const { namespace = '' } = object.metadata;

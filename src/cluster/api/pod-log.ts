@@ -57,7 +57,7 @@ export async function readPodLog(
   return clock.drive(retry(deadline, attempt, { isRetryable, minMs: retryDelayMs, maxMs: 1_000 }));
 }
 
-function mainContainerOf({ metadata, spec }: Pod): string {
+export function mainContainerOf({ metadata, spec }: Pod): string {
   return metadata.annotations?.[defaultContainer] ?? spec.containers[0]?.name ?? '';
 }
 

@@ -37,6 +37,15 @@ export function valueIs(key: string, value: string | Uint8Array): Compare {
 }
 
 /**
+ * Returns a transaction compare that holds if the key was last written at this revision, which is its `modRevision`. An
+ * absent key has the revision 0.
+ * @example await cluster.store.transaction({ compares: [revisionIs('a', 7)], success: [putKey('a', '2')] });
+ */
+export function revisionIs(key: string, modRevision: number): Compare {
+  return { type: 'modRevision', range: singleKey(key), operator: '=', operand: modRevision };
+}
+
+/**
  * Returns a transaction compare that holds if the key does not exist.
  * @example await cluster.store.transaction({ compares: [isAbsent('a')], success: [putKey('a', '1')] });
  */

@@ -19,5 +19,5 @@ export class WaitTimeoutError extends Error {
 function statusText(last: KubernetesObject | undefined): string {
   if (last === undefined) return '';
   const { status } = last as { readonly status?: unknown };
-  return status === undefined ? 'it exists' : `its last status was ${JSON.stringify(status)}`;
+  return status === undefined ? 'it has no status' : `its last status was ${JSON.stringify(status)}`;
 }

@@ -42,7 +42,7 @@ export async function waitForObject(
   const slash = reference.indexOf('/');
   const isNamed = typeof condition === 'string';
   const holds = isNamed ? (object: KubernetesObject) => hasCondition(object, condition) : condition;
-  const what = `${reference} to ${isNamed ? `be ${condition}` : 'meet the condition'}`;
+  const what = `${reference} to ${isNamed ? `be ${condition}` : 'satisfy the predicate'}`;
   let last: KubernetesObject | undefined;
   let absence: string | undefined = noReply;
   const matches$ = api.watch(reference.slice(0, slash), { ...options, name: reference.slice(slash + 1) }).pipe(
@@ -61,7 +61,13 @@ export async function waitForObject(
   if (found !== null && hasPods(found)) await waitForProcesses(fabric, deadline);
   if (found !== null) return found;
   const why = absence ?? (last && (await diagnoseObject(api, fabric, reference, last)));
-  throw new WaitTimeoutError(what, timeoutMs, last, why);
+  throw new WaitTimeoutError(what, timeoutMs, last, why ?? (isNamed ? undefined : rejectionText(last)));
+}
+
+function rejectionText(last: KubernetesObject | undefined): string {
+  const status = last?.['status'];
+  const rest = status === undefined ? 'which is in error.last' : `whose status was ${JSON.stringify(status)}`;
+  return `the predicate returned false for the latest version, ${rest}`;
 }
 
 /** Resolves when no object with that name exists. Rejects with WaitTimeoutError. */

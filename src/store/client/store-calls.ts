@@ -17,9 +17,10 @@ const requestFields = { timeoutMs: number, replica: text('the path of a replica 
 const requestOptions = options(requestFields);
 const key = text('a key');
 const lease = number;
-const range = fields(
-  { start: text(), end: either('a string or null', text(), exactly(null)) },
-  'a range { start, end }',
+const range = either(
+  'a prefix or a range { start, end }',
+  text(),
+  fields({ start: text(), end: either('a string or null', text(), exactly(null)) }),
 );
 
 export const storeCalls = {
@@ -38,7 +39,7 @@ export const storeCalls = {
   keepLease: rejects({ id: lease, options: requestOptions }),
   revision: rejects({ options: requestOptions }),
   watch: emits({
-    range: either('a prefix or a range { start, end }', text(), range),
+    range,
     fromRevision: optional(number),
     options: requestOptions,
   }),

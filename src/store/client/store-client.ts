@@ -118,12 +118,12 @@ export class StoreClient {
   }
 
   /**
-   * Reads all keys of a range in ascending order, at one revision. The read is linearizable. It rejects with the code
-   * `replyTooLarge` if the keys and values have more than 64 MiB.
-   * @example await cluster.store.range({ start: 'seat/', end: 'seat0' });
+   * Reads a range, or all keys with a prefix, in ascending order and at one revision. The read is linearizable. It
+   * rejects with the code `replyTooLarge` if the keys and values have more than 64 MiB.
+   * @example await cluster.store.range('seat/');
    */
-  range(range: KeyRange, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
-    return this.request({ type: 'range', query: rangeQuery(range), serializable: false }, 'range', options);
+  range(range: KeyRange | string, options?: StoreRequestOptions): Promise<StoreReplyOf<'range'>> {
+    return this.request({ type: 'range', query: rangeQuery(rangeOf(range)), serializable: false }, 'range', options);
   }
 
   /**
@@ -226,7 +226,7 @@ export class StoreClient {
    * @example cluster.store.watch('seat/').subscribe(console.log);
    */
   watch(range: KeyRange | string, fromRevision = 0, options?: StoreRequestOptions): Observable<Event> {
-    const watched = typeof range === 'string' ? prefixRange(range) : range;
+    const watched = rangeOf(range);
     const given = { range: watched, startRevision: fromRevision as Revision, previous: true };
     const problem = watchProblem(given);
     if (problem !== null) return throwError(() => invalidRequest(problem));
@@ -377,6 +377,10 @@ export function textOf(keyValue: KeyValue): string {
 export function putTransaction(key: string, value: string | Uint8Array, lease: LeaseId = noLease): Transaction {
   const bytes = typeof value === 'string' ? utf8(value) : value;
   return { compares: [], success: [putOperation(key, bytes, { lease })], failure: [] };
+}
+
+function rangeOf(range: KeyRange | string): KeyRange {
+  return typeof range === 'string' ? prefixRange(range) : range;
 }
 
 /** Drops the fields with which the cluster's own components write to a full store. */

@@ -1,7 +1,7 @@
 /** The promises of `Cluster` in docs/reference/api/cluster.md about members, faults and reports, in both modes. */
 import { filter, firstValueFrom, type Observable, share } from 'rxjs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { Cluster, type ClusterOptions, putKey, revisionIs } from '../../../src/index.ts';
 import { first } from './store-api.ts';
 import watchingActor from './watching-actor.ts';
 
@@ -139,6 +139,25 @@ export function testClusterApi(options: ClusterOptions): void {
     await cluster.removeNode(name);
     expect(await cluster.api.list('nodes')).toHaveLength(1);
     expect(cluster.nodes()).toEqual(['node-0']);
+  });
+
+  test('a prefix reads its keys, and a revision guards a write', async () => {
+    const { store } = cluster;
+    for (const key of ['seat', 'seat/b', 'seat/a', 'seat0']) await store.put(key, '');
+    const { keyValues } = await store.range('seat/');
+    expect(keyValues.map(({ key }) => key)).toEqual(['seat/a', 'seat/b']);
+    const write = async (key: string, revision: number) =>
+      (await store.transaction({ compares: [revisionIs(key, revision)], success: [putKey(key, 'ann')] })).succeeded;
+    const [{ modRevision }] = keyValues;
+    expect([await write('seat/a', modRevision), await write('seat/a', modRevision)]).toEqual([true, false]);
+    expect([await write('seat/', 0), await write('seat/', 0)]).toEqual([true, false]);
+  });
+
+  test('the timeout of a predicate says that it returned false', async () => {
+    await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'awaited' } });
+    await expect(cluster.waitFor('configmap/awaited', () => false, { timeoutMs: 1_000 })).rejects.toThrow(
+      'configmap/awaited to satisfy the predicate: the predicate returned false for the latest version',
+    );
   });
 
   test('only a simulation has a trace hash', () => {

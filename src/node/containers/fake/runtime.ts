@@ -22,6 +22,7 @@ import type {
   SandboxStatus,
   VolumeContent,
 } from '../../../kubernetes/protocol/runtime.ts';
+import { simulatedRuntimeName } from '../../../kubernetes/protocol/runtime-handlers.ts';
 import type { Ask, RequestOf } from '../../../runtime/actor/protocol.ts';
 import { ContainerTable } from '../../kubelet/container-table.ts';
 import { userOf } from '../user.ts';
@@ -32,7 +33,6 @@ import { SimulatedImages } from './images.ts';
 import type { SessionProgram } from './session-program.ts';
 import { SimulatedVolumes } from './volumes.ts';
 
-export const simulatedRuntimeName = 'threemaster-simulated';
 /** A short window is sufficient, because simulated usage has no noise. */
 const usageWindowMs = 1_000;
 

@@ -94,6 +94,9 @@ export const rows: Readonly<Record<string, Row>> = {
   'Cluster.podLog': api()(({ cluster }, options) => cluster.podLog('pod/kept', options), {
     slowDisk: fails('StatusError', 0, /does not have a host/),
   }),
+  'Cluster.exec': api()(({ cluster }, options) => cluster.exec('pod/kept', ['true'], options), {
+    slowDisk: fails('StatusError', 0, /is not running/),
+  }),
 
   'Cluster.waitFor': wait('configmap/absent to be Ready')(
     ({ cluster }, options) => cluster.waitFor('configmap/absent', 'Ready', options),

@@ -4,7 +4,7 @@ import { rows, rowsOnThreads } from './calls.ts';
 import { prepare, start } from './run.ts';
 
 const needsKubernetes =
-  /^(ApiClient|ClusterWebhooks|ClusterExtensions|Published|Dashboard|Access)\.|^Cluster\.(apply|why|podLog|waitFor|waitForDeleted|settled|addNode|removeNode|pushImage|publish|dashboard|kubeconfigFor)$/;
+  /^(ApiClient|ClusterWebhooks|ClusterExtensions|Published|Dashboard|Access)\.|^Cluster\.(apply|why|podLog|exec|waitFor|waitForDeleted|settled|addNode|removeNode|pushImage|publish|dashboard|kubeconfigFor)$/;
 
 /** These rows wait for something that never happens. */
 const unfulfilled = /^(Cluster\.(waitFor|waitForDeleted|settled)|SpawnedActor\.ask)$/;
@@ -31,6 +31,7 @@ function expectedError(name: string, { kubernetes = true, simulated }: ClusterOp
   if (simulated && name in rowsOnThreads && name !== 'Cluster.saveSnapshot') return /^ClusterOptionsError: .*simulated/;
   if (!simulated && name === 'Cluster.fork') return /^ForkError: .*simulated/;
   if (name === 'Cluster.podLog') return /^StatusError: .*does not have a host/;
+  if (name === 'Cluster.exec') return /^StatusError: .*is not running/;
   if (name === 'ApiClient.referenceOf') return /^StatusError: .*widgets/;
   return unfulfilled.test(name) ? /Timed out after/ : null;
 }
