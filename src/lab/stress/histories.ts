@@ -10,7 +10,7 @@ import { ArgumentError } from '../../base/argument-checks.ts';
 import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { textOf } from '../../store/client/store-client.ts';
 import type { KeyValue } from '../../store/mvcc/key-value.ts';
-import { type Conflict, conflictOf, objectConflictOf } from '../checks/core/linearizability/conflict.ts';
+import { type Conflict, conflictOf, objectConflictOf, valuesIn } from '../checks/core/linearizability/conflict.ts';
 import {
   checkObject,
   type HistoryRecord,
@@ -63,7 +63,7 @@ type RecordedCall = KeyCall | { readonly op: 'call'; readonly key: string; reado
 type Judgement = { readonly type: 'OK' | 'UNKNOWN' } | { readonly type: 'ILLEGAL'; readonly conflict: Conflict };
 
 const judges = { judgeHistory, judgeUsedKey };
-const registerOps: readonly unknown[] = ['put', 'get', 'cas', 'delete'];
+const registerOps: ReadonlySet<unknown> = new Set(['put', 'get', 'cas', 'delete']);
 const judgingThreads = 1;
 const nanosecondsPerMs = 1e6;
 
@@ -145,7 +145,7 @@ export class Histories {
   #callOf(given: KeyCall | object): RecordedCall {
     const { object } = this.#options;
     if (object === undefined) {
-      if (registerOps.includes((given as KeyCall | undefined)?.op)) return given as KeyCall;
+      if (registerOps.has((given as KeyCall | undefined)?.op)) return given as KeyCall;
       const remedy = 'or give the workload a model for other calls';
       throw new ArgumentError(`record got ${briefJson(given)}: use the op put, get, cas or delete, ${remedy}`);
     }
@@ -203,7 +203,9 @@ export class Histories {
     this.#conflicts.push(conflict);
     this.#illegal.push(`${key}: no linearization explains ${JSON.stringify(stuck)}`);
     const atMs = this.#options.startMs + (stuck.return_ns ?? stuck.call_ns) / nanosecondsPerMs;
-    this.#seen.push({ atMs, names: [key] });
+    // The trace focuses on these names, and the key of a model may not occur in any message.
+    const replied = valuesIn(stuck.reply).filter((value) => typeof value === 'string');
+    this.#seen.push({ atMs, names: [key, ...replied.filter((value) => value !== '')] });
   }
 }
 

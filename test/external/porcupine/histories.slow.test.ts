@@ -87,9 +87,8 @@ test.runIf(sources)('the key-value logs', { timeout: 300_000 }, () => {
   expect(cases.length).toBeGreaterThan(9);
   for (const [name, log, isCorrect, isPartitioned] of cases) {
     const model = (isPartitioned === 'true' ? partitioned : whole) as SequentialModel;
-    const { type } = checkHistory(keyValueHistory(log), { model });
-    // Without partitions, Porcupine's tests put ten clients at a minute or more, which is far beyond the default limit.
-    const mayGiveUp = isPartitioned === 'false' && log.startsWith('c10');
-    expect.soft([verdictOf(isCorrect), ...(mayGiveUp ? ['UNKNOWN'] : [])], name).toContain(type);
+    // Without partitions, the logs of ten clients need more steps than the default allows.
+    const limit = isPartitioned === 'true' ? {} : { stepsMax: 60_000_000 };
+    expect.soft(checkHistory(keyValueHistory(log), { model, ...limit }).type, name).toBe(verdictOf(isCorrect));
   }
 });

@@ -120,7 +120,7 @@ test.for<[object, RegExp]>([
   [{ key: () => 1 }, /model.key failed for the call .*must return a string, not 1/],
   [{ step: () => JSON.parse('{') }, /model.step failed for the call {"op":"add","item":1} in the state \[\]: /],
   [{ step: () => undefined }, /must return { state, reply }, { state } or null, not undefined/],
-  [{ step: async () => null }, /not a Promise/],
+  [{ step: async () => null }, /not a promise/],
   [{ step: (state) => ({ state, result: 1 }) }, /not { state, result }/],
   [{ step: (state) => ({ state, reply: state.push(1) }) }, /Return a new state/],
   [{ step: () => ({ state: new Map() }) }, /for the Map/],

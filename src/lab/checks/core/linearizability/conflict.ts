@@ -70,7 +70,7 @@ export function objectConflictOf(
 }
 
 /** Returns the strings and numbers in JSON data. */
-function valuesIn(data: unknown): readonly unknown[] {
+export function valuesIn(data: unknown): readonly unknown[] {
   if (typeof data === 'object' && data !== null) return Object.values(data).flatMap(valuesIn);
   return typeof data === 'string' || typeof data === 'number' ? [data] : [];
 }

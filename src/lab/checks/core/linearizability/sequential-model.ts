@@ -110,8 +110,8 @@ function nextState(model: SequentialModel, state: ModelState, { call, reply }: M
 }
 
 function describeResult(result: unknown): string {
-  if (result instanceof Promise) return 'a Promise';
   const isRecord = typeof result === 'object' && result !== null && !Array.isArray(result);
+  if (isRecord && 'then' in result) return 'a promise';
   return isRecord ? `{ ${Object.keys(result).join(', ')} }` : shown(result);
 }
 
