@@ -77,7 +77,7 @@ test.runIf(sources)('the Jepsen logs of etcd, with a model and as a register', {
   expect(cases.length).toBeGreaterThan(100);
   for (const [, log, isCorrect] of cases) {
     const records = jepsenHistory(log);
-    expect.soft(checkHistory(records, { model: { initial: 'nil', step } }).type, log).toBe(verdictOf(isCorrect));
+    expect.soft(checkHistory(records, { initial: 'nil', step }).type, log).toBe(verdictOf(isCorrect));
     expect.soft(checkHistory(records.map(asRegister)).type, log).toBe(verdictOf(isCorrect));
   }
 });
@@ -88,7 +88,7 @@ test.runIf(sources)('the key-value logs', { timeout: 300_000 }, () => {
   for (const [name, log, isCorrect, isPartitioned] of cases) {
     const model = (isPartitioned === 'true' ? partitioned : whole) as SequentialModel;
     // Without partitions, the logs of ten clients need more steps than the default allows.
-    const limit = isPartitioned === 'true' ? {} : { stepsMax: 60_000_000 };
-    expect.soft(checkHistory(keyValueHistory(log), { model, ...limit }).type, name).toBe(verdictOf(isCorrect));
+    const stepsMax = isPartitioned === 'true' ? undefined : 60_000_000;
+    expect.soft(checkHistory(keyValueHistory(log), model, stepsMax).type, name).toBe(verdictOf(isCorrect));
   }
 });

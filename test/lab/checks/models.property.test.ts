@@ -68,7 +68,7 @@ test.for(Object.entries({ queue, lock, tokens }))('the verdict on a %s is that o
   const agrees = fc.property(histories, (records) => {
     const expected = hasOrder(model, model.initial, records) ? 'OK' : 'ILLEGAL';
     counts[expected] += 1;
-    expect(checkHistory(records, { model }).type).toBe(expected);
+    expect(checkHistory(records, model).type).toBe(expected);
   });
   fc.assert(agrees, { numRuns: 5_000 });
   expect(Math.min(counts.OK, counts.ILLEGAL)).toBeGreaterThan(250);
@@ -86,7 +86,7 @@ test.for([1, 2, 3, 4, 5])('a long history with lost calls is decided, seed %i', 
     const call = op === 'add' ? { op, item } : { op };
     return recordOf(call, reply, at - random.integer(0, 15), isLost ? undefined : at + random.integer(0, 15));
   });
-  expect(checkHistory(records, { model: queue })).toEqual({ type: 'OK' });
+  expect(checkHistory(records, queue)).toEqual({ type: 'OK' });
 });
 
 const add = (item: number, at: number) => recordOf({ op: 'add', item }, null, at, at + 1);
@@ -96,21 +96,21 @@ test('each key is an object of its own, also in a file that has registers too', 
   const register = { client: 0, op: 'get', key: '1', value: null, call_ns: 0, return_ns: 1 };
   const lines = [add(1, 0), add(2, 2), take(2, 4, 2), register].map((each) => JSON.stringify(each));
   const records = parseHistory(lines.join('\n'));
-  expect(checkHistory(records, { model: queue })).toEqual({ type: 'ILLEGAL', key: 'object', stuck: records[2] });
-  expect(checkHistory(records, { model: { ...queue, key: ({ item }) => String(item) } })).toEqual({ type: 'OK' });
+  expect(checkHistory(records, queue)).toEqual({ type: 'ILLEGAL', key: 'object', stuck: records[2] });
+  expect(checkHistory(records, { ...queue, key: ({ item }) => String(item) })).toEqual({ type: 'OK' });
   expect(() => checkHistory(records)).toThrow('the calls of object need their model');
-  expect(() => checkHistory(records.slice(3), { model: queue })).toThrow('this history has none');
+  expect(() => checkHistory(records.slice(3), queue)).toThrow('this history has none');
 });
 
 test('replies are compared by value, in any order of their fields', () => {
   const model = { initial: 0, step: () => ({ state: 0, reply: { a: [1], b: 2, c: undefined } }) };
-  expect(checkHistory([recordOf({}, { b: 2, a: [1] }, 0, 1)], { model }).type).toBe('OK');
-  expect(checkHistory([recordOf({}, { b: 2, a: ['1'] }, 0, 1)], { model }).type).toBe('ILLEGAL');
+  expect(checkHistory([recordOf({}, { b: 2, a: [1] }, 0, 1)], model).type).toBe('OK');
+  expect(checkHistory([recordOf({}, { b: 2, a: ['1'] }, 0, 1)], model).type).toBe('ILLEGAL');
 });
 
 test('a check that runs out of steps is unknown', () => {
   const records = [...Array.from({ length: 12 }, (_, item) => add(item, 0)), take(99, 5)];
-  expect(checkHistory(records, { model: queue, stepsMax: 10_000 })).toEqual({ type: 'UNKNOWN', key: 'object' });
+  expect(checkHistory(records, queue, 10_000)).toEqual({ type: 'UNKNOWN', key: 'object' });
 });
 
 test.for<[object, RegExp]>([
@@ -125,5 +125,5 @@ test.for<[object, RegExp]>([
   [{ step: (state) => ({ state, reply: state.push(1) }) }, /Return a new state/],
   [{ step: () => ({ state: new Map() }) }, /for the Map/],
 ])('a bad model is refused: %o', ([change, message]) => {
-  expect(() => checkHistory([add(1, 0)], { model: { ...queue, ...change } })).toThrow(message);
+  expect(() => checkHistory([add(1, 0)], { ...queue, ...change })).toThrow(message);
 });

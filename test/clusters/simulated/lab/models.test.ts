@@ -20,7 +20,7 @@ test('the job that two clients take is found, drawn and saved', async () => {
   expect(text.split(`{"op":"pop"} returned "${job}"`).length).toBeGreaterThan(2);
   expect(readFileSync(reportFile, 'utf8')).toMatch(/The history of queue is not linearizable.*The longest valid order/);
   const records = parseHistory(readFileSync(historyFile, 'utf8'));
-  expect(checkHistory(records, { model })).toMatchObject({ type: 'ILLEGAL', key: 'queue', stuck: { reply: job } });
+  expect(checkHistory(records, model)).toMatchObject({ type: 'ILLEGAL', key: 'queue', stuck: { reply: job } });
 });
 
 test('a correct queue passes although calls are indeterminate', async () => {

@@ -9,8 +9,8 @@ import {
   ArgumentError,
   accepting,
   text as anyText,
-  exactFields,
   numberFrom,
+  optional,
   requireArgument,
 } from '../../../../base/argument-checks.ts';
 import { addTo } from '../../../common/core/collections.ts';
@@ -51,17 +51,26 @@ export type HistoryVerdict =
 
 /**
  * Checks that the history of each key is linearizable. A violation takes precedence over a key that could not be
- * decided within `stepsMax` steps, which by default take some seconds. Records with the op `call` need their `model`.
- * Throws a TypeError if the model is invalid or throws.
+ * decided within `stepsMax` steps, which by default take some seconds.
  * @example console.log(checkHistory(parseHistory(readFileSync('history.jsonl', 'utf8'))));
  */
+export function checkHistory(records: Iterable<HistoryRecord>, stepsMax?: number): HistoryVerdict;
+/** Does the same for records with the op `call`. Throws a TypeError if the model is invalid or throws. */
 export function checkHistory<State, Call>(
   records: Iterable<HistoryRecord>,
-  options: { readonly model?: SequentialModel<State, Call>; readonly stepsMax?: number } = {},
+  model: SequentialModel<State, Call>,
+  stepsMax?: number,
+): HistoryVerdict;
+export function checkHistory(
+  records: Iterable<HistoryRecord>,
+  second?: SequentialModel | number,
+  third?: number,
 ): HistoryVerdict {
+  const model = typeof second === 'number' ? undefined : second;
+  const stepsMax = typeof second === 'number' ? second : third;
   requireArgument('records', iterable, records);
-  requireArgument('options', historyOptions, options);
-  const { model, stepsMax } = options;
+  requireArgument('model', optional(sequentialModel), model);
+  requireArgument('stepsMax', optional(numberFrom(0)), stepsMax);
   const { registers, objects } = byKey(records, model);
   if (model !== undefined && objects.size === 0 && registers.size > 0)
     throw new ArgumentError("the model applies to records with the op 'call', and this history has none");
@@ -116,12 +125,6 @@ const iterable = accepting(
   (value) => typeof value === 'object' && value !== null && Symbol.iterator in value,
 );
 
-const historyOptions = exactFields(
-  {},
-  { model: sequentialModel, stepsMax: numberFrom(1) },
-  'options such as { model, stepsMax }',
-);
-
 export interface Recorded<Call> extends Operation<Call> {
   readonly record: HistoryRecord;
 }
@@ -143,7 +146,7 @@ function byKey(records: Iterable<HistoryRecord>, model: SequentialModel | undefi
     if (call !== null) addTo(registers, record.key, recorded(record, call));
     if (record.op !== 'call') continue;
     if (model === undefined)
-      throw new ArgumentError(`the calls of ${record.key} need their model: use checkHistory(records, { model })`);
+      throw new ArgumentError(`the calls of ${record.key} need their model: use checkHistory(records, model)`);
     const problem = problemOf(record);
     if (problem !== null) throw new ArgumentError(`the record ${briefJson(record)} is invalid: ${problem}`);
     addTo(objects, keyOfCall(model, record.call) ?? record.key, record);
