@@ -68,6 +68,8 @@ export function clusterTest(
   const timeoutMs = timerDelayMs(wantedMs);
   vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
   startClustersBeforeTests();
+  // The tests that share a cluster also share its faults.
+  const logs = new WeakMap<Cluster, IncidentLog>();
   return test.extend<ClusterFixtures>({
     cluster: [
       // Vitest reads from the parameters which fixtures this one needs: none.
@@ -87,11 +89,10 @@ export function clusterTest(
         });
         // Vitest keeps the errors of earlier attempts.
         const errorCount = task.result?.errors?.length ?? 0;
-        const log = new IncidentLog(cluster, { accept });
-        const watching = log.watch();
-        watching.add(watchActorCrashes(cluster.inspection, log));
+        const log = logs.get(cluster) ?? watchCrashes(cluster, accept);
+        logs.set(cluster, log);
+        log.clear();
         await use(timeline);
-        watching.unsubscribe();
         const crash = crashOf(log);
         // `onTestFailed` is called after the cluster has stopped, which is too late for this.
         const error = task.fails ? undefined : (task.result?.errors?.[errorCount] ?? crash);
@@ -101,6 +102,14 @@ export function clusterTest(
       { auto: true },
     ],
   });
+}
+
+/** Records the crashes of actors until the cluster stops. */
+function watchCrashes(cluster: Cluster, accept: readonly string[]): IncidentLog {
+  const log = new IncidentLog(cluster, { accept });
+  log.watch();
+  watchActorCrashes(cluster.inspection, log);
+  return log;
 }
 
 /** Returns an error for the crashes of actors that have no explanation. */

@@ -27,7 +27,8 @@ export function asyncFailover(hasBug) {
       while (!(await call('http://sentinel/primary').catch(() => {}))?.primary) await sleep(500);
     },
     workloads: [{ run: add, clients: 2, rate: 4 }],
-    async check() {
+    settleMs: 60_000,
+  async check() {
       const { primary } = await call('http://sentinel/primary');
       assert(primary, 'there is no primary');
       const values = new Set(await call(`http://${primary}.db/values`));

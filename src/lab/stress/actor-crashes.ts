@@ -17,8 +17,10 @@ import { scriptedCrash } from './workloads/actors/spawning.ts';
 
 export const actorCrashes: Topic = { about: 'actors', claim: 'only faults crash them', outcome: 'violated' };
 
+/** The cause of a crash can lie as far back as a request or a watch takes to time out. */
+const requestMaxMs = 60_000;
+
 export function watchActorCrashes(view: ClusterView, log: IncidentLog): Subscription {
-  // A request can take long to time out, so the cause of a crash can lie anywhere in the life of the actor.
   const startsMs = new Map<string, number>();
   return view.events$.subscribe((event) => {
     const atMs = view.clock.trueMs();
@@ -26,7 +28,7 @@ export function watchActorCrashes(view: ClusterView, log: IncidentLog): Subscrip
     if (ownerOfCrash(view, event) !== 'user') return;
     const crash = (place: string, type: string, error: string, excuse: 'fault' | 'none'): void => {
       const name = `actor ${withoutNumbers(place)} crashed with ${type}`;
-      const healthyMs = startsMs.get(place) ?? -Infinity;
+      const healthyMs = Math.max(startsMs.get(place) ?? -Infinity, atMs - requestMaxMs);
       log.add({ topic: actorCrashes, name, place, error, atMs, healthyMs, excuse });
     };
     if (event.type === 'threadCrashed') crash(event.thread, 'its thread', event.reason, 'none');

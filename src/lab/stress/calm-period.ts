@@ -17,8 +17,8 @@ import { FinalCheck } from './final-check.ts';
 import type { IncidentLog } from './incident-log.ts';
 import type { Load } from './load.ts';
 import type { StressOptions } from './options.ts';
-import type { PodCrashes } from './pod-crashes.ts';
-import { failingProbes } from './probe-pods.ts';
+import { type PodCrashes, probeFailures } from './pod-crashes.ts';
+import { type FailedProbe, failingProbes } from './probe-pods.ts';
 import { maxWaitMs } from './workload.ts';
 
 interface CalmParts {
@@ -34,7 +34,7 @@ interface PodState {
   readonly idle: readonly IdleContainer[];
   readonly unready: readonly Unready[];
   readonly jobs: readonly UnfinishedJob[];
-  readonly probes: readonly string[];
+  readonly probes: readonly FailedProbe[];
 }
 
 const jobFailures: Topic = { about: 'pods', claim: 'their Jobs complete', outcome: 'unknown' };
@@ -73,7 +73,7 @@ class CalmPeriod {
     const isReady = ({ idle, unready }: PodState): boolean =>
       idle.length > 0 ? idle.every(({ isFinal }) => isFinal) : unready.length === 0;
     const isWell = (state: PodState): boolean =>
-      isReady(state) && crashes.areUp(state.manifests.pods) && state.probes.length === 0 && !this.#hasRunningJob(state);
+      isReady(state) && crashes.areUp(state.manifests.pods) && state.probes.length === 0 && !this.#awaitsJob(state);
     const first = hasPods ? await this.#awaitPods(isReady, false) : null;
     const isStuck = hasPods && (first === null || !isReady(first));
     const timers = [...(timeouts?.pending ?? [])].filter(({ dueMs }) => dueMs <= this.#cluster.nowMs() + maxWaitMs);
@@ -108,46 +108,64 @@ class CalmPeriod {
         jobs,
         idle: idleContainers(manifests, inspection.options.notSimulated.containers ?? []),
         unready: unreadyOwners(manifests, { former: evidence.formerPods, exempt, wallMs: inspection.clock.wallMs() }),
-        probes: runsProbes
-          ? await failingProbes(
-              inspection,
-              manifests.pods.filter((pod) => !crashes.isFailing(pod)),
-            )
-          : [],
+        probes: runsProbes ? await this.#probe(manifests) : [],
       };
     };
     return poll(this.#cluster, read, (state) => this.#isOver() || (state !== null && isFinal(state)), load.recoveryMs);
   }
 
-  #hasRunningJob({ jobs, idle }: PodState): boolean {
+  /** Resolves with the probes that fail, unless the test accepts that. */
+  async #probe({ pods }: Manifests): Promise<readonly FailedProbe[]> {
+    const { log, crashes } = this.#parts;
+    const failed = await failingProbes(
+      this.#cluster.inspection,
+      pods.filter((pod) => !crashes.isFailing(pod)),
+    );
+    const since = { atMs: this.#cluster.nowMs(), healthyMs: -Infinity, excuse: 'fault' } as const;
+    for (const { place, name, action, isDue } of failed)
+      if (isDue) log.add({ topic: probeFailures, place, name, error: action, ...since });
+    return failed.filter(({ name }) => !log.accepted.includes(name));
+  }
+
+  #awaitsJob({ jobs, idle }: PodState): boolean {
     const { accepted } = this.#parts.log;
-    const isAwaited = ({ name, uid, failure }: UnfinishedJob): boolean =>
-      failure === null && this.#jobs?.has(uid) === true && !accepted.includes(name);
+    const isAwaited = ({ name, uid, failure, isOfCronJob }: UnfinishedJob): boolean =>
+      (failure === null ? this.#jobs?.has(uid) === true : isOfCronJob) && !accepted.includes(name);
     return idle.length === 0 && jobs.some(isAwaited);
   }
 
-  /** No fault explains that the work of a Job is never done, unless a later Job makes up for it. */
+  /** No fault explains that the work of a Job is never done, except for a CronJob that has not been due again. */
   #recordJobs({ jobs }: PodState): void {
+    const { log } = this.#parts;
     const atMs = this.#cluster.nowMs();
-    for (const { name, uid, failure, hasSuccessor } of jobs) {
+    const lastFaultWallMs = this.#cluster.inspection.clock.wallMs() - (atMs - log.faults.lastMs);
+    for (const { name, uid, failure, isOfCronJob, createdMs } of jobs) {
       if (failure === null && !this.#jobs?.has(uid)) continue;
-      const excuse = hasSuccessor && failure !== null ? 'fault' : 'none';
-      this.#parts.log.add({ topic: jobFailures, name, error: failure ?? '', atMs, healthyMs: -Infinity, excuse });
+      const isHit = isOfCronJob && failure !== null && createdMs <= lastFaultWallMs + log.recoveryMs;
+      log.add({
+        topic: jobFailures,
+        name,
+        error: failure ?? '',
+        atMs,
+        healthyMs: -Infinity,
+        excuse: isHit ? 'fault' : 'none',
+      });
     }
   }
 
   #podFindings({ idle, unready, probes }: PodState): readonly Finding[] {
     const { log, load } = this.#parts;
     if (idle.length > 0) return gapsOf('containers', 'pods', [...new Set(idle.map(({ text }) => text))]);
-    const lost = [...unready.flatMap(({ wasReady, text }) => (wasReady ? text : [])), ...probes].map(
-      (text) => `after ${Math.round(load.recoveryMs / 1_000)} s, ${text}`,
-    );
-    if (lost.length === 0)
-      return gapsOf(
-        'containers',
-        'pods',
-        unready.map(({ text }) => `${text}. Let setup wait until it is ready`),
-      );
+    const textOf = ({ place, name, action }: FailedProbe): string => log.secrets.redact(`${place}, ${name}: ${action}`);
+    const lost = [
+      ...unready.flatMap(({ wasReady, text }) => (wasReady ? text : [])),
+      ...probes.filter(({ isDue }) => isDue).map(textOf),
+    ].map((text) => `after ${Math.round(load.recoveryMs / 1_000)} s, ${text}`);
+    const early = [
+      ...unready.map(({ text }) => `${text}. Let setup wait until it is ready`),
+      ...probes.map((probe) => `${textOf(probe)}. Its initialDelaySeconds are not over, so raise seconds`),
+    ];
+    if (lost.length === 0) return gapsOf('containers', 'pods', early);
     return log.faults.isInForce()
       ? [unknownFinding('pods', readinessClaim, `${lost[0]}. A fault is still in force: heal it before the run ends`)]
       : [findingOf('pods', readinessClaim, lost)];

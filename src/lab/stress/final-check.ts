@@ -23,15 +23,21 @@ interface CheckParts {
   readonly hasEnded: () => boolean;
 }
 
-/** The result of one attempt. `wrong` is true unless a fault can have caused the error. */
+/** The result of one attempt. It has not passed if it has ignored a failed request. */
 interface Checked {
+  readonly hasPassed: boolean;
   readonly error: Error | null;
+  /** True unless a fault can have caused the error. */
   readonly isWrong: boolean;
   readonly requests: number;
 }
 
 const passesMax = 10;
 const pauseMs = 50;
+/** A check that passes is repeated for at most this time. */
+const repeatingMs = 5_000;
+const ignoresFailures =
+  'it passes, but one of its requests keeps failing after the faults. Correct it, or accept its failure';
 
 export class FinalCheck {
   /** True if a server has answered one of its HTTP requests in an attempt that has passed. */
@@ -63,27 +69,30 @@ export class FinalCheck {
     // The time to settle begins when the last held request has arrived, unless that is held for good.
     const heldMs = Math.min(Math.max(0, cluster.inspection.faults.heldUntilMs - beganMs), 2 * maxWaitMs);
     let reachedMs = beganMs + heldMs;
-    let firstWrong: Error | undefined;
+    let firstWrong: Error | null = null;
     let failures = 0;
     let passes = 0;
+    let passedMs = 0;
     let requests = 0;
     while (!hasEnded()) {
-      const checked = await this.#attempt(check);
+      const checked = await this.#attempt(check, beganMs);
       if (checked === null) return this.#giveUp(null);
       const { error, isWrong } = checked;
       const nowMs = cluster.nowMs();
-      if (error === null) {
+      if (checked.hasPassed) {
+        if (passes === 0) passedMs = nowMs;
         passes += 1;
         requests += checked.requests;
         const hasReachedAll = checked.requests === 0 || requests >= requestsMin;
-        if (hasReachedAll && passes >= Math.min(passesMax, 2 * failures + 1)) break;
+        const isSteady = hasReachedAll && passes >= Math.min(passesMax, 2 * failures + 1);
+        if (isSteady || nowMs - passedMs >= repeatingMs) break;
         if (failures > 0) await cluster.sleep(pauseMs);
         continue;
       }
       const endMs = isWrong
         ? reachedMs + (settleMs ?? maxWaitMs)
         : beganMs + heldMs + Math.max(maxWaitMs, settleMs ?? 0);
-      if (nowMs >= endMs) return this.#giveUp(error);
+      if (nowMs >= endMs) return this.#giveUp(checked);
       if (isWrong) firstWrong ??= error;
       else reachedMs = Math.max(reachedMs, nowMs);
       failures += Number(isWrong);
@@ -91,30 +100,36 @@ export class FinalCheck {
       requests = 0;
       await cluster.sleep(Math.min(Math.max(pauseMs, (nowMs - beganMs) / 4), Math.ceil(endMs - nowMs)));
     }
-    if (firstWrong !== undefined && settleMs === undefined)
+    if (firstWrong !== null && settleMs === undefined)
       this.#invariant.doubt ??= luckText(firstWrong, cluster.nowMs() - beganMs);
     return true;
   }
 
   /** Resolves with null if the check does not end. */
-  async #attempt(check: NonNullable<StressOptions['check']>): Promise<Checked | null> {
+  async #attempt(check: NonNullable<StressOptions['check']>, beganMs: number): Promise<Checked | null> {
     const cluster = this.#cluster;
     const parts = { topic: this.#topic, log: this.#parts.log, nowMs: () => cluster.nowMs() };
-    const operation = new Operation(parts, { healthyMs: -Infinity, closesConnections: this.#parts.requestsMin > 1 });
+    // Its connections can have been idle since `setup`, and so have broken at any fault.
+    const start = { healthyMs: beganMs, connectedMs: -Infinity, isRetried: true };
+    const operation = new Operation(parts, { closesConnections: this.#parts.requestsMin > 1, ...start });
     const checking = attempt(() => observed(operation, async () => throwIfNegative(await check(cluster))));
     const outcome = await withinTime<Attempt<void> | null>(cluster.inspection.clock, checking, maxWaitMs, null);
     if (outcome === null) return null;
+    const { hasFailedRequest } = operation;
     const error = outcome.type === 'done' ? null : outcome.error;
     const isMissing = error instanceof StatusError && error.status.code === 404;
-    const isWrong = (outcome.type === 'failed' || isMissing) && !operation.hasFailedRequest;
+    const isWrong = (outcome.type === 'failed' || isMissing) && !hasFailedRequest;
     operation.end(error !== null && isWrong ? { type: 'failed', error } : outcome);
     this.wasServed ||= error === null && operation.requests.hasSuccess;
-    return { error, isWrong, requests: operation.sent };
+    // Without a fault, the incident has a finding already.
+    const hasPassed = error === null && !(hasFailedRequest && this.#parts.log.faults.lastMs > -Infinity);
+    return { hasPassed, error, isWrong, requests: operation.sent };
   }
 
-  #giveUp(error: Error | null): false {
-    if (error === null) this.#invariant.doubt = 'the check timed out';
-    else this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+  #giveUp(checked: Checked | null): false {
+    const error = checked?.error ?? null;
+    if (error !== null) this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+    else this.#invariant.doubt = checked === null ? 'the check timed out' : ignoresFailures;
     return false;
   }
 }

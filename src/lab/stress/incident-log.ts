@@ -36,14 +36,15 @@ export class IncidentLog {
   /** They are hidden in the findings. */
   readonly secrets = new SecretValues();
   readonly #cluster: Cluster;
+  readonly #startupMs: number;
   readonly #incidents: Incident[] = [];
   #onAdd = (_incident: Incident): void => {};
 
   constructor(cluster: Cluster, test: { readonly settleMs?: number; readonly accept?: readonly string[] }) {
     this.#cluster = cluster;
     this.faults = new FaultTimes(cluster);
-    const ofCluster = recoveryOf(cluster.inspection.options.timing)({ fromMs: 0, untilMs: 0 });
-    this.recoveryMs = Math.max(ofCluster, test.settleMs ?? 0);
+    this.#startupMs = recoveryOf(cluster.inspection.options.timing)({ fromMs: 0, untilMs: 0 });
+    this.recoveryMs = Math.max(this.#startupMs, test.settleMs ?? 0);
     this.accepted = test.accept ?? [];
   }
 
@@ -78,6 +79,11 @@ export class IncidentLog {
     this.#incidents.splice(this.#incidents.lastIndexOf(incident), 1);
   }
 
+  /** Forgets the incidents, and keeps the times of the faults. */
+  clear(): void {
+    this.#incidents.length = 0;
+  }
+
   isAllowed({ excuse, name }: Pick<Incident, 'excuse' | 'name'>): boolean {
     return excuse === 'allowed' || this.accepted.includes(name);
   }
@@ -104,7 +110,7 @@ export class IncidentLog {
       const explained = kinds.filter(([first]) => first?.explanation !== null);
       for (const [index, same] of explained.entries())
         invariant.skip(index < kindsMax ? this.#reasonOf(same[0] as Judged) : 'further kinds', same.length);
-      const unexplained = kinds.filter((same) => !explained.includes(same)).slice(0, kindsMax);
+      const unexplained = kinds.filter(([first]) => first?.explanation === null).slice(0, kindsMax);
       const doubts = unexplained.map((same) => this.#report(invariant, same));
       if (topic.outcome === 'unknown' && doubts.length > 0) invariant.doubt = doubts.join('\n');
       return invariant.results();
@@ -114,7 +120,8 @@ export class IncidentLog {
   #judged(): readonly Judged[] {
     const incidents = this.#incidents.sort((one, other) => one.atMs - other.atMs);
     const { loadMs, recoveryMs, accepted } = this;
-    const explanations = explain(incidents, { faultsMs: this.faults.momentsMs, loadMs, recoveryMs, accepted });
+    const times = { faultsMs: this.faults.momentsMs, loadMs, recoveryMs, startupMs: this.#startupMs };
+    const explanations = explain(incidents, { accepted, ...times });
     return incidents.map((incident, index) => ({ incident, explanation: explanations[index] ?? null }));
   }
 
@@ -129,11 +136,15 @@ export class IncidentLog {
   /** Describes incidents of one kind without an explanation, and notes them if they are violations. */
   #report(invariant: WorkloadInvariant, same: readonly Judged[]): string {
     const { incident } = same[0] as Judged;
-    const { topic, name, place, atMs, error, remedy = acceptAdvice(name) } = incident;
+    const { topic, name, place, atMs, error, remedy = () => acceptAdvice(name) } = incident;
     const [head, ...stack] = this.#linesOf(incident);
     const isViolation = topic.outcome === 'violated';
     const what = `${place === undefined ? '' : `${place}, `}${name}${isViolation ? '' : this.#when(incident, same.length)}`;
-    const text = [head === undefined ? what : `${what}: ${head}`, ...stack, this.secrets.redact(remedy)].join('\n');
+    const text = [
+      head === undefined ? what : `${what}: ${head}`,
+      ...stack,
+      this.secrets.redact(remedy(head ?? '')),
+    ].join('\n');
     const names = [...new Set([place ?? [], namesInText(head ?? '')].flat())];
     if (isViolation) invariant.note(text, { atMs, names, source: sourceOf({ stack: error }) });
     return text;

@@ -32,7 +32,11 @@ export interface OperationParts {
 interface OperationStart {
   /** When the workload was last known to work. */
   readonly healthyMs: number;
+  /** The same for its connections, if that is earlier. */
+  readonly connectedMs?: number;
   readonly closesConnections: boolean;
+  /** True if another attempt follows a failure. */
+  readonly isRetried?: boolean;
   /** Cancels requests at the end of the load. */
   readonly signal?: AbortSignal;
 }
@@ -46,7 +50,6 @@ export class Operation implements Observer {
   readonly closesConnections: boolean;
   /** The number of its HTTP requests. */
   sent = 0;
-  hasFailedRequest = false;
   /** True if it has an incident that the test does not allow. */
   hasFailed = false;
   readonly #parts: OperationParts;
@@ -55,6 +58,11 @@ export class Operation implements Observer {
   #held: Incident[] | null = [];
   /** Names a request that has ended after the signal. It has failed if the operation then fails. */
   #cancelled: string | undefined;
+  #hasLastFailed = false;
+  /** True if a request had failed when it ended, so that a wrong result may have been about that. */
+  #hasReason = false;
+  /** True if it has failed as a whole, so that its further assertions add nothing. */
+  #hasVerdict = false;
   readonly #assertions = new Set<Error>();
 
   constructor(parts: OperationParts, start: OperationStart) {
@@ -78,13 +86,19 @@ export class Operation implements Observer {
       if (isCancelled) return void (this.#cancelled = unanswered);
       const failure = end(reply);
       onStatus?.(sent.kind, reply);
-      if (failure !== null) this.#failRequest(`${sent.kind} ended with ${failure}`);
+      if (failure === null) this.#hasLastFailed = false;
+      else this.#failRequest(`${sent.kind} ended with ${failure}`, reply !== null);
     };
   }
 
   /** HTTP has its own record, and a connection that breaks after the operation is not its concern. */
   onSocketError(error: Error): void {
     if (this.#held !== null && this.sent === 0) this.#failRequest(this.#nameOf(error));
+  }
+
+  /** True if one of its requests has failed, and the test does not allow that. Must be read before `end`. */
+  get hasFailedRequest(): boolean {
+    return this.#held?.some((incident) => !this.#parts.log.isAllowed(incident)) === true;
   }
 
   onAssertion(error: Error): void {
@@ -95,14 +109,17 @@ export class Operation implements Observer {
   /** Must be called with the outcome. A violation has a finding of its own, and a conflict needs no fault. */
   end(outcome: Attempt<unknown>): void {
     const held = this.#held ?? [];
+    this.#hasReason = this.hasFailedRequest;
     this.#held = null;
-    if (outcome.type === 'conflict') return;
+    this.#hasVerdict = outcome.type === 'failed' || (outcome.type !== 'done' && this.#start.isRetried === true);
+    // The test can classify a failed request as a conflict, which says nothing about the earlier ones.
+    if (outcome.type === 'conflict' && this.#hasLastFailed) held.pop();
     const error = outcome.type === 'done' ? '' : errorText(outcome.error);
     for (const incident of held) this.#record({ ...incident, error, remedy: remedyFor(incident.name, error) });
-    if (outcome.type === 'failed') return;
+    if (outcome.type === 'conflict') return;
     for (const assertion of this.#assertions) this.#noteSwallowed(assertion);
     if (outcome.type === 'done' && outcome.value === false) this.#noteWrong('returned false', '');
-    if (outcome.type !== 'done' && !this.hasFailedRequest) this.fail(outcome.error);
+    if (outcome.type !== 'done' && outcome.type !== 'failed' && held.length === 0) this.fail(outcome.error);
   }
 
   /** Takes an error that a fault can cause. */
@@ -117,26 +134,29 @@ export class Operation implements Observer {
     return `${this.#parts.topic.about} failed with ${typeof code === 'string' ? code : name}`;
   }
 
-  #failRequest(name: string): void {
-    this.hasFailedRequest = true;
-    if (this.#held === null) this.#record(this.#incident(name));
-    else this.#held.push(this.#incident(name));
+  #failRequest(name: string, isAnswered = false): void {
+    const incident = this.#incident(name, isAnswered);
+    this.#hasLastFailed = true;
+    if (this.#held === null) this.#record(incident);
+    else this.#held.push(incident);
   }
 
   #noteSwallowed(error: Error): void {
-    const source = sourceOf(error);
+    const source = this.#hasVerdict ? undefined : sourceOf(error);
     if (source !== undefined) this.#noteWrong('swallowed an assertion', `${source.file}:${source.line}: ${error}`);
   }
 
   /** A fault explains a wrong result only by a failed request, whose reply it may have been about. */
   #noteWrong(what: string, error: string): void {
     const incident = this.#incident(`${this.#parts.topic.about} ${what}`);
-    this.#record({ ...incident, error, excuse: this.hasFailedRequest ? 'fault' : 'none' });
+    this.#record({ ...incident, error, excuse: this.#hasReason ? 'fault' : 'none' });
   }
 
-  #incident(name: string): Incident {
+  #incident(name: string, isAnswered = false): Incident {
     const { topic, nowMs } = this.#parts;
-    return { topic, name, error: '', atMs: nowMs(), healthyMs: this.#start.healthyMs, excuse: 'fault' };
+    const { healthyMs: ofServer, connectedMs = ofServer } = this.#start;
+    const healthyMs = isAnswered ? ofServer : connectedMs;
+    return { topic, name, error: '', atMs: nowMs(), healthyMs, excuse: 'fault' };
   }
 
   #record(incident: Incident): void {
@@ -148,11 +168,12 @@ export class Operation implements Observer {
   }
 }
 
-function remedyFor(name: string, error: string): string | undefined {
+function remedyFor(name: string, error: string): Incident['remedy'] {
   if (error.includes('getaddrinfo'))
-    return `On threads, a test cannot resolve the name of a Service: call its clusterIP, or the port of cluster.publish. ${acceptAdvice(name)}`;
+    return () =>
+      `On threads, a test cannot resolve the name of a Service: call its clusterIP, or the port of cluster.publish. ${acceptAdvice(name)}`;
   return error.includes('ECONNREFUSED')
-    ? `If the service was still starting, wait in setup until it responds. ${acceptAdvice(name)}`
+    ? () => `If the service was still starting, wait in setup until it responds. ${acceptAdvice(name)}`
     : undefined;
 }
 

@@ -55,7 +55,7 @@ interface Probed {
 }
 
 export const podCrashes: Topic = { about: 'pods', claim: 'only faults crash them', outcome: 'violated' };
-const probeFailures: Topic = { about: 'pods', claim: 'only faults make their probes fail', outcome: 'unknown' };
+export const probeFailures: Topic = { about: 'pods', claim: 'only faults make their probes fail', outcome: 'unknown' };
 const allowanceCharacters = 60;
 
 export class PodCrashes {
@@ -70,6 +70,8 @@ export class PodCrashes {
   readonly #thrown = new Map<string, Incident>();
   readonly #downfalls = new Map<string, Downfall>();
   readonly #probed = new Map<string, Probed>();
+  /** When each program last went down, unless it has completed since. By `programOf`. */
+  readonly #downMs = new Map<string, number>();
 
   constructor(cluster: Cluster, log: IncidentLog, classify: CrashClassifier | undefined) {
     this.#cluster = cluster;
@@ -136,6 +138,8 @@ export class PodCrashes {
     if (obstacle !== null)
       this.obstacles.push({ where: `${incident?.place}, container ${end.container}`, text: obstacle, isFinal: true });
     if (end.exitCode !== null) this.#probed.delete(key);
+    if (incident !== null || end.type === 'killed') this.#downMs.set(programOf(end), this.#cluster.nowMs());
+    else if (end.type === 'exited') this.#downMs.delete(programOf(end));
     if (isAllowed) this.#downfalls.delete(key);
     else if (end.type === 'killed' || (incident !== null && end.type !== 'threw'))
       this.#downfalls.set(key, { end, atMs: this.#cluster.nowMs(), incident, isRepeated: this.#downfalls.has(key) });
@@ -146,27 +150,30 @@ export class PodCrashes {
     const failure = type === 'unhealthy' ? this.#probed.get(keyOf(end))?.failure : undefined;
     const logged = type === 'unhealthy' ? '' : type === 'notStarted' ? log : lastErrorIn(log);
     const error = exception ?? failure?.text ?? logged;
-    const isOfNetwork = type !== 'unhealthy' && networkOutcomeInLog(error) !== undefined;
-    const isBug = !isOfNetwork && isProgrammingError(error);
+    const network = type === 'unhealthy' ? undefined : networkOutcomeInLog(error);
+    const isBug = network === undefined && isProgrammingError(error);
     if (!isCrash(end, isBug)) return null;
     const atMs = this.#cluster.nowMs();
     const startMs = atMs - uptimeMs;
     const wasUp = this.#wasUp(end, startMs);
-    // A connection can take minutes to time out, and a container that has not come up is still down.
-    const downMs = this.#lastDownfallOf(end)?.atMs ?? startMs;
-    const healthyMs = wasUp ? (failure?.healthyMs ?? (isOfNetwork ? startMs : atMs)) : downMs;
     const isService = wasUp && end.isLongRunning;
-    // Before any fault, a service can be ready earlier than its database. That explains only what happens soon.
-    const isEarly = isService && this.#log.faults.lastMs === -Infinity;
-    const isStarting = isOfNetwork && (!isService || isEarly);
+    // Without a probe, `setup` cannot wait for a service that is still looking for its database.
+    const isEarly = isService && !end.awaitsProbe && network === 'refused' && this.#log.faults.lastMs === -Infinity;
+    const isStarting = network !== undefined && (!isService || isEarly);
     const isFatal = isBug || (exception !== undefined && type !== 'threw');
-    const byRule = isStarting ? 'start' : isFatal ? 'none' : 'fault';
-    const name = `container ${container} ${howOf(end)}`;
-    const incident = { topic: podCrashes, name, place: podName(namespace, pod), error, atMs };
-    const ruled = this.#rulingOn(end);
-    if (ruled !== undefined) return { ...incident, healthyMs, ...ruled };
-    const sinceMs = isEarly ? atMs : healthyMs;
-    return { ...incident, healthyMs: sinceMs, excuse: byRule, remedy: exception && allowanceOf(container, exception) };
+    // A connection can take minutes to time out, and a container that has not come up is still down.
+    const workedMs = failure?.healthyMs ?? (network === undefined || isEarly ? atMs : startMs);
+    return {
+      topic: podCrashes,
+      name: `container ${container} ${howOf(end)}`,
+      place: podName(namespace, pod),
+      error,
+      atMs,
+      healthyMs: wasUp ? workedMs : (this.#downMs.get(programOf(end)) ?? startMs),
+      excuse: isStarting ? 'start' : isFatal ? 'none' : 'fault',
+      ...(exception !== undefined && { remedy: (head) => allowanceOf(container, head) }),
+      ...this.#rulingOn(end),
+    };
   }
 
   /** A container without a probe is up when `setup` ends, or once it has run for a moment without any fault. */
@@ -174,13 +181,6 @@ export class PodCrashes {
     if (end.awaitsProbe) return this.#probed.get(keyOf(end))?.hasPassed === true;
     const { faults, loadMs } = this.#log;
     return (startMs < loadMs && loadMs < Infinity) || faults.longestCalmMs(startMs) >= startupMs;
-  }
-
-  /** The next attempt of a Job has another pod. */
-  #lastDownfallOf({ namespace, container, image }: ContainerEnd): Downfall | undefined {
-    return [...this.#downfalls.values()]
-      .filter(({ end }) => end.namespace === namespace && end.container === container && end.image === image)
-      .toSorted((one, other) => other.atMs - one.atMs)[0];
   }
 
   #rulingOn({
@@ -195,10 +195,10 @@ export class PodCrashes {
       const ruling = this.#classify?.({ namespace, pod, container, exitCode, log, ...(exception && { exception }) });
       if (ruling === undefined) return undefined;
       if (ruling === 'expected') return { excuse: 'allowed' };
-      if (ruling === 'violation') return { excuse: 'none', remedy: 'classifyCrash forbids this crash' };
+      if (ruling === 'violation') return { excuse: 'none', remedy: () => 'classifyCrash forbids this crash' };
       throw new TypeError(`it must return 'expected', 'violation' or undefined, but returned ${String(ruling)}`);
     } catch (error) {
-      return { excuse: 'none', remedy: `classifyCrash failed: ${String(error)}` };
+      return { excuse: 'none', remedy: () => `classifyCrash failed: ${String(error)}` };
     }
   }
 
@@ -226,6 +226,11 @@ function keyOf({ namespace, pod, container }: ContainerEnd | ProbeChange): strin
   return `${namespace}/${pod}/${container}`;
 }
 
+/** Leaves out the pod, because the next attempt of a Job has another one. */
+function programOf({ namespace, container, image }: ContainerEnd): string {
+  return `${namespace} ${container} ${image}`;
+}
+
 /** Returns whether a pod has taken over from one that has failed, as the next pod of a Job does. */
 function succeeds(pod: Pod, failed: ContainerEnd): boolean {
   const hasContainer = containersOf(pod).some(({ name }) => name === failed.container);
@@ -234,9 +239,8 @@ function succeeds(pod: Pod, failed: ContainerEnd): boolean {
 }
 
 /** Shows how a test allows an exception, by the longest part of its first line that has no value of one run. */
-function allowanceOf(container: string, exception: string): string {
-  const [head = ''] = exception.split('\n');
-  const [longest = ''] = head.split(/\S*\d\S*/).toSorted((one, other) => other.length - one.length);
+function allowanceOf(container: string, head: string): string {
+  const [longest = ''] = head.split(/\S*(?:\d|<redacted>)\S*/).toSorted((one, other) => other.length - one.length);
   const part = JSON.stringify(longest.slice(0, allowanceCharacters).trim());
   return `Handle the error, or allow the crash with classifyCrash: ({ container, exception }) => container === '${container}' && exception?.includes(${part}) ? 'expected' : undefined`;
 }

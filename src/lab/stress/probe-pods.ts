@@ -10,22 +10,39 @@ import { probeActionOf, probeText } from '../../kubernetes/kinds/pod/probe-actio
 import { containersOf, statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod, Probe } from '../../kubernetes/kinds/pod/types.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
+import { startupMs } from './core/container-ends.ts';
 import { builtInPod } from './core/evidence/containers.ts';
 
-/**
- * Describes each probe that fails: the liveness probes of the containers that have started, and the readiness probes
- * of those that count as ready.
- */
-export async function failingProbes(view: ClusterView, pods: readonly Pod[]): Promise<readonly string[]> {
+export interface FailedProbe {
+  readonly place: string;
+  /** Such as `container web failed its liveness probe`. */
+  readonly name: string;
+  readonly action: string;
+  /** False while the kubelet does not run it yet, because of `initialDelaySeconds`. */
+  readonly isDue: boolean;
+}
+
+/** Runs the liveness probes of the containers that have started, and the readiness probes of the ready ones. */
+export async function failingProbes(view: ClusterView, pods: readonly Pod[]): Promise<readonly FailedProbe[]> {
   const own = pods.filter((pod) => !builtInPod.test(nameOf(pod)) && !isBeingDeleted(pod));
   const failures = own.flatMap((pod) =>
     containersOf(pod).flatMap((container) => {
-      const { started, ready, containerID = '' } = statusesOf(pod).find(({ name }) => name === container.name) ?? {};
+      const {
+        started,
+        ready,
+        state,
+        containerID = '',
+      } = statusesOf(pod).find(({ name }) => name === container.name) ?? {};
       const probes = { liveness: started && container.livenessProbe, readiness: ready && container.readinessProbe };
+      const ageMs = view.clock.wallMs() - Date.parse(state?.running?.startedAt ?? '');
       return Object.entries(probes).map(async ([type, probe]) => {
         if (!probe || (await passes(view, { pod, container, id: containerID.replace(/.*\//, '') }, probe))) return [];
-        const place = podName(namespaceOf(pod), nameOf(pod));
-        return `${place}, container ${container.name} fails its ${type} probe: ${probeText(probe)}`;
+        return {
+          place: podName(namespaceOf(pod), nameOf(pod)),
+          name: `container ${container.name} failed its ${type} probe`,
+          action: probeText(probe),
+          isDue: ageMs >= (probe.initialDelaySeconds ?? 0) * 1_000 + startupMs,
+        };
       });
     }),
   );

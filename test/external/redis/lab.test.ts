@@ -12,10 +12,11 @@ describe.runIf(installedRedis !== null)('with Redis', () => {
   test('a trigger names a command within MULTI, and the replay shows it without the login', async () => {
     const failureFile = join(temporaryProject({}), 'failure.json');
     const steps = [
-      { when: 'any client sends Redis RPUSH payments', at: '1ms', kill: 'pod/redis-0', times: 5 },
+      // The kill comes while Redis syncs the transaction, and so before its reply.
+      { slowDisk: 'pod/redis-0', by: '100ms', for: '1s' },
+      { when: 'any client sends Redis RPUSH payments', at: '150ms', kill: 'pod/redis-0' },
     ] as const;
-    // A kill can also come before the transaction or after its reply, so the run has room for all five.
-    const verdict = await stress({ module, simulated: { seed: 1 }, seconds: 8, faults: { steps }, failureFile });
+    const verdict = await stress({ module, simulated: { seed: 1 }, faults: { steps }, failureFile });
     const [, order] = /(order-\d+) was paid twice/.exec(verdict.text) ?? [];
     expect(order, verdict.text).toBeDefined();
     const { redis, valkey } = JSON.parse(readFileSync(failureFile, 'utf8'));

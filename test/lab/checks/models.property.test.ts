@@ -114,8 +114,8 @@ test('a check that runs out of steps is unknown', () => {
 });
 
 test.for<[object, RegExp]>([
-  [{ step: undefined }, /options.model.step must be a function/],
-  [{ initial: undefined }, /options.model.initial must be the initial state/],
+  [{ step: undefined }, /model.step must be a function/],
+  [{ initial: undefined }, /model.initial must be the initial state/],
   [{ initial: new Set() }, /model.initial is invalid: .* for the Set/],
   [{ key: () => 1 }, /model.key failed for the call .*must return a string, not 1/],
   [{ step: () => JSON.parse('{') }, /model.step failed for the call {"op":"add","item":1} in the state \[\]: /],

@@ -18,7 +18,9 @@ const areExplained = (
   faultsMs = [10_000, 11_000],
   accepted: string[] = [],
 ): boolean[] =>
-  explain(incidents, { faultsMs, loadMs: 1_000, recoveryMs: 7_000, accepted }).map((each) => each !== null);
+  explain(incidents, { faultsMs, loadMs: 1_000, recoveryMs: 7_000, startupMs: 7_000, accepted }).map(
+    (each) => each !== null,
+  );
 
 test.each([
   ['before the fault', [at(9_000)], [false]],

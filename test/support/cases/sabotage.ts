@@ -249,6 +249,49 @@ const quietSabotages: Readonly<Record<string, Sabotage>> = {
     /job\/late has failed/,
     { ...slow, ...acceptable, isOfPlan: true },
   ),
+  'a CronJob that fails for good after a fault': unknown(
+    {
+      ...withJob('', {}),
+      manifests: [
+        { ...cronJob, spec: { schedule: '* * * * *', jobTemplate: { spec: job({ backoffLimit: 0 }).spec } } },
+      ],
+      files: { 'job.mjs': 'process.exitCode = 1' },
+      steps: [{ ...pause, for: '70s' }],
+      options: { images: { job: 'job.mjs' }, seconds: 150 },
+      rate: 1,
+    },
+    /cronjob\/yearly has failed/,
+    { ...slow, isOfPlan: true },
+  ),
+  'an error before a conflict': unknown(
+    {
+      ...careful,
+      handler: 'if (count === 3) return 500',
+      steps: [],
+      code: `workloads: [{ rate: 4, classify: () => 'conflict', run: () => call(host, '/stock').then(() => call(host, '/orders')).then(() => ++count % 2 || Promise.reject(new Error('sold out'))) }]`,
+    },
+    /status 500 before any fault/,
+  ),
+  'a request of the check that fails for good': unknown(
+    {
+      ...careful,
+      handler: `if (wasPaused && path === '/metrics') return 500`,
+      code: `check: () => call(host, '/metrics')`,
+    },
+    /keeps failing|from which the system had recovered/,
+    { ...slow, needsFault: true },
+  ),
+  'an exception of a ready service without a fault': violated(
+    { handler: `if (count === 3) fetch('http://127.0.0.1:81')`, steps: [] },
+    /exited with code 1: TypeError: fetch failed/,
+  ),
+  'a Secret at the end of an exception': violated(
+    {
+      manifests: [secret('correct-horse-battery-staple')],
+      handler: `if (count === 3) throw new Error('the payment provider refused the key ' + ['correct-horse', 'battery-staple'].join('-'))`,
+    },
+    /includes\("Error: the payment provider refused the key"\)/,
+  ),
   'a real file': unknown(
     { workload: `import('node:fs/promises').then(({ stat }) => stat('.')).then(() => order(host))` },
     /calls .* real I\/O/,
@@ -436,11 +479,10 @@ export const sabotagesOfTraffic: Readonly<Record<string, Sabotage>> = {
     says: /succeeded|talked to a pod/,
     needsSimulation: true,
   },
-  'errors during a rollout': violated(
-    { ...rollout, handler: 'if (isStopping) return 503' },
-    /during a rollout/,
-    { ...slow, ...ofStatus },
-  ),
+  'errors during a rollout': violated({ ...rollout, handler: 'if (isStopping) return 503' }, /during a rollout/, {
+    ...slow,
+    ...ofStatus,
+  }),
 };
 
 /** The lab cannot know what a careless client of its own protocol has made of the replies. */

@@ -22,8 +22,8 @@ export interface Incident {
    * function of the test has said so.
    */
   readonly excuse: 'fault' | 'start' | 'none' | 'allowed';
-  /** What the user can do about it, if that is not to accept it. */
-  readonly remedy?: string | undefined;
+  /** Says what the user can do, if that is not to accept it. It gets the first line of the error, without secrets. */
+  readonly remedy?: ((head: string) => string) | undefined;
 }
 
 export interface Topic {
@@ -38,7 +38,9 @@ export interface Circumstances {
   readonly faultsMs: readonly number[];
   /** When `setup` ended. Infinity until then. */
   readonly loadMs: number;
+  /** The recovery time after a fault, and that after the first starts. */
   readonly recoveryMs: number;
+  readonly startupMs: number;
   readonly accepted: readonly string[];
 }
 
@@ -52,7 +54,7 @@ export const eventSlackMs = 250;
  */
 export function explain(
   incidents: readonly Incident[],
-  { faultsMs, loadMs, recoveryMs, accepted }: Circumstances,
+  { faultsMs, loadMs, recoveryMs, startupMs, accepted }: Circumstances,
 ): readonly (Explanation | null)[] {
   let nextFault = 0;
   /** The last sign of each disturbance: its own last moment, or the last incident that it explains. */
@@ -67,7 +69,7 @@ export function explain(
       faultMs = Math.max(faultMs, atMs);
       return 'during or after a fault';
     }
-    if (excuse !== 'start' || healthyMs > startsMs + recoveryMs) return null;
+    if (excuse !== 'start' || healthyMs > startsMs + startupMs) return null;
     startsMs = Math.max(startsMs, atMs);
     return 'while its servers were starting';
   });

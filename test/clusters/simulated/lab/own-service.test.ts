@@ -1,4 +1,5 @@
 /** The verdict and the picture of a test whose clients call a service in a pod. */
+import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
@@ -150,4 +151,11 @@ test('lab stress exits with the code of its verdict, although the test keeps the
   });
   const line = `exec "${process.execPath}" dist/command.js lab stress "${folder}/test.mjs"`;
   expect(await command.type(line)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^VIOLATED/) });
+});
+
+test('a check that converges may have several assertions in flight', async () => {
+  const check = (cluster) =>
+    Promise.all([10, 20, 30].map((ms) => cluster.sleep(ms).then(() => assert(cluster.nowMs() > 3_000))));
+  const verdict = await stress({ ...bare, workloads: [async () => {}], check, settleMs: 5_000 });
+  expect(verdict.outcome, verdict.text).toBe('ok');
 });
