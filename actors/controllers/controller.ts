@@ -10,14 +10,14 @@
 import { filter, map, merge, mergeMap, type Observable } from 'rxjs';
 import { type ControllerArgs, controllersCredentials } from '../../src/cluster/actor-args/controllers.ts';
 import { makeController } from '../../src/control-plane/controllers/registry.ts';
+import { ControllerCaches } from '../../src/control-plane/work-loop/caches.ts';
+import { ChangeMapper, type MappingFailure, resyncKey } from '../../src/control-plane/work-loop/change-mapper.ts';
+import { KeyQueue } from '../../src/control-plane/work-loop/key-queue.ts';
 import { objectKey } from '../../src/kubernetes/api/object-meta.ts';
 import { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
 import type { Actor } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { stopsAtOnce } from '../../src/runtime/actor/inputs.ts';
-import { ControllerCaches } from './caches.ts';
-import { ChangeMapper, type MappingFailure, resyncKey } from './change-mapper.ts';
-import { KeyQueue } from './key-queue.ts';
 import { Reconciler } from './reconciler.ts';
 
 export const controllerActor: Actor<ControllerArgs> = (inputs$, context) => {

@@ -10,6 +10,7 @@ import type { WriteFailure } from '../../src/control-plane/controllers/controlle
 import { retrySilenceMs, writesAtOnceMax } from '../../src/control-plane/controllers/limits.ts';
 import type { ApiCall, Plan } from '../../src/control-plane/controllers/plan.ts';
 import { type Reply, retryCreations } from '../../src/control-plane/controllers/retry-creations.ts';
+import { type Requirement, requirementsOf } from '../../src/control-plane/work-loop/revision-barrier.ts';
 import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
 import type { Status } from '../../src/kubernetes/api/status.ts';
 import { isOfTerminatingNamespace } from '../../src/kubernetes/api/status-errors.ts';
@@ -17,7 +18,6 @@ import type { ApiServerClient, CallLimits, RequestSubject } from '../../src/kube
 import type { Fence, WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
 import { isFenceRefusal } from '../../src/kubernetes/protocol/fence-refusal.ts';
 import type { Flow } from '../../src/runtime/actor/flow.ts';
-import { type Requirement, requirementsOf } from './revision-barrier.ts';
 
 /**
  * The client that sends the writes, and the fencing token of its leadership. Without a fence, the writes are

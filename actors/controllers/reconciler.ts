@@ -9,6 +9,8 @@ import type { ControllerArgs } from '../../src/cluster/actor-args/controllers.ts
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
 import { type EventRecord, eventsAfter, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
+import type { CachedObject, ControllerCaches } from '../../src/control-plane/work-loop/caches.ts';
+import type { KeyQueue } from '../../src/control-plane/work-loop/key-queue.ts';
 import type { ApiServerClient } from '../../src/kubernetes/client/api-client.ts';
 import { writeEvent } from '../../src/kubernetes/client/event-flow.ts';
 import { EventRecorder } from '../../src/kubernetes/kinds/event/event-recorder.ts';
@@ -17,9 +19,7 @@ import { exceptionEvent, exceptionLog } from '../../src/kubernetes/protocol/cont
 import type { StreamContext } from '../../src/runtime/actor/actor.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import { tell } from '../../src/runtime/actor/messages.ts';
-import type { CachedObject, ControllerCaches } from './caches.ts';
 import { issue$ } from './issue.ts';
-import type { KeyQueue } from './key-queue.ts';
 import { carryOut, type PlanEnd, type Writer } from './plan-flow.ts';
 
 export interface ReconcilerParts {

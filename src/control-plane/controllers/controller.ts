@@ -26,6 +26,7 @@ export interface Watched {
   /** `metadata`: the cache holds only the metadata of the objects. */
   readonly output: 'object' | 'metadata';
   readonly indexes: Readonly<Record<string, IndexFunction<never>>>;
+  readonly labelSelector?: string;
   readonly fieldSelector?: string;
   /** Absent: all namespaces. */
   readonly namespace?: string;
@@ -146,6 +147,9 @@ export type ReadContext<Memory> = Pick<ReconcileContext<Memory>, 'wallMs' | 'mon
 
 /** A controller without its own types, as the registry and the runtime hold it. */
 export type AnyController = Controller<Record<string, KubeObject>, unknown, unknown>;
+
+/** The part of a controller that says what it watches, and which keys a change concerns. */
+export type Watcher = Pick<AnyController, 'watches' | 'dynamic' | 'keys'>;
 
 /** Returns both sides of a change that exist, the newer one first. */
 export function sidesOf<Change extends ObjectChange>({

@@ -3,7 +3,7 @@
  * instead of Promises, because an actor works only during its steps.
  */
 
-import { map, mergeMap, type Observable, switchMap, timer } from 'rxjs';
+import { map, mergeMap, type Observable, switchMap } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../api/kubernetes-object.ts';
@@ -12,15 +12,14 @@ import type { PatchType } from '../api/request.ts';
 import { statusErrorOf } from '../api/status.ts';
 import { badRequest } from '../api/status-errors.ts';
 import type { RequestSubject } from '../client/api-client.ts';
-import { type DiscoveryDocument, discoveryRequest } from '../client/discovered-kinds.ts';
 import { findSelection, selectorForNames } from '../client/find-kind.ts';
-import { type Find, KnownKinds } from '../client/known-kinds.ts';
 import { argumentChecks, findTarget, type Operation, type OperationOptions, subjectOf } from '../client/operations.ts';
 import type { ApiConnection } from '../informers/api-connection.ts';
 import type { Change } from '../informers/informer.ts';
 import { eachOf } from '../informers/operators.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { isFenceRefusal } from '../protocol/fence-refusal.ts';
+import { ActorKinds } from './actor-kinds.ts';
 
 export interface ActorReference {
   /** Default: `default`. A watch without a namespace covers all namespaces. */
@@ -73,13 +72,14 @@ export class ActorApi {
   readonly #connection: () => ApiConnection;
   readonly #context: StreamContext;
   readonly #random: StreamContext['random'];
-  readonly #kinds = new KnownKinds();
+  readonly #kinds: ActorKinds;
 
   constructor(connection: () => ApiConnection, context: StreamContext, guard: WriteGuard) {
     this.#guard = guard;
     this.#connection = connection;
     this.#context = context;
     this.#random = context.random.fork('requests');
+    this.#kinds = new ActorKinds(connection, context);
   }
 
   /**
@@ -88,7 +88,7 @@ export class ActorApi {
    */
   watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
     const { namespace = '', selector = '', fieldSelector = '' } = options;
-    return this.#find$(findSelection, resource).pipe(
+    return this.#kinds.find$(findSelection, resource).pipe(
       switchMap(({ info, name }) => {
         const selection = {
           resource: info,
@@ -146,9 +146,9 @@ export class ActorApi {
   }
 
   #perform$<T>(operation: Operation, options: OperationOptions): Observable<T> {
-    return this.#find$(findTarget, operation).pipe(
-      mergeMap((found) => this.#send$<T>(subjectOf(operation, options, found, this.#random))),
-    );
+    return this.#kinds
+      .find$(findTarget, operation)
+      .pipe(mergeMap((found) => this.#send$<T>(subjectOf(operation, options, found, this.#random))));
   }
 
   #send$<T>(subject: RequestSubject): Observable<T> {
@@ -159,28 +159,6 @@ export class ActorApi {
         if (reply.type === 'done') return reply.object as T;
         if (fence !== null && isFenceRefusal(reply.status)) this.#guard.refused(fence);
         throw statusErrorOf(reply.status);
-      }),
-    );
-  }
-
-  #find$<Argument, Found>(find: Find<Argument, Found>, argument: Argument): Observable<Found> {
-    const { scheduler } = this.#context;
-    const definitions = { type: 'list', target: 'customresourcedefinitions' } as const;
-    return this.#kinds.find$(find, argument, {
-      discover$: () => this.#discover$(),
-      definitions$: () => this.#perform$<KubernetesObject>(definitions, {}).pipe(map(({ items }) => items)),
-      timer$: (delayMs) => timer(delayMs, scheduler),
-      nowMs: () => scheduler.now(),
-      remainingMs: () => Infinity,
-    });
-  }
-
-  #discover$(): Observable<DiscoveryDocument> {
-    const { run$, now } = this.#context;
-    return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
-      map((reply) => {
-        if (reply.type === 'refused') throw statusErrorOf(reply.status);
-        return reply.object as DiscoveryDocument;
       }),
     );
   }

@@ -127,7 +127,12 @@ export class ApiServerClient {
 
   /** Like `send`, for a complete request. */
   *sendRequest(request: ApiRequest, nowMs: () => number): Flow<ServerReply> {
-    return responseOf(yield* sendWithRetries(request, { servers: this.#servers, server: () => this.server, nowMs }));
+    return responseOf(yield* this.responseTo(request, nowMs));
+  }
+
+  /** Like `sendRequest`, but leaves the response unparsed. */
+  responseTo(request: ApiRequest, nowMs: () => number): Flow<ApiResponse> {
+    return sendWithRetries(request, { servers: this.#servers, server: () => this.server, nowMs });
   }
 
   /** Sends several requests to one server at once, like `call`. The responses are in the order of the requests. */
@@ -185,7 +190,7 @@ export function resourceRequest(
   };
 }
 
-function responseOf({ status, bytes }: ApiResponse): ServerReply {
+export function responseOf({ status, bytes }: ApiResponse): ServerReply {
   const text = utf8Text(bytes);
   return status >= 400 ? { type: 'refused', status: JSON.parse(text) as Status } : new Done(text);
 }

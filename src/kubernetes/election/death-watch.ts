@@ -45,14 +45,17 @@ export function deathWatches$(
   inputs$: Observable<Input<DeathWatchProtocol>>,
   fence$: Observable<Fence | null>,
 ): Observable<Effect> {
-  return publishes(inputs$, 'lifeline', ({ request }) => {
-    const confirmed$ = fence$.pipe(
-      filter((fence) => fence?.createRevision === request.createRevision),
-      take(1),
-      map(() => null),
-    );
-    return concat(confirmed$, NEVER);
-  });
+  return publishes(inputs$, 'lifeline', ({ request }) => lifeline$(fence$, request.createRevision));
+}
+
+/** Emits once when this actor leads with the key that has this create revision, and never completes. */
+export function lifeline$(fence$: Observable<Fence | null>, createRevision: Revision): Observable<null> {
+  const confirmed$ = fence$.pipe(
+    filter((fence) => fence?.createRevision === createRevision),
+    take(1),
+    map(() => null),
+  );
+  return concat(confirmed$, NEVER);
 }
 
 /** Emits if the actor at `path` ends after it has confirmed that its key has this create revision. */

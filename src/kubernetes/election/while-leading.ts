@@ -1,6 +1,6 @@
 /**
- * Runs work on only one master at a time. The controllers and the scheduler use it to take part in their leader
- * election, and to run only while their master leads. The work gets a fence, which is a fencing token for its writes.
+ * Runs work in only one actor at a time. The built-in controllers, the scheduler and the controllers of users take part
+ * in their leader elections with it. The work gets a fence, which is a fencing token for its writes.
  */
 
 import { BehaviorSubject, EMPTY, ignoreElements, merge, type Observable, of, switchMap, tap } from 'rxjs';
@@ -32,8 +32,19 @@ export interface LedTask {
   /** Whether the corresponding Kubernetes component releases that Lease when it is stopped. */
   readonly releasesLease: boolean;
   readonly client: ApiServerClient;
-  readonly inputs$: Observable<Input<DeathWatchProtocol>>;
 }
+
+/** What a candidate does at each turn of its campaign. */
+export interface CampaignHandlers {
+  /** Returns the work of one term. */
+  readonly lead: (fence: Fence) => Observable<Effects>;
+  /** Takes the current fence, and null when it is lost. */
+  readonly onFence: (fence: Fence | null) => void;
+  /** Is called after the candidate has resigned, or has lost a Lease. It is no candidate any more. */
+  readonly ended: (end: 'lost' | 'resigned') => Observable<Effects>;
+}
+
+const exit: Effects = [{ type: 'log', level: 'warn', message: 'leader election lost, exiting' }, { type: 'exit' }];
 
 /**
  * Runs the result of `lead` while this candidate leads. Stops the actor after the candidate has resigned, and lets it
@@ -42,21 +53,41 @@ export interface LedTask {
  */
 export function whileLeading$(
   candidacy: Candidacy,
-  led: LedTask,
+  led: LedTask & { readonly inputs$: Observable<Input<DeathWatchProtocol>> },
   context: StreamContext<LeaderSettings>,
-  lead: (fence: Fence) => Observable<Effects>,
+  lead: CampaignHandlers['lead'],
 ): Observable<Effects> {
-  const { task, inputs$ } = led;
   const fence$ = new BehaviorSubject<Fence | null>(null);
   const pathOf = (master: string): DeathWatchRef => actorAt(pathOnMember(context.self.path, master));
+  const led$ = campaign$({ ...candidacy, pathOf, needsSoundLinks: true }, led, context, {
+    lead,
+    onFence: (fence) => fence$.next(fence),
+    ended: (end) => of<Effects>(end === 'lost' ? exit : { type: 'stop' }),
+  });
+  return merge(deathWatches$(led.inputs$, fence$), led$);
+}
+
+/** Takes part in an election as the profile demands: in the store, with a Lease as a copy, or through the Lease. */
+export function campaign$(
+  candidacy: Candidacy,
+  led: LedTask,
+  context: StreamContext<LeaderSettings>,
+  { lead, onFence, ended }: CampaignHandlers,
+): Observable<Effects> {
+  const { task } = led;
   const isInStore = hasShortcut(context.args, 'earlyTakeover');
   const identity = isInStore ? candidacy.name : `${candidacy.name}_${newUid(context.random)}`;
   const rules = { releases: led.releasesLease, isFenced: context.args.isUnfenced !== true };
   const events$: Observable<LeaseEvent> = isInStore
-    ? leadership$({ ...candidacy, pathOf, needsSoundLinks: true }, context)
-    : leaseLeadership$(candidacy, lockOf(identity, candidacy, led, context), rules, context);
-  const led$ = events$.pipe(
-    tap((event) => fence$.next(event.type === 'elected' ? event.fence : null)),
+    ? leadership$(candidacy, context)
+    : leaseLeadership$(
+        { ...candidacy, needsSoundLinks: false },
+        lockOf(identity, candidacy, led, context),
+        rules,
+        context,
+      );
+  return events$.pipe(
+    tap((event) => onFence(event.type === 'elected' ? event.fence : null)),
     switchMap((event): Observable<Effects> => {
       switch (event.type) {
         case 'elected': {
@@ -76,19 +107,14 @@ export function whileLeading$(
         }
         case 'following': {
           const fields = { leader: event.leader };
-          return of<Effect>({ type: 'log', level: 'debug', message: `another master runs the ${task}`, fields });
+          return of<Effect>({ type: 'log', level: 'debug', message: `another candidate runs the ${task}`, fields });
         }
         case 'lost':
-          return of<Effects>([
-            { type: 'log', level: 'warn', message: 'leader election lost, exiting' },
-            { type: 'exit' },
-          ]);
         case 'resigned':
-          return of<Effect>({ type: 'stop' });
+          return ended(event.type);
       }
     }),
   );
-  return merge(deathWatches$(inputs$, fence$), led$);
 }
 
 function lockOf(

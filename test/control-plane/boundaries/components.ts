@@ -3,7 +3,6 @@
  * decide about one changed object without writing anything, which is a hundred times faster than a cluster.
  */
 import { EMPTY } from 'rxjs';
-import { ControllerCaches } from '../../../actors/controllers/caches.ts';
 import { DeviceCaches } from '../../../actors/scheduler/devices.ts';
 import { InformerListers, SurroundingCaches } from '../../../actors/scheduler/listers.ts';
 import { assert } from '../../../src/base/assert.ts';
@@ -15,6 +14,7 @@ import { type ControllerSettings, makeController } from '../../../src/control-pl
 import { compileProfiles } from '../../../src/control-plane/scheduler/compile-profiles.ts';
 import { registryWith } from '../../../src/control-plane/scheduler/registry.ts';
 import { Scheduler } from '../../../src/control-plane/scheduler/scheduler.ts';
+import { ControllerCaches } from '../../../src/control-plane/work-loop/caches.ts';
 import { objectKey } from '../../../src/kubernetes/api/object-meta.ts';
 import { matchesFields, parseFieldSelector } from '../../../src/kubernetes/api/selectors/field-selector.ts';
 import type { ApiOutcome, RequestSubject } from '../../../src/kubernetes/client/api-client.ts';

@@ -3,12 +3,12 @@
  * is, and they do not blame the cluster for what a user has asked for.
  */
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { KeyQueue } from '../../../../actors/controllers/key-queue.ts';
 import { simulatedRoles } from '../../../../actors/entries/simulation.ts';
 import { buildRequest } from '../../../../src/cluster/api/build-request.ts';
 import { WatchCache } from '../../../../src/control-plane/apiserver/objects/cache/watch-cache.ts';
 import { NodeInfo } from '../../../../src/control-plane/scheduler/node-info.ts';
 import { SchedulingQueue } from '../../../../src/control-plane/scheduler/queue.ts';
+import { KeyQueue } from '../../../../src/control-plane/work-loop/key-queue.ts';
 import { Cluster } from '../../../../src/index.ts';
 import { Indexer } from '../../../../src/kubernetes/informers/indexer.ts';
 import { type Change, Informer } from '../../../../src/kubernetes/informers/informer.ts';

@@ -7,13 +7,13 @@
  */
 
 import { from, map, merge, mergeMap, type Observable, Subject, takeUntil } from 'rxjs';
-import type { AnyController, Cache, Watched } from '../../src/control-plane/controllers/controller.ts';
-import { apiVersionOf } from '../../src/kubernetes/api/group-version.ts';
-import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
-import type { ApiConnection } from '../../src/kubernetes/informers/api-connection.ts';
-import type { Change, Informer, InformerOptions } from '../../src/kubernetes/informers/informer.ts';
-import { revisionOf } from '../../src/kubernetes/informers/watch-event.ts';
-import { builtInRegistry } from '../../src/kubernetes/kinds/registry.ts';
+import { apiVersionOf } from '../../kubernetes/api/group-version.ts';
+import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
+import type { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
+import type { Change, Informer, InformerOptions } from '../../kubernetes/informers/informer.ts';
+import { revisionOf } from '../../kubernetes/informers/watch-event.ts';
+import { builtInRegistry } from '../../kubernetes/kinds/registry.ts';
+import type { Cache, Watched, Watcher } from '../controllers/controller.ts';
 import { resourceKey } from './revision-barrier.ts';
 
 export interface NamedChanges {
@@ -46,7 +46,7 @@ export class ControllerCaches {
   readonly reads: Reads = { objects: 0 };
   /** The caches by the names that the controller uses. */
   readonly byName: Record<string, Cache> = {};
-  readonly #controller: AnyController;
+  readonly #controller: Watcher;
   readonly #api: ApiConnection;
   /** The caches whose watches begin at once. */
   readonly #informers = new Map<string, Informer>();
@@ -63,7 +63,7 @@ export class ControllerCaches {
   readonly #dynamic = new Map<string, Map<string, Dynamic>>();
   readonly #begun$ = new Subject<Observable<NamedChanges>>();
 
-  constructor(controller: AnyController, api: ApiConnection) {
+  constructor(controller: Watcher, api: ApiConnection) {
     this.#controller = controller;
     this.#api = api;
     for (const [name, watched] of Object.entries(controller.watches)) {

@@ -6,13 +6,13 @@
  * A key is due when all its delays are over. A few keys are processed at the same time, but never the same key twice.
  */
 import { ignoreElements, merge, type Observable, Subject, tap } from 'rxjs';
-import type { MonotonicMs } from '../../src/base/brand.ts';
-import { pacedObjectsMin, paceMsPerObject, usualWorkers } from '../../src/control-plane/controllers/limits.ts';
-import { Triggers } from '../../src/control-plane/controllers/triggers.ts';
-import { Alarm } from '../../src/kubernetes/informers/alarm.ts';
-import { WorkQueue } from '../../src/kubernetes/informers/work-queue.ts';
-import type { WriteCause } from '../../src/kubernetes/protocol/apiserver.ts';
-import type { StreamContext } from '../../src/runtime/actor/actor.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import { Alarm } from '../../kubernetes/informers/alarm.ts';
+import { WorkQueue } from '../../kubernetes/informers/work-queue.ts';
+import type { WriteCause } from '../../kubernetes/protocol/apiserver.ts';
+import type { StreamContext } from '../../runtime/actor/actor.ts';
+import { pacedObjectsMin, paceMsPerObject, usualWorkers } from '../controllers/limits.ts';
+import { Triggers } from '../controllers/triggers.ts';
 import type { ControllerCaches } from './caches.ts';
 import { type Requirement, RevisionBarrier } from './revision-barrier.ts';
 

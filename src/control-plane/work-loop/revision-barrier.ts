@@ -6,12 +6,12 @@
  * Replaces the expectations of kubernetes pkg/controller.
  */
 
-import type { MonotonicMs } from '../../src/base/brand.ts';
-import { hasBug } from '../../src/base/bugs.ts';
-import type { ApiCall } from '../../src/control-plane/controllers/plan.ts';
-import { isBeingDeleted, type KubeObject } from '../../src/kubernetes/api/object-meta.ts';
-import type { Informer } from '../../src/kubernetes/informers/informer.ts';
-import { revisionOf } from '../../src/kubernetes/informers/watch-event.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import { hasBug } from '../../base/bugs.ts';
+import { isBeingDeleted, type KubeObject } from '../../kubernetes/api/object-meta.ts';
+import type { Informer } from '../../kubernetes/informers/informer.ts';
+import { revisionOf } from '../../kubernetes/informers/watch-event.ts';
+import type { ApiCall } from '../controllers/plan.ts';
 
 /** The state that a cache must show. `resource` is `group/resource`. */
 export type Requirement =
@@ -112,7 +112,10 @@ function isVisible(requirement: Requirement, informer: Informer): boolean {
 /**
  * Returns the requirements after a write. `object` is the object in the response; null if the write was not necessary.
  */
-export function requirementsOf(write: ApiCall, object: unknown): readonly Requirement[] {
+export function requirementsOf(
+  write: Pick<ApiCall, 'verb' | 'resource' | 'namespace' | 'name' | 'uid'>,
+  object: unknown,
+): readonly Requirement[] {
   const resource = resourceKey(write.resource);
   const response = object as (KubeObject & { readonly items?: readonly KubeObject[] }) | null;
   if (write.verb === 'deletecollection') {

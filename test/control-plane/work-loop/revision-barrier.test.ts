@@ -1,10 +1,10 @@
 /** The time at which a key can be reconciled again after its last plan. */
 import { expect, test } from 'vitest';
-import { RevisionBarrier, requirementsOf } from '../../../actors/controllers/revision-barrier.ts';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { create, remove, removeAll } from '../../../src/control-plane/controllers/plan.ts';
 import { podResource, serviceResource } from '../../../src/control-plane/controllers/resources.ts';
+import { RevisionBarrier, requirementsOf } from '../../../src/control-plane/work-loop/revision-barrier.ts';
 import { Informer } from '../../../src/kubernetes/informers/informer.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';
 import { pod } from '../../control-plane/controllers/builders.ts';

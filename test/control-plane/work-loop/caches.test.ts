@@ -1,13 +1,13 @@
 /** The watches of one controller: which of them begin at once, and which when they are needed. */
 import { NEVER } from 'rxjs';
 import { expect, test, vi } from 'vitest';
-import { ControllerCaches } from '../../../actors/controllers/caches.ts';
-import { ChangeMapper } from '../../../actors/controllers/change-mapper.ts';
-import type { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import type { AnyController } from '../../../src/control-plane/controllers/controller.ts';
 import { garbageCollectionController } from '../../../src/control-plane/controllers/garbagecollection/controller.ts';
 import { definitionCache } from '../../../src/control-plane/controllers/served-resources.ts';
 import { statefulSetController } from '../../../src/control-plane/controllers/statefulset/controller.ts';
+import { ControllerCaches } from '../../../src/control-plane/work-loop/caches.ts';
+import { ChangeMapper } from '../../../src/control-plane/work-loop/change-mapper.ts';
+import type { KeyQueue } from '../../../src/control-plane/work-loop/key-queue.ts';
 import type { ApiConnection } from '../../../src/kubernetes/informers/api-connection.ts';
 import { Informer, type InformerOptions } from '../../../src/kubernetes/informers/informer.ts';
 import { Memo } from '../../../src/runtime/actor/memo.ts';

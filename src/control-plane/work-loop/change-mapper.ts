@@ -4,10 +4,11 @@
  * cached object on its own, as after a start. The resync is a key in the queue, and is retried with backoff while an
  * object still throws.
  */
-import type { AnyController, CacheChange } from '../../src/control-plane/controllers/controller.ts';
-import type { KubeObject } from '../../src/kubernetes/api/object-meta.ts';
-import type { Change } from '../../src/kubernetes/informers/informer.ts';
-import { revisionOf } from '../../src/kubernetes/informers/watch-event.ts';
+
+import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
+import type { Change } from '../../kubernetes/informers/informer.ts';
+import { revisionOf } from '../../kubernetes/informers/watch-event.ts';
+import type { CacheChange, Watcher } from '../controllers/controller.ts';
 import type { CachedObject, ControllerCaches, NamedChanges } from './caches.ts';
 import type { KeyQueue } from './key-queue.ts';
 
@@ -22,11 +23,11 @@ export interface MappingFailure extends CachedObject {
 const reportedFailuresMax = 10;
 
 export class ChangeMapper {
-  readonly #controller: AnyController;
+  readonly #controller: Watcher;
   readonly #caches: ControllerCaches;
   readonly #queue: KeyQueue;
 
-  constructor(controller: AnyController, caches: ControllerCaches, queue: KeyQueue) {
+  constructor(controller: Watcher, caches: ControllerCaches, queue: KeyQueue) {
     this.#controller = controller;
     this.#caches = caches;
     this.#queue = queue;

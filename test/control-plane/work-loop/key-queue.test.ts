@@ -1,8 +1,8 @@
 /** The keys of a controller wait while one of its caches has no list. */
 import { VirtualTimeScheduler } from 'rxjs';
 import { expect, test } from 'vitest';
-import { KeyQueue } from '../../../actors/controllers/key-queue.ts';
 import { Random } from '../../../src/base/random.ts';
+import { KeyQueue } from '../../../src/control-plane/work-loop/key-queue.ts';
 
 test('a delayed key comes back although a new cache had no list when its work ended', () => {
   const scheduler = new VirtualTimeScheduler();
