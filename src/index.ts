@@ -13,6 +13,16 @@ export type { Mark } from './base/marks.ts';
 export type { Random } from './base/random.ts';
 export type { Access, EtcdAccess } from './cluster/access.ts';
 export type { ActorLockHandle, ContextServices } from './cluster/actor-api/context-services.ts';
+export type {
+  ControllerApi,
+  ControllerCache,
+  ControllerDefinition,
+  ControllerOptions,
+  ControllerWatch,
+  ReconcileContext,
+  ReconcileResult,
+} from './cluster/actor-api/controllers/controller-types.ts';
+export { defineController } from './cluster/actor-api/controllers/define-controller.ts';
 export {
   type ApiClient,
   type ApiEvent,

@@ -9,25 +9,33 @@ import { ApiConnection } from '../../kubernetes/informers/api-connection.ts';
 import type { ApiServerRef, Fence } from '../../kubernetes/protocol/apiserver.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { traced } from '../../runtime/spawned/call-sites.ts';
-import type { OpenServices, ServicesHost } from '../../runtime/spawned/services.ts';
+import type { Services, ServicesHost } from '../../runtime/spawned/services.ts';
 import type { SpawnedArgs } from '../../runtime/spawned/spawned-args.ts';
 import type { ActorHold } from '../../store/client/actor-locks.ts';
-import { StoreAccess, type StoreAccessArgs } from '../../store/client/store-access.ts';
+import { StoreAccess } from '../../store/client/store-access.ts';
 import { isBuiltIn } from '../topology/core/built-in-paths.ts';
 import { builtInRequestProblem } from './built-in-requests.ts';
 import type { ActorLockHandle, ContextServices } from './context-services.ts';
+import type { ControllerGate } from './controllers/controller-gate.ts';
+import { type ControllerServices, controllerRunner } from './controllers/define-controller.ts';
+import { type ActorParts, type ReplicaArgs, runController } from './controllers/run-controller.ts';
 
 export const noApiServer =
   'this cluster has no API server: start it without kubernetes: false, or add apiserver to the parts of a master';
 
-export interface ClusterArgs extends SpawnedArgs, StoreAccessArgs {
+export interface ClusterArgs extends SpawnedArgs, ReplicaArgs {
   /** Paths of API servers, the preferred ones first. */
   readonly apiServers: readonly ApiServerRef[];
 }
 
-export const openClusterAccess: OpenServices = (context, host) => {
+/** `gate` is the lab's, if the actor is a controller under test. */
+export function openClusterAccess(
+  context: StreamContext<SpawnedArgs>,
+  host: ServicesHost,
+  gate?: ControllerGate,
+): Services {
   const access = new ClusterAccess(context as StreamContext<ClusterArgs>, host);
-  const members: ContextServices = {
+  const members: ContextServices & ControllerServices = {
     get api() {
       return access.api;
     },
@@ -37,9 +45,10 @@ export const openClusterAccess: OpenServices = (context, host) => {
     leadership$: (name, options) =>
       traced(() => access.withApi$(access.stored.locks.leadership$(name, withoutIndex(options)))),
     lock$: (name, options) => traced(() => access.withApi$(access.stored.locks.lock$(name, withoutIndex(options)))),
+    [controllerRunner]: (options, actor) => runController(options, actor, { gate, ...access.controllerParts() }),
   };
   return { members, isBuiltIn, requestProblem: builtInRequestProblem, release$: () => access.stored.release$() };
-};
+}
 
 class ClusterAccess {
   readonly stored: StoreAccess;
@@ -65,6 +74,19 @@ class ClusterAccess {
     return holds$.pipe(map((hold) => hold && { api: this.#apiWith(hold.fence), ...hold }));
   }
 
+  /** Throws if the cluster has no API server. */
+  controllerParts(): Omit<ActorParts, 'gate'> {
+    if (this.#context.args.apiServers.length === 0) throw new Error(noApiServer);
+    return { context: this.#context, host: this.#host, servers$: this.#servers$(), stored: this.stored };
+  }
+
+  #servers$(): Observable<readonly ApiServerRef[]> {
+    return this.#context.args$.pipe(
+      map(({ apiServers }) => apiServers),
+      filter(({ length }) => length > 0),
+    );
+  }
+
   #apiWith(fence: Fence | null): ActorApi {
     const refused = (refusedFence: Fence): void => this.stored.locks.refuse(refusedFence);
     return new ActorApi(() => this.#connected(), this.#context, { fence, refused });
@@ -79,11 +101,8 @@ class ClusterAccess {
   }
 
   #connect(): ApiConnection {
-    const { self, args$ } = this.#context;
-    const servers$ = args$.pipe(
-      map(({ apiServers }) => apiServers),
-      filter(({ length }) => length > 0),
-    );
+    const { self } = this.#context;
+    const servers$ = this.#servers$();
     const credentials = {
       type: 'component',
       user: `threemaster:actor:${self.path}`,

@@ -7,5 +7,13 @@ import { StatusError } from '../../kubernetes/api/status.ts';
 import { AskFailedError, StreamEndedError } from '../../runtime/actor/failure.ts';
 import { defineActor } from '../../runtime/spawned/definitions.ts';
 import { StoreRequestError } from '../../store/client/store-request-error.ts';
+import { defineController } from './controllers/define-controller.ts';
 
-export const threadExports = { AskFailedError, StatusError, StoreRequestError, StreamEndedError, defineActor };
+export const threadExports = {
+  AskFailedError,
+  StatusError,
+  StoreRequestError,
+  StreamEndedError,
+  defineActor,
+  defineController,
+};

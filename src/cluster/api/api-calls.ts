@@ -2,7 +2,17 @@
  * Describes the arguments of each method of `cluster.api`, so that `checkCalls` can validate them at run time.
  * `rejects` and `emits` say how a method reports an invalid argument: through its Promise or through its Observable.
  */
-import { type Check, callback, either, listOf, number, object, oneOf, text } from '../../base/argument-checks.ts';
+import {
+  type Check,
+  callback,
+  either,
+  listOf,
+  number,
+  object,
+  oneOf,
+  text,
+  trueOrFalse,
+} from '../../base/argument-checks.ts';
 import { argumentChecks } from '../../kubernetes/client/operations.ts';
 import { requestForResource } from '../../kubernetes/protocol/request-check.ts';
 import { callOptions, emits, rejects, textOptions } from '../../runtime/spawned/checked-calls.ts';
@@ -39,7 +49,16 @@ export const apiCalls = {
     }),
   }),
   watch: emits({ resource, options: watchOptions }),
-  watch$: emits({ resource, options: watchOptions }),
+  watch$: emits({
+    resource,
+    options: callOptions({
+      namespace: text(),
+      selector: text(),
+      name: text(),
+      fieldSelector: text(),
+      emitSynced: trueOrFalse,
+    }),
+  }),
   stream: emits({ request: object('a request') }),
   open: emits({ request: requestForResource }),
   request: rejects({ request: object('a request'), options: requestOptions() }),

@@ -318,14 +318,21 @@ export class ApiClient {
 
   /**
    * Watches a resource like `api.watch$` in an actor, so that both can share code. Emits the existing objects as
-   * `added`, and then each change, with the previous object. The objects are frozen.
+   * `added`, and then each change, with the previous object. The objects are frozen. With `emitSynced: true`, it also
+   * emits `{ type: 'synced' }` once, after the existing objects.
    * @example cluster.api.watch$('pods').subscribe(({ type, object }) => console.log(type, object.metadata.name));
    */
-  watch$<T = KubernetesObject>(resource: string, options: WatchOptions = {}): Observable<ObjectChange<T>> {
+  watch$<T = KubernetesObject>(
+    resource: string,
+    options: WatchOptions & { readonly emitSynced: boolean },
+  ): Observable<ObjectChange<T> | { readonly type: 'synced' }>;
+  watch$<T = KubernetesObject>(resource: string, options?: WatchOptions): Observable<ObjectChange<T>>;
+  watch$(resource: string, options: WatchOptions & { readonly emitSynced?: boolean } = {}): Observable<unknown> {
+    const synced$ = options.emitSynced === true ? of({ type: 'synced' }) : EMPTY;
     return this.#events$(resource, options).pipe(
       mergeMap((event) => {
         const change = changeOf(event);
-        return change === null ? EMPTY : of(change as ObjectChange<T>);
+        return change === null ? synced$ : of(change);
       }),
     );
   }

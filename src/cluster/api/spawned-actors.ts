@@ -56,7 +56,7 @@ export interface SpawnedActorsParts {
   readonly queue: LifecycleQueue;
   readonly supervisor: Pick<ThreadSupervisor, 'forget'>;
   readonly roster: MemberList;
-  readonly options: Pick<CheckedOptions, 'timing'>;
+  readonly options: Pick<CheckedOptions, 'timing' | 'fence'>;
   readonly faults: Pick<Faults, 'isRunning' | 'isClusterPaused' | 'rules' | 'links' | 'children'>;
   readonly events$: Observable<ClusterEvent>;
 }
@@ -337,6 +337,9 @@ export class SpawnedActors {
       apiServers: roster.withPart('apiserver').map(apiServerPath),
       replicas: roster.withPart('store').map(storePath),
       electionTimeoutMs: options.timing.raft.electionTicks * options.timing.tickMs,
+      roleLeaseSeconds: options.timing.roleLeaseSeconds,
+      withoutShortcuts: options.timing.withoutShortcuts,
+      isUnfenced: !options.fence,
     });
     const actor = { path: name, role: spawnedRoleName, args: spawnedArgs, follows: 'masters', supervision } as const;
     return { name: thread, entry: spawnedEntry, actors: [actor], home: member };

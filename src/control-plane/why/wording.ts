@@ -9,6 +9,8 @@ import type { FieldChange, RememberedWrite } from '../../kubernetes/protocol/api
 import { referenceOf } from './evidence.ts';
 
 const controllerAgent = 'threemaster-controllers/';
+/** The user of a controller from `defineController` is this and its name. */
+export const controllerUserPrefix = 'threemaster:controller:';
 
 /** Formats a duration with three digits at most: `0.35 s`, `4.1 s`, `12 s`, `3 min`. */
 export function duration(ms: number): string {
@@ -23,6 +25,7 @@ export function duration(ms: number): string {
 export function writerOf({ user, userAgent }: Pick<RememberedWrite, 'user' | 'userAgent'>, asker: string): string {
   if (user === '') return 'API server';
   if (userAgent.startsWith(controllerAgent)) return controllerName(userAgent.slice(controllerAgent.length));
+  if (user.startsWith(controllerUserPrefix)) return controllerName(user.slice(controllerUserPrefix.length));
   if (user === 'system:kube-scheduler') return 'scheduler';
   if (user.startsWith('system:node:')) return `kubelet ${user.slice('system:node:'.length)}`;
   return user === asker ? 'you' : user;

@@ -4,10 +4,10 @@
  */
 
 import { map, mergeMap, type Observable, switchMap } from 'rxjs';
+import { text, trueOrFalse } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
+import { callOptions, checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../api/kubernetes-object.ts';
-import type { KubeObject } from '../api/object-meta.ts';
 import type { PatchType } from '../api/request.ts';
 import { statusErrorOf } from '../api/status.ts';
 import { badRequest } from '../api/status-errors.ts';
@@ -84,10 +84,16 @@ export class ActorApi {
 
   /**
    * Emits the existing objects of a resource, and then each change, while there is a subscriber. The watch continues
-   * when an API server fails: no change is lost or duplicated. The objects are frozen.
+   * when an API server fails: no change is lost or duplicated. The objects are frozen. With `emitSynced: true`, it also
+   * emits `{ type: 'synced' }` once, after the existing objects.
    */
-  watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
-    const { namespace = '', selector = '', fieldSelector = '' } = options;
+  watch$<T = KubernetesObject>(
+    resource: string,
+    options: ActorWatchOptions & { readonly emitSynced: boolean },
+  ): Observable<ObjectChange<T> | { readonly type: 'synced' }>;
+  watch$<T = KubernetesObject>(resource: string, options?: ActorWatchOptions): Observable<ObjectChange<T>>;
+  watch$(resource: string, options: ActorWatchOptions & { readonly emitSynced?: boolean } = {}): Observable<unknown> {
+    const { namespace = '', selector = '', fieldSelector = '', emitSynced = false } = options;
     return this.#kinds.find$(findSelection, resource).pipe(
       switchMap(({ info, name }) => {
         const selection = {
@@ -97,9 +103,15 @@ export class ActorApi {
           ...selectorForNames([name], fieldSelector),
           isOfUser: true,
         } as const;
-        return this.#connection().changes$(this.#connection().informer(selection));
+        const informer = this.#connection().informer(selection);
+        let owesSynced = emitSynced;
+        const withSynced = (changes: readonly Change[]): readonly unknown[] => {
+          if (!owesSynced || !informer.hasSynced) return changes;
+          owesSynced = false;
+          return [...changes, { type: 'synced' }];
+        };
+        return this.#connection().changes$(informer).pipe(eachOf(withSynced));
       }),
-      eachOf((changes) => changes as readonly Change<KubeObject>[] as readonly ObjectChange<T>[]),
     );
   }
 
@@ -168,7 +180,10 @@ const { reference, resource, typedObject, patch } = argumentChecks;
 const selectionOptions = textOptions('namespace', 'selector', 'fieldSelector');
 
 checkCalls(ActorApi, badRequest, {
-  watch$: emits({ resource, options: selectionOptions }),
+  watch$: emits({
+    resource,
+    options: callOptions({ namespace: text(), selector: text(), fieldSelector: text(), emitSynced: trueOrFalse }),
+  }),
   list$: emits({ resource, options: selectionOptions }),
   update$: emits({ object: typedObject, options: textOptions('namespace', 'subresource') }),
   get$: emits({ reference, options: textOptions('namespace') }),

@@ -14,7 +14,8 @@ import type { RequestSubject } from './api-client.ts';
 import { findKindOf, findReference, findSelection, type NamedResource, selectorForNames } from './find-kind.ts';
 
 export type Operation =
-  | { readonly type: 'get' | 'list' | 'delete'; readonly target: string }
+  | { readonly type: 'get' | 'list'; readonly target: string }
+  | { readonly type: 'delete'; readonly target: string | TypedObject }
   | { readonly type: 'patch'; readonly target: string; readonly patch: unknown }
   | { readonly type: 'create' | 'update'; readonly target: TypedObject }
   | { readonly type: 'apply'; readonly target: TypedObject; readonly fieldManager: string };
@@ -76,6 +77,7 @@ export function subjectOf(
       return { verb: 'patch', name, patch: 'apply', parameters, body: target, ...collection };
     }
     case 'delete':
+      if (name === '') throw badRequest(`the ${info.kind} to be deleted has no metadata.name`);
       return { verb: 'delete', name, body: options.body, ...collection };
   }
 }

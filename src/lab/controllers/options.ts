@@ -2,14 +2,18 @@
 
 import {
   accepting,
+  anything,
   callback,
+  either,
   exactFields,
+  fields,
   numberFrom,
   text,
   trueOrFalse,
   wholeNumber,
 } from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
+import type { ControllerDefinition } from '../../cluster/actor-api/controllers/controller-types.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { bugs, checkArguments, clusterOf, type Fields, file } from '../common/argument-checks.ts';
@@ -23,7 +27,15 @@ export interface CrashOptions {
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
   readonly setup?: (cluster: Cluster) => unknown;
-  readonly controller: Controller;
+  /** The result of `defineController`, or a function that starts a controller of any other design. */
+  readonly controller: ControllerDefinition<never> | Controller;
+  /**
+   * The number of actors that run a controller from `defineController`, which are named `NAME-0` and so on. Default: 3,
+   * or 1 without leader election.
+   */
+  readonly replicas?: number;
+  /** The `args` of these actors. */
+  readonly args?: unknown;
   /** Makes changes to the cluster while the controller runs. */
   readonly scenario: (cluster: Cluster) => unknown;
   /** Throws if the final state of the cluster is wrong. */
@@ -71,9 +83,17 @@ export const sharedFields = {
   onProgress: callback,
 };
 
-const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
+const controller = either(
+  'a function or the result of defineController',
+  callback,
+  fields({ module: text(), start: callback, name: text(), leaderElection: trueOrFalse }),
+);
+
+const controllerChecks = exactFields({ controller, scenario: callback, check: callback }, {
   ...sharedFields,
   setup: callback,
+  replicas: wholeNumber(1, 9),
+  args: anything,
   bugs,
   fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),

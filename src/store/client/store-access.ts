@@ -9,10 +9,12 @@ import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
 import { markCallSite } from '../../runtime/spawned/call-sites.ts';
 import type { ServicesHost } from '../../runtime/spawned/services.ts';
 import type { StoreRef } from '../protocol/store.ts';
+import type { Fence } from '../replica/recipes/election.ts';
 import type { StoreReply } from '../replica/store-request.ts';
 import { ActorLocks, type ActorLocksArgs } from './actor-locks.ts';
 import { StoreClient } from './store-client.ts';
 import type { StoreClock, StoreConnection } from './store-connection.ts';
+import { lockLost } from './store-request-error.ts';
 
 /** How many items of a store watch can be on their way. */
 const watchCredit = 256;
@@ -27,6 +29,7 @@ export class StoreAccess {
   #stop$: Subject<void> | undefined;
   #locks: ActorLocks | undefined;
   #store: StoreClient | undefined;
+  #replicas: readonly StoreRef[] = [];
 
   constructor(context: StreamContext<StoreAccessArgs>, host: Pick<ServicesHost, 'keep'>) {
     this.#context = context;
@@ -43,16 +46,27 @@ export class StoreAccess {
 
   get store(): StoreClient {
     if (this.#store !== undefined) return this.#store;
-    let replicas: readonly StoreRef[] = [];
-    this.#host.keep(this.#context.args$.pipe(map((args) => (replicas = args.replicas))));
-    const context = this.#context;
-    this.#store = new StoreClient(
-      storeConnection(context),
-      storeClock(context),
-      () => replicas,
-      context.host?.fullDisks,
-    );
+    this.#host.keep(this.#context.args$.pipe(map((args) => (this.#replicas = args.replicas))));
+    this.#store = new StoreClient(...this.#clientArguments());
     return this.#store;
+  }
+
+  /** Returns a client whose `put`, `update`, `delete` and `transaction` carry a fence. See `fencedWrites`. */
+  fencedStore(fence: Fence, title: string, onRefused: () => void): StoreClient {
+    const { store } = this;
+    const transaction: StoreClient['transaction'] = async (unfenced, options) => {
+      const reply = await store.fencedTransaction(fence, unfenced, undefined, options);
+      if (reply !== null) return reply;
+      onRefused();
+      throw lockLost(title);
+    };
+    // The other writes call `transaction`.
+    return Object.assign(new StoreClient(...this.#clientArguments()), { transaction });
+  }
+
+  #clientArguments(): ConstructorParameters<typeof StoreClient> {
+    const context = this.#context;
+    return [storeConnection(context), storeClock(context), () => this.#replicas, context.host?.fullDisks];
   }
 
   /** Gives up all locks and leaderships, so that others can take over at once. Emits when that is done. */

@@ -8,6 +8,7 @@ import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
  * The type of a fault.
  * - `crashBefore`: the controller dies, and the request is not sent.
  * - `crashAfter`: the request takes effect, but the controller dies before it gets the response.
+ * - `pauseBefore`: the leader is paused until another replica has taken over, and then sends the request.
  * - `refusal`: the request fails without taking effect.
  * - `conflict`: an update fails because another client changed the object first.
  * - `lostAnswer`: the request takes effect, but the controller gets an error.
@@ -18,6 +19,7 @@ import { FaultGrammar, ordinal } from '../../engine/core/fault-grammar.ts';
 export type CrashType =
   | 'crashBefore'
   | 'crashAfter'
+  | 'pauseBefore'
   | 'refusal'
   | 'conflict'
   | 'lostAnswer'
@@ -31,7 +33,7 @@ export interface CrashPoint {
   readonly number: number;
   /** For a stale read: the number of changes that the response lacks. */
   readonly behind?: number;
-  /** For a crash: how long the controller is down. Default: 1,000. */
+  /** For a crash or a pause: how long the controller is down. Default: 1,000. */
   readonly downMs?: number;
 }
 
@@ -46,6 +48,8 @@ export interface RecordedRequests {
    * The numbers of the watches that end with their connection. Watches of the lab's `api` client resume by themselves.
    */
   readonly plainWatches?: readonly number[];
+  /** Whether another replica can take over from the leader. */
+  readonly hasStandby?: boolean;
   /** The time of each request, and of each step, which is a write that the test's scenario makes. */
   readonly times?: { readonly requests: readonly number[]; readonly steps: readonly number[] };
 }
@@ -67,6 +71,11 @@ export const crashKinds: Readonly<
     writes,
     'crash: the request reached the cluster, but the response was never seen',
   ],
+  pauseBefore: [
+    'pause before request {number}',
+    writes,
+    'pause: another replica takes over before the request is sent',
+  ],
   refusal: ['refusal of request {number}', /./, 'rejected without taking effect'],
   lostAnswer: ['lost answer to request {number}', writes, 'reached the cluster, but the response was a timeout'],
   conflict: [
@@ -82,21 +91,25 @@ export const crashKinds: Readonly<
 /** Reads and writes texts such as `crash after request 3, then stale answer to request 5 by 1`. */
 export const crashGrammar = new FaultGrammar<CrashPoint>(
   Object.entries(crashKinds).flatMap(([type, [form]]) =>
-    (isCrash(type) ? [`${form} for {downMs}ms`, form] : [form]).map((text) => [text, { type }] as const),
+    (hasDowntime(type) ? [`${form} for {downMs}ms`, form] : [form]).map((text) => [text, { type }] as const),
   ),
   { number: ordinal, behind: ordinal, downMs: { ...ordinal, example: '3000' } },
 );
 
 /** Returns every possible fault, in the order in which a run reaches them. */
 export function crashPoints(recorded: RecordedRequests): readonly CrashPoint[] {
-  const { requests, behind = [], watches, plainWatches = [], times } = recorded;
+  const { requests, behind = [], watches, plainWatches = [], times, hasStandby = false } = recorded;
+  const typesFor = (verb: string): readonly CrashType[] =>
+    (Object.keys(crashKinds) as CrashType[]).filter(
+      (type) => crashKinds[type][1]?.test(verb) && (hasStandby || type !== 'pauseBefore'),
+    );
   return [
     ...watches.map((_, index): CrashPoint => ({ type: 'lateWatch', number: index + 1 })),
     ...plainWatches.map((number): CrashPoint => ({ type: 'endedWatch', number })),
     ...requests.flatMap((verb, index) => [
       ...typesFor(verb).map((type): CrashPoint => ({ type, number: index + 1 })),
       ...typesFor(verb)
-        .filter(isCrash)
+        .filter(hasDowntime)
         .flatMap((type) =>
           downtimesAt(index, times).map((downMs): CrashPoint => ({ type, number: index + 1, downMs })),
         ),
@@ -140,6 +153,6 @@ function downtimesAt(request: number, times: RecordedRequests['times']): readonl
   return [...new Set(past)].filter((downMs) => downMs > usualDownMs).slice(0, downtimesMax);
 }
 
-function typesFor(verb: string): readonly CrashType[] {
-  return (Object.keys(crashKinds) as CrashType[]).filter((type) => crashKinds[type][1]?.test(verb));
+function hasDowntime(type: string): boolean {
+  return isCrash(type) || type === 'pauseBefore';
 }

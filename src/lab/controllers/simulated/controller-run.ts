@@ -4,7 +4,8 @@
  * crash or a failure.
  *
  * A crash is simulated by cutting the current incarnation off: its requests get no reply, and its watches deliver
- * nothing. Its code that still runs in this process is then as harmless as a killed process.
+ * nothing. Its code that still runs in this process is then as harmless as a killed process. A controller from
+ * `defineController` runs as actors instead, which are killed and paused (replicas.ts).
  */
 
 import { AsyncResource } from 'node:async_hooks';
@@ -23,6 +24,7 @@ import { errorText } from '../../reports/core/format.ts';
 import { asClient } from '../../user-code/test-scope.ts';
 import { type CrashPoint, crashKinds, isOfWatch, usualDownMs } from '../core/crash-point.ts';
 import { describeRequest, requestText } from '../core/injection-point.ts';
+import { type Downtimes, type ReplicaOptions, Replicas } from './replicas.ts';
 import { StaleReads } from './stale-reads.ts';
 
 export interface ControllerContext {
@@ -55,10 +57,11 @@ export class ControllerRun {
     behind: [] as number[],
     watches: [] as string[],
     plainWatches: [] as number[],
+    hasStandby: false,
     times: { requests: [] as number[], steps: [] as number[] },
   };
   readonly #cluster: Cluster;
-  readonly #controller: Controller;
+  readonly #controller: Controller | Replicas;
   readonly #points: readonly CrashPoint[];
   readonly #staleReads: StaleReads;
   readonly #client: Cluster;
@@ -76,14 +79,17 @@ export class ControllerRun {
 
   constructor(
     cluster: Cluster,
-    controller: Controller,
+    {
+      controller,
+      ...options
+    }: Omit<ReplicaOptions, 'controller'> & { readonly controller: ReplicaOptions['controller'] | Controller },
     points: readonly CrashPoint[],
     addEvent: SubjectContext['addEvent'],
   ) {
     this.#addEvent = addEvent;
     this.#client = cluster.inspection.openClient({ name: 'controller' }).cluster;
     this.#cluster = cluster;
-    this.#controller = controller;
+    this.#controller = typeof controller === 'function' ? controller : this.#replicasOf({ controller, ...options });
     this.#points = points;
     this.#staleReads = new StaleReads(cluster, this.#client.api);
     this.#stopListening = cluster.inspection.onAsk((to, body) => {
@@ -99,9 +105,10 @@ export class ControllerRun {
     return this.#hits === this.#points.length;
   }
 
-  /** The sum of the downtimes that the faults of the run name. */
+  /** The sum of the downtimes that the faults of the run name, and of the takeovers that they can cause. */
   get downtimeMs(): number {
-    return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs, 0);
+    const takeoverMs = this.#controller instanceof Replicas ? this.#controller.takeoverMs : 0;
+    return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs + takeoverMs, 0);
   }
 
   /** The time that remains until the controller has run for one second after a long downtime, or 0. */
@@ -114,7 +121,30 @@ export class ControllerRun {
     return this.#isDown ? 0 : this.#cluster.nowMs() - this.#activeMs;
   }
 
-  start(): void {
+  async start(): Promise<void> {
+    this.#activeMs = this.#cluster.nowMs();
+    if (this.#controller instanceof Replicas) await this.#controller.start();
+    else this.#startFunction(this.#controller);
+  }
+
+  #replicasOf(options: ReplicaOptions): Replicas {
+    const replicas = new Replicas(this.#cluster, options, {
+      reply: (request, send, down) => this.#reply(request, send, down),
+      watchLagMs: (resource) => (this.#noteWatch(resource, false) === 'lateWatch' ? watchLagMs : 0),
+      note: (text) => this.#note(text),
+      sendLate: (request) => this.#client.api.send(request),
+      onActive: () => (this.#activeMs = this.#cluster.nowMs()),
+      onDown: (downMs) => {
+        this.#activeMs = this.#cluster.nowMs();
+        if (downMs > usualDownMs) this.#lateUntilMs = Math.max(this.#lateUntilMs, this.#activeMs + downMs);
+      },
+      after: (delayMs, run) => this.#cluster.inspection.clock.after(delayMs, () => this.#scope.runInAsyncScope(run)),
+    });
+    this.recorded.hasStandby = replicas.hasStandby;
+    return replicas;
+  }
+
+  #startFunction(controller: Controller): void {
     this.#isDown = false;
     this.#activeMs = this.#cluster.nowMs();
     const incarnation = new Subscription();
@@ -124,8 +154,9 @@ export class ControllerRun {
     this.#incarnation = incarnation;
     const ifAlive = <T>(promise: Promise<T>): Promise<T> =>
       promise.then((value) => (incarnation.closed ? never() : value));
+    const down: Downtimes = { crash: (downMs) => this.#restart(downMs) };
     const api = this.#client.api.behind({
-      call: (request, send) => (incarnation.closed ? never() : ifAlive(this.#reply(request, send))),
+      call: (request, send) => (incarnation.closed ? never() : ifAlive(this.#reply(request, send, down))),
       watch: (resource, items$, isPlain = false) => this.#watch(incarnation, resource, items$, isPlain),
     });
     const context: ControllerContext = {
@@ -135,11 +166,12 @@ export class ControllerRun {
     };
     const onError = (error: unknown): void => (incarnation.closed ? undefined : this.fail(error));
     const owner = { whenRunning: () => this.#client.inspection.whenRunning(), onError, signal };
-    asClient(owner, async () => this.#controller(context)).catch(onError);
+    asClient(owner, async () => controller(context)).catch(onError);
   }
 
   /** Takes an error that the controller did not catch. The error would have ended its process. */
   fail(error: unknown): void {
+    if (this.#controller instanceof Replicas) return this.#note(`failed: ${errorText(error)}`);
     if (this.#isDown || this.#incarnation === null) return;
     this.#failures += 1;
     this.#note(`failed: ${errorText(error)}`);
@@ -151,6 +183,7 @@ export class ControllerRun {
   end(): void {
     this.#incarnation?.unsubscribe();
     this.#incarnation = null;
+    if (this.#controller instanceof Replicas) this.#controller.end();
     this.#staleReads.close();
     this.#stopListening();
   }
@@ -162,13 +195,13 @@ export class ControllerRun {
     const start = (): void => {
       if (this.#incarnation === null) return;
       this.#note('started again');
-      this.start();
+      void this.start();
     };
     // Restart within the test's async scope, so that the next incarnation also gets the simulated clock.
     this.#cluster.inspection.clock.after(downMs, () => this.#scope.runInAsyncScope(start));
   }
 
-  async #reply(request: ApiRequest, send: () => Promise<ApiResponse>): Promise<ApiResponse> {
+  async #reply(request: ApiRequest, send: () => Promise<ApiResponse>, down: Downtimes): Promise<ApiResponse> {
     if (request.type !== 'resource') return send();
     this.#activeMs = this.#cluster.nowMs();
     const number = this.recorded.requests.push(request.verb);
@@ -180,15 +213,19 @@ export class ControllerRun {
     const made = line === undefined ? '' : `  [${line}]`;
     this.steps.push(`${String(number).padStart(3)}  ${text}${made}`);
     const matches = (point: CrashPoint): boolean =>
-      point.number === number && !isOfWatch(point) && (point.behind ?? 0) <= revisions.length;
+      point.number === number &&
+      !isOfWatch(point) &&
+      (point.behind ?? 0) <= revisions.length &&
+      (point.type !== 'pauseBefore' || this.recorded.hasStandby);
     const { type, behind = 0, downMs } = this.#faultAt(`request ${number} (${text}${made})`, matches) ?? {};
     if (type === 'staleRead') return this.#staleReads.respond(request, must(revisions.at(-behind), 'an old revision'));
     if (type === 'conflict') return errorResponse(conflict(request, request.name));
     if (type === 'refusal') return errorResponse(internalError('the lab refused this request'));
+    if (type === 'pauseBefore') return must(down.pause, 'replicas can be paused')(request, downMs);
     const response = type === 'crashBefore' ? never() : await send();
     if ((type === 'crashAfter' || type === 'lostAnswer') && 'status' in response && response.status >= 400)
       this.#note(`the cluster had rejected the request with status ${response.status}`);
-    if (type === 'crashBefore' || type === 'crashAfter') this.#restart(downMs);
+    if (type === 'crashBefore' || type === 'crashAfter') down.crash(downMs);
     return type === 'lostAnswer' ? errorResponse(timeout('the lab lost the response to this request')) : response;
   }
 
@@ -200,12 +237,7 @@ export class ControllerRun {
   ) {
     return new Observable<Item>((subscriber) => {
       if (incarnation.closed) return;
-      const number = this.recorded.watches.push(resource);
-      this.steps.push(`     watch ${resource}`);
-      const matches = (point: CrashPoint): boolean =>
-        point.number === number && (point.type === 'lateWatch' || (point.type === 'endedWatch' && isPlain));
-      if (isPlain) this.recorded.plainWatches.push(number);
-      const fault = this.#faultAt(`watch ${number} (${resource})`, matches)?.type;
+      const fault = this.#noteWatch(resource, isPlain);
       const isLate = fault === 'lateWatch';
       // The end comes right after the head of the reply, so that the controller depends on its next watch.
       const served$ = fault === 'endedWatch' ? items$.pipe(take(1)) : items$;
@@ -227,6 +259,16 @@ export class ControllerRun {
       incarnation.add(subscription);
       return subscription;
     });
+  }
+
+  /** Records a watch that opens, and returns its fault. */
+  #noteWatch(resource: string, isPlain: boolean): CrashPoint['type'] | undefined {
+    const number = this.recorded.watches.push(resource);
+    this.steps.push(`     watch ${resource}`);
+    const matches = (point: CrashPoint): boolean =>
+      point.number === number && (point.type === 'lateWatch' || (point.type === 'endedWatch' && isPlain));
+    if (isPlain) this.recorded.plainWatches.push(number);
+    return this.#faultAt(`watch ${number} (${resource})`, matches)?.type;
   }
 
   #faultAt(location: string, matches: (point: CrashPoint) => boolean): CrashPoint | null {

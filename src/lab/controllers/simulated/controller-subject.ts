@@ -4,6 +4,7 @@
  */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { poll } from '../../common/attempt.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import type { TrialSubject } from '../../engine/subject.ts';
@@ -28,6 +29,8 @@ const checkRetryMs = 1_000;
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const options = await completeOptions(trial.module, trial.options);
+  if (typeof options.controller === 'function' && (options.replicas ?? options.args) !== undefined)
+    throw new ClusterOptionsError('replicas and args need a controller from defineController: remove them');
   const points = crashGrammar.faultsOf(trial);
   const errors: unknown[] = [];
   let running: ControllerRun | undefined;
@@ -39,7 +42,7 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
     // Its error is thrown after the run, and is not the controller's.
     failing?.catch(() => {});
-    const controller = new ControllerRun(cluster, options.controller, points, addEvent);
+    const controller = new ControllerRun(cluster, options, points, addEvent);
     await options.setup?.(cluster);
     running = controller;
     const runToEnd = (): Promise<ScenarioResult> => runScenario(options, cluster, controller);
@@ -75,7 +78,7 @@ async function runScenario(
         () => ({ wrong: null }),
         (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
       );
-  controller.start();
+  await controller.start();
   const afterScenario = await resultOf(scenario);
   // If the scenario failed during a long downtime, it needs the controller between its steps, so the fault does not
   // count.
