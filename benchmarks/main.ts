@@ -2,6 +2,7 @@
 import { cpus } from 'node:os';
 import { benchActors } from './actors.ts';
 import { benchApiPeer } from './api-peer.ts';
+import { benchControllers } from './controllers.ts';
 import { benchCounts } from './counts.ts';
 import { benchElections } from './elections.ts';
 import { benchEnvtest } from './envtest.ts';
@@ -26,6 +27,7 @@ import { benchUserBugs, userBugNames } from './user-bugs.ts';
 const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   counts: benchCounts,
   actors: benchActors,
+  controllers: benchControllers,
   startup: () => benchStartup(),
   'without-kubernetes': () => benchWithoutKubernetes(),
   idle: benchIdle,

@@ -16,7 +16,7 @@ const spec = {
 let runs: string[] = [];
 
 export default {
-  cluster: { nodes: 1, controllers: ['job-controller', 'garbage-collector', 'serviceaccount-controller'] },
+  cluster: { nodes: 1 },
   controller,
   setup: (cluster) => cluster.apply(crdOf('CronJob')),
   async scenario(cluster) {

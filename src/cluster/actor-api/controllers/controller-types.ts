@@ -66,9 +66,12 @@ export interface ControllerOptions<
   readonly readOwnWrites?: boolean;
 }
 
-/** With `requeueAfterMs`, the object is reconciled again after that time, or earlier if something changes. */
+/**
+ * With `requeueAfterMs`, the object is reconciled again after that time, or earlier if something changes. The result of
+ * a write is ignored.
+ */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement must fit.
-export type ReconcileResult = void | undefined | { readonly requeueAfterMs?: number | undefined };
+export type ReconcileResult = void | undefined | TypedObject | { readonly requeueAfterMs?: number | undefined };
 
 /** How a controller watches one kind. The objects that these functions receive are frozen. */
 export interface ControllerWatch<T = KubernetesObject, Kinds = Record<string, KubernetesObject>> {
@@ -104,24 +107,17 @@ export interface ReconcileContext<Kinds = Record<string, KubernetesObject>, Args
  * that of the changed object.
  */
 export interface ControllerCache<Kinds = Record<string, KubernetesObject>> {
-  /**
-   * Returns an object, or undefined if the cache has none with this name.
-   * @example const settings = cache.get('configmaps', 'settings');
-   */
+  /** Returns an object, or undefined if the cache has none with this name. */
   get<Name extends keyof Kinds>(kind: Name, name: string, options?: ActorReference): Kinds[Name] | undefined;
   /**
    * Returns the objects of a namespace, sorted by name. An empty namespace means all namespaces. `index` has the value
    * to look up for an index of `watches`.
-   * @example const users = cache.list('tenants', { index: { secret: 'password' } });
    */
   list<Name extends keyof Kinds>(
     kind: Name,
     options?: ActorReference & { readonly selector?: string; readonly index?: Readonly<Record<string, string>> },
   ): Kinds[Name][];
-  /**
-   * Returns the objects whose controller is the reconciled object, sorted by name.
-   * @example const shards = cache.owned('configmaps');
-   */
+  /** Returns the objects whose controller is the reconciled object, sorted by name. */
   owned<Name extends keyof Kinds>(kind: Name): Kinds[Name][];
 }
 

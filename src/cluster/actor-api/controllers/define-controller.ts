@@ -78,15 +78,9 @@ const optionsCheck = exactFields(
  * Defines a Kubernetes controller, which `cluster.spawn` starts as an actor. Spawn it several times for replicas: one
  * of them leads, keeps the caches, and calls `reconcile` for each object that may need work. As with `defineActor`,
  * call it in the top-level code of a module, and pass `import.meta.url`. Throws a TypeError for invalid options.
- * @example
- * const backups = defineController(import.meta.url, {
- *   name: 'backup-controller',
- *   kind: 'configmaps',
- *   owns: ['secrets'],
- *   async reconcile({ metadata: { name }, data }, { api }) {
- *     await api.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData: data });
- *   },
- * });
+ * @example const secret = (name?: string) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
+ * const options = { name: 'secret-maker', kind: 'configmaps', owns: ['secrets'] };
+ * defineController(import.meta.url, { ...options, reconcile: (map, { api }) => api.apply(secret(map.metadata.name)) });
  */
 export function defineController<Kinds = Record<string, KubernetesObject>, Args = unknown>(
   module: string,
