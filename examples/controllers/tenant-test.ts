@@ -1,5 +1,6 @@
 /** Resizes one Tenant and deletes another. Run it with `threemaster lab fuzz`, or pass it to `exploreCrashes`. */
 import assert from 'node:assert/strict';
+import { type Cluster, textOf } from 'threemaster';
 import type { LabTest } from 'threemaster/lab';
 import { crdOf } from './crds.ts';
 import controller from './tenant.ts';
@@ -11,6 +12,11 @@ const tenant = (name: string, shards: number) => ({
   spec: { shards },
 });
 
+export async function openAccounts({ store }: Cluster): Promise<number> {
+  const { keyValues } = await store.range({ start: 'account/', end: 'account0' });
+  return keyValues.filter((account) => textOf(account) === 'open').length;
+}
+
 export default {
   cluster: { nodes: 0, scheduler: false, controllers: ['garbage-collector'] },
   controller,
@@ -21,11 +27,11 @@ export default {
     await cluster.apply(tenant('a', 1));
     await cluster.api.delete('tenant/b');
   },
-  async check({ api, store }) {
+  async check(cluster) {
     const names = async (kind: string, selector = '') =>
-      (await api.list(kind, { selector })).map(({ metadata }) => metadata.name);
+      (await cluster.api.list(kind, { selector })).map(({ metadata }) => metadata.name);
     assert.deepEqual(await names('tenants'), ['a']);
     assert.deepEqual(await names('configmaps', 'tenant'), ['a-0']);
-    assert.equal((await store.range({ start: 'account/', end: 'account0' })).count, 1, 'an account has no tenant');
+    assert.equal(await openAccounts(cluster), 1, 'an account has no tenant');
   },
 } satisfies LabTest;

@@ -1,5 +1,5 @@
-/** Gives each Tenant a ConfigMap for each shard, and an account outside of Kubernetes, which a finalizer removes. */
-import { type ConfigMap, defineController, type KubernetesObject } from 'threemaster';
+/** Gives each Tenant a ConfigMap for each shard, and an account outside of Kubernetes, which a finalizer closes. */
+import { type ConfigMap, defineController, isAbsent, type KubernetesObject, putKey } from 'threemaster';
 
 export interface Tenant extends KubernetesObject {
   spec: { shards: number };
@@ -13,12 +13,13 @@ export default defineController<{ tenants: Tenant; configmaps: ConfigMap }>(impo
   finalizer: {
     name: 'example.com/account',
     async finalize(tenant, { store }) {
-      await store.delete(`account/${tenant.metadata.uid}`);
+      // The key stays, because a write of `reconcile` that has timed out could still arrive and create it again.
+      await store.put(`account/${tenant.metadata.uid}`, 'closed');
     },
   },
   async reconcile(tenant, { api, cache, store, name: replica }) {
     const { name = '', uid, generation } = tenant.metadata;
-    await store.put(`account/${uid}`, name);
+    await store.transaction({ compares: [isAbsent(`account/${uid}`)], success: [putKey(`account/${uid}`, 'open')] });
 
     const wanted = Array.from({ length: tenant.spec.shards }, (_, index) => `${name}-${index}`);
     for (const shard of wanted) {

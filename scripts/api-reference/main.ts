@@ -40,6 +40,13 @@ const pages: readonly Page[] = [
     files: /\/actor-api\/|src\/runtime\/(actor|spawned)\/|spawned-actor|host-world|actor-locks/,
     first: ['defineActor', 'ActorBehaviour', 'ActorContext'],
   },
+  {
+    name: 'controllers',
+    title: 'Controllers',
+    entry: 'threemaster',
+    files: /\/actor-api\/controllers\//,
+    first: ['defineController', 'ControllerOptions', 'ReconcileContext'],
+  },
   { name: 'faults', title: 'Faults', entry: 'threemaster', files: /\/faults[/.]/, first: ['FaultPlans', 'FaultPlan'] },
   {
     name: 'containers',

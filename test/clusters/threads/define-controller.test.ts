@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { crdOf } from '../../../examples/controllers/crds.ts';
 import controller, { type Tenant } from '../../../examples/controllers/tenant.ts';
+import { openAccounts } from '../../../examples/controllers/tenant-test.ts';
 import { Cluster } from '../../../src/index.ts';
 
 test('a standby continues the work of a killed leader, and the Lease names it', async () => {
@@ -23,6 +24,6 @@ test('a standby continues the work of a killed leader, and the Lease names it', 
 
   await cluster.api.delete('tenant/a');
   await cluster.waitForDeleted('configmap/a-0');
-  expect((await cluster.store.range({ start: 'account/', end: 'account0' })).count).toBe(0);
+  expect(await openAccounts(cluster)).toBe(0);
   expect(replicas.flatMap(({ crashes }) => crashes)).toEqual([]);
 });

@@ -10,6 +10,7 @@ import {
   type ActorRef,
   Cluster,
   defineActor,
+  defineController,
   type KubernetesObject,
   StatusError,
 } from 'threemaster';
@@ -129,4 +130,34 @@ export async function useTypedReferences(running: Cluster): Promise<void> {
   for await (const text of lobby.stream$('texts', 2)) text satisfies string;
   // @ts-expect-error The items are no strings.
   lobby.stream$('sizes').subscribe((size) => size satisfies string);
+}
+
+/** Only compiled. */
+export async function typedControllers(running: Cluster): Promise<void> {
+  interface Site extends KubernetesObject {
+    spec: { source: string };
+    status?: { pages: number };
+  }
+  const sites = defineController<{ sites: Site; configmaps: ConfigMap }, { greeting: string }>(import.meta.url, {
+    name: 'site-controller',
+    kind: 'sites',
+    // @ts-expect-error The kind has no type.
+    owns: ['configmaps', 'pods'],
+    watches: {
+      // @ts-expect-error A Site has no such field.
+      sites: { indexes: { source: (site) => site.spec.source, target: (site) => site.spec.target } },
+      configmaps: { map: ({ metadata }, cache) => cache.list('sites', { index: { source: metadata.name } }) },
+    },
+    async reconcile(site, { api, cache, args }) {
+      args.greeting satisfies string;
+      cache.owned('configmaps') satisfies ConfigMap[];
+      // @ts-expect-error The kind is not watched.
+      cache.list('pods');
+      // @ts-expect-error The status has a number.
+      await api.updateStatus(site, { pages: site.spec.source });
+    },
+  });
+  await running.spawn('sites', sites, { args: { greeting: 'hello' } });
+  // @ts-expect-error The arguments are missing.
+  await running.spawn('sites', sites, {});
 }

@@ -56,7 +56,7 @@ export class ReconcileApi implements ControllerApi {
    */
   static async close(api: ReconcileApi): Promise<readonly Requirement[]> {
     api.#isClosed = true;
-    if (api.#pending.size > 0) await Promise.allSettled(api.#pending);
+    while (api.#pending.size > 0) await Promise.allSettled(api.#pending);
     return api.#requirements;
   }
 
@@ -123,13 +123,14 @@ export class ReconcileApi implements ControllerApi {
       return Promise.reject(
         badRequest(`the reconcile of ${objectKey(this.#object)} has ended: await each call of api`),
       );
-    const call = this.#call(operation, { ...options, namespace: options.namespace ?? this.#namespace });
-    this.#pending.add(call);
-    return call.finally(() => this.#pending.delete(call)) as Promise<T>;
+    const namespace = options.namespace ?? (namespaceOf(this.#object) || 'default');
+    return this.#awaited(this.#call(operation, { ...options, namespace })) as Promise<T>;
   }
 
-  get #namespace(): string {
-    return namespaceOf(this.#object) || 'default';
+  /** Makes `close` wait for some work. */
+  #awaited<T>(work: Promise<T>): Promise<T> {
+    this.#pending.add(work);
+    return work.finally(() => this.#pending.delete(work));
   }
 
   async #call(given: Operation, options: OperationOptions): Promise<KubeObject> {
@@ -142,8 +143,10 @@ export class ReconcileApi implements ControllerApi {
     if (!isRead && client.hasCache(found.info)) {
       const name = subject.name ?? (operation.target as TypedObject).metadata?.name ?? '';
       if (reply.type === 'done') this.#require({ ...subject, name }, reply.object);
-      else if (isOutcomeUnknown(reply.status) || given.type === 'delete')
-        await this.#requireCurrent({ ...subject, name });
+      else if (isOutcomeUnknown(reply.status) || given.type === 'delete') {
+        // The caller gets its error at once. This rejects only when the term is over.
+        this.#awaited(this.#requireCurrent({ ...subject, name })).catch(() => {});
+      }
     }
     if (reply.type === 'refused') throw statusErrorOf(reply.status);
     return reply.object;

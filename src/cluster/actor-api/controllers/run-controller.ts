@@ -74,7 +74,10 @@ export function runController(options: ControllerOptions, actor: ActorContext, p
     switchMap((kinds) => {
       const lead: Lead = (fence) => {
         parts.gate?.note('leads');
-        return new Term({ options, replica, kinds, actor, stored }, options.fence === false ? null : (fence as ReconcileContext['fence'])).effects$;
+        return new Term(
+          { options, replica, kinds, actor, stored },
+          options.fence === false ? null : (fence as ReconcileContext['fence']),
+        ).effects$;
       };
       return election.effects$(replica, lead);
     }),
@@ -83,7 +86,9 @@ export function runController(options: ControllerOptions, actor: ActorContext, p
   return {
     run: () =>
       effects$.pipe(tap({ next: (effects) => [effects].flat().forEach(host.emit), finalize: () => ended$.complete() })),
-    streams: { lifeline: ({ createRevision }: { createRevision: Revision }) => lifeline$(election.fence$, createRevision) },
+    streams: {
+      lifeline: ({ createRevision }: { createRevision: Revision }) => lifeline$(election.fence$, createRevision),
+    },
     stop: () => {
       election.resign$.next();
       return ended$;

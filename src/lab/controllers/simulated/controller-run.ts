@@ -171,7 +171,6 @@ export class ControllerRun {
 
   /** Takes an error that the controller did not catch. The error would have ended its process. */
   fail(error: unknown): void {
-    if (this.#controller instanceof Replicas) return this.#note(`failed: ${errorText(error)}`);
     if (this.#isDown || this.#incarnation === null) return;
     this.#failures += 1;
     this.#note(`failed: ${errorText(error)}`);

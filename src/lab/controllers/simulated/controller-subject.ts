@@ -29,7 +29,8 @@ const checkRetryMs = 1_000;
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const options = await completeOptions(trial.module, trial.options);
-  if (typeof options.controller === 'function' && (options.replicas ?? options.args) !== undefined)
+  const isFunction = typeof options.controller === 'function';
+  if (isFunction && (options.replicas ?? options.args) !== undefined)
     throw new ClusterOptionsError('replicas and args need a controller from defineController: remove them');
   const points = crashGrammar.faultsOf(trial);
   const errors: unknown[] = [];
@@ -44,9 +45,10 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     failing?.catch(() => {});
     const controller = new ControllerRun(cluster, options, points, addEvent);
     await options.setup?.(cluster);
-    running = controller;
+    // Replicas are actors, whose uncaught errors crash them.
+    if (isFunction) running = controller;
     const runToEnd = (): Promise<ScenarioResult> => runScenario(options, cluster, controller);
-    const result = await whileTakingUncaught((error) => controller.fail(error), runToEnd);
+    const result = await (isFunction ? whileTakingUncaught((error) => controller.fail(error), runToEnd) : runToEnd());
     // Must come before the stop of the cluster, which the controller would notice.
     controller.end();
     const { recorded: requests, isHit, steps } = controller;

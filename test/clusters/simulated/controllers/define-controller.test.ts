@@ -247,6 +247,20 @@ test('the store refuses the late write of a deposed leader', async () => {
   expect(writer && textOf(writer)).toBe(await run.leader());
 });
 
+test.for([
+  ['scripted', 'AbortError', 4_000],
+  ['unelectedScripted', 'StatusError', 32_000],
+] as const)('without a majority, a call of the controller %s ends with %s', async ([controller, name, withinMs]) => {
+  await using run = await start({ masters: 3 });
+  const { cluster } = run;
+  await run.spawn(controllers[controller]);
+  await run.site('shop', { step: 'delayedWrite' });
+  await cluster.sleep(500);
+  for (const master of ['master-0', 'master-1']) await cluster.kill(master);
+  await cluster.sleep(withinMs);
+  expect(run.logged('rejected')).toEqual([{ name }]);
+});
+
 test('without leader election, each replica reconciles and there is no Lease', async () => {
   await using run = await start();
   await run.spawn(controllers.unelected, 2);

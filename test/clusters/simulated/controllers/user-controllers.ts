@@ -36,7 +36,7 @@ export const copier = defineController(import.meta.url, copying);
 export const unfencedCopier = defineController(import.meta.url, { ...copying, fence: false });
 
 /** Does what the key `step` of a site says. */
-export const scripted = defineController(import.meta.url, {
+const scripting: ControllerOptions = {
   ...base,
   owns: ['secrets'],
   workers: 2,
@@ -49,7 +49,10 @@ export const scripted = defineController(import.meta.url, {
       log('end', { site: site.metadata.name });
     }
   },
-});
+};
+
+export const scripted = defineController(import.meta.url, scripting);
+export const unelectedScripted = defineController(import.meta.url, { ...scripting, leaderElection: false });
 
 let failures = 0;
 
@@ -61,6 +64,7 @@ const steps: Record<string, ControllerOptions['reconcile']> = {
     failures += 1;
     if (failures <= 4) throw new RangeError('not yet');
   },
+  unawaited: (_site, { api }) => void api.get('secret/none'),
   unwatched: (_site, { cache }) => void cache.list('pods'),
   unindexed: (_site, { cache }) => void cache.list('secrets', { index: { colour: 'red' } }),
   foreign: (_site, { api }) => api.create(secret({ name: 'far', namespace: 'kube-system' })),
@@ -81,6 +85,10 @@ const steps: Record<string, ControllerOptions['reconcile']> = {
     log('owned', { owned: cache.owned('secrets').length });
     if (cache.owned('secrets').length > 0) return;
     await Promise.all([api.create(secret({ generateName: 'late-' })), Promise.reject(new Error('at once'))]);
+  },
+  async delayedWrite(_site, { api, sleep, log }) {
+    await sleep(1_000);
+    await api.create(secret({ name: 'late' })).catch(({ name }) => log('rejected', { name }));
   },
   async lateWrites(_site, { store, sleep, log, name, signal }) {
     await store.put('writer', name);

@@ -10,7 +10,7 @@ import { type CrashOptions, exploreCrashes, fuzz, replay } from '../../../../src
 import * as controllers from '../controllers/user-controllers.ts';
 
 // The copies must be inside the package, so that they can import it.
-const folder = mkdtempSync('.controllers-');
+const folder = mkdtempSync('.run-controllers-');
 const search = { minutes: 20, threads: 1, seed: 1, folder };
 
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,7 +20,7 @@ const examples = [
     name: 'tenant',
     // The cleanup assumes that a Tenant with an account also has shards.
     bug: [
-      ['await store.delete(', "if (cache.owned('configmaps').length > 0) await store.delete("],
+      ['await store.put(', "if (cache.owned('configmaps').length > 0) await store.put("],
       ['{ store }', '{ store, cache }'],
     ],
     symptom: /an account has no tenant/,
@@ -134,8 +134,10 @@ test('the lab waits for a takeover through the Lease', async () => {
   const cluster = { ...oneSecret.cluster, profile: 'kubernetes' } as const;
   const report = await exploreCrashes({ ...lastColour, cluster, controller: controllers.copier });
   expect(report.outcome, report.text).toBe('ok');
-  const { failures } = await exploreCrashes({ ...lastColour, cluster, controller: controllers.unfencedCopier });
-  expect(failures[0]?.steps.join('\n')).toMatch(/-\d leads[^]*-\d leads[^]*its late request is accepted/);
+  // As in client-go, the former leader works on for a while, and so repairs its own late write.
+  const shown = { only: 'pause before request 1', check: () => assert.fail('shows the steps') };
+  const { text } = await exploreCrashes({ ...lastColour, ...shown, cluster, controller: controllers.unfencedCopier });
+  expect(text).toMatch(/-0 leads[^]*-[12] leads[^]*-0 continues, and its late request is accepted\n +3 +patch secrets/);
 });
 
 test('a single replica is restarted, and cannot be paused', async () => {
@@ -150,4 +152,10 @@ test('the options of replicas are refused for a function, and an actor is refuse
   await expect(exploreCrashes({ ...oneSecret, controller: controllers.watcher as never })).rejects.toThrow(
     'controller must be a function or the result of defineController',
   );
+});
+
+test('a rejection that nothing awaits crashes the replica, and the report says so', async () => {
+  const scenario: CrashOptions['scenario'] = (cluster) => cluster.apply({ ...site(''), data: { step: 'unawaited' } });
+  const { text } = await exploreCrashes({ ...oneSecret, scenario, settleMs: 1_000, controller: controllers.scripted });
+  expect(text).toMatch(/site-controller-\d failed: StatusError: secrets "none" not found/);
 });

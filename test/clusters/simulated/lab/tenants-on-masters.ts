@@ -4,10 +4,11 @@ import type { Cluster } from 'threemaster';
 import type { LabTest } from 'threemaster/lab';
 import { crdOf } from '../../../../examples/controllers/crds.ts';
 import controller from '../../../../examples/controllers/tenant.ts';
+import { openAccounts } from '../../../../examples/controllers/tenant-test.ts';
 
 let changes = 0;
 
-async function change({ api }: Pick<Cluster, 'api'>): Promise<void> {
+async function change({ cluster: { api } }: { cluster: Cluster }): Promise<void> {
   changes += 1;
   const name = `tenant-${changes % 3}`;
   const tenant = { apiVersion: 'example.com/v1', kind: 'Tenant', metadata: { name }, spec: { shards: changes % 4 } };
@@ -27,7 +28,8 @@ export default {
   },
   workloads: [{ run: change, rate: 5 }],
   settleMs: 60_000,
-  async check({ api, store }) {
+  async check(cluster) {
+    const { api } = cluster;
     const tenants = await api.list('tenants');
     const wanted = tenants.flatMap(({ metadata, spec }) =>
       Array.from({ length: spec.shards }, (_, index) => `${metadata.name}-${index}`),
@@ -38,6 +40,6 @@ export default {
       wanted,
     );
     for (const { metadata, status } of tenants) assert.equal(status?.observedGeneration, metadata.generation);
-    assert.equal((await store.range({ start: 'account/', end: 'account0' })).count, tenants.length);
+    assert.equal(await openAccounts(cluster), tenants.length);
   },
 } satisfies LabTest;
