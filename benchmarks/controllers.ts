@@ -23,7 +23,7 @@ export async function benchControllers(): Promise<Figure[]> {
   });
   const defined = await measure(async () => {
     const cluster = await start([]);
-    await cluster.spawn('protection', new URL('./actors/volume-protection.ts', import.meta.url));
+    await cluster.spawn('protection', 'benchmarks/actors/volume-protection.ts');
     return { cluster, path: 'protection' };
   });
   return [
@@ -43,13 +43,13 @@ function start(controllers: readonly string[]): Promise<Contender['cluster']> {
 /** The first pass is not counted, because it compiles the code, which would make the small size look expensive. */
 async function measure(open: () => Promise<Contender>): Promise<{ fewMs: number; manyMs: number }> {
   const contender = await open();
-  await using _cluster = contender.cluster;
   await releaseMs(contender, many);
   const samples = { few: [] as number[], many: [] as number[] };
   for (let round = 0; round < rounds; round += 1) {
     samples.few.push(await releaseMs(contender, few));
     samples.many.push(await releaseMs(contender, many));
   }
+  await contender.cluster.stop();
   return { fewMs: median(samples.few), manyMs: median(samples.many) };
 }
 

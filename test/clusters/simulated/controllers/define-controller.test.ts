@@ -248,12 +248,12 @@ test('the store refuses the late write of a deposed leader', async () => {
 });
 
 test.for([
-  ['scripted', 'AbortError', 4_000],
-  ['unelectedScripted', 'StatusError', 32_000],
-] as const)('without a majority, a call of the controller %s ends with %s', async ([controller, name, withinMs]) => {
+  ['AbortError', controllers.scripted, 4_000],
+  ['StatusError', controllers.unelectedScripted, 32_000],
+] as const)('without a majority, a call ends with %s', async ([name, controller, withinMs]) => {
   await using run = await start({ masters: 3 });
   const { cluster } = run;
-  await run.spawn(controllers[controller]);
+  await run.spawn(controller);
   await run.site('shop', { step: 'delayedWrite' });
   await cluster.sleep(500);
   for (const master of ['master-0', 'master-1']) await cluster.kill(master);
@@ -272,11 +272,15 @@ test('without leader election, each replica reconciles and there is no Lease', a
 });
 
 test.for([
-  ['ofMissingKind', 'watches "widgets", but the cluster has no such kind: check the name, or apply its CRD'],
-  ['ofTwoNames', 'calls one kind both "configmaps" and "cm"'],
-] as const)('the controller %s crashes with advice', async ([name, advice]) => {
+  [
+    'an unknown kind',
+    controllers.ofMissingKind,
+    'watches "widgets", but the cluster has no such kind: check the name, or apply its CRD',
+  ],
+  ['two names for a kind', controllers.ofTwoNames, 'calls one kind both "configmaps" and "cm"'],
+] as const)('a controller with %s crashes with advice', async ([, controller, advice]) => {
   await using run = await start();
-  await run.spawn(controllers[name]);
+  await run.spawn(controller);
   await run.cluster.sleep(100);
   expect(run.cluster.actor('replica-0').crashes[0]?.message).toContain(advice);
 });

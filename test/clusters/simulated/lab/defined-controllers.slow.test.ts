@@ -130,6 +130,12 @@ test.for([
   expect(failures.map(({ point }) => point?.type)).toContain(type);
 });
 
+test('a late cache has to show a write whose reply was lost', async () => {
+  const only = 'late watch 2, then lost answer to request 2';
+  const report = await exploreCrashes({ ...oneSecret, only, controller: controllers.generator });
+  expect(report, report.text).toMatchObject({ outcome: 'ok', hit: 1 });
+});
+
 test('the lab waits for a takeover through the Lease', async () => {
   const cluster = { ...oneSecret.cluster, profile: 'kubernetes' } as const;
   const report = await exploreCrashes({ ...lastColour, cluster, controller: controllers.copier });
