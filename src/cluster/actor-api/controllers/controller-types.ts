@@ -77,7 +77,7 @@ export type ReconcileResult = void | undefined | TypedObject | { readonly requeu
 export interface ControllerWatch<T = KubernetesObject, Kinds = Record<string, KubernetesObject>> {
   /** A label selector. Other objects do not enter the cache. */
   readonly selector?: string;
-  /** Returns whether a change causes a reconcile, as a predicate of controller-runtime does. The cache has it anyway. */
+  /** Returns whether a change causes a reconcile, like a predicate of controller-runtime. It is cached anyway. */
   readonly filter?: (change: ObjectChange<T>) => boolean;
   /**
    * Returns the objects to reconcile when `object` changes: the objects themselves, their `namespace/name`, or their

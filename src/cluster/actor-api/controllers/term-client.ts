@@ -118,7 +118,7 @@ export class TermClient {
     return this.#caches.of(resourceKey(resource))?.get(key);
   }
 
-  /** Returns whether the watch of a resource delivers the write after which an object is `written`, if that is known. */
+  /** Returns whether a write reaches the cache. `written` is the object after it, or null if that is unknown. */
   willCache(resource: GroupVersionResource, key: string, written: KubeObject | null): boolean {
     if (this.cached(resource, key) !== undefined) return true;
     const selection = this.#caches.of(resourceKey(resource))?.selection;

@@ -93,7 +93,7 @@ describe.each(examples)('the example $name', ({ name, bug, symptom }) => {
 });
 
 test('the example tenant survives faults of the whole cluster', async () => {
-  const module = 'test/clusters/simulated/lab/tenants-on-masters.ts';
+  const module = new URL('./tenants-on-masters.ts', import.meta.url);
   const report = await fuzz(module, { ...search, runsMax: 100 });
   expect(report.failures, report.text).toEqual([]);
 });

@@ -260,6 +260,7 @@ export const exemptions: Readonly<Record<string, RegExp>> = {
   'starts its own cluster':
     /^(Cluster\.(start|join)|Run\.\w+|ControllerContext\.sleep|compare|exploreCrashes|fuzz|measureFailover|replay|score|stress|sweep)$/,
   'runs in a reconcile; define-controller.test.ts shows how it ends': /^ControllerApi\./,
+  'is the `sleep` of an actor': /^ReconcileContext\.sleep$/,
   'works on the files of a stopped cluster': /^recoverDataDirectory$/,
   'needs an etcd in place of the store': /^Cluster\.joinToken$/,
 };
