@@ -3,24 +3,23 @@
  * instead of Promises, because an actor works only during its steps.
  */
 
-import { map, mergeMap, type Observable, switchMap, timer } from 'rxjs';
+import { map, mergeMap, type Observable, switchMap } from 'rxjs';
+import { text, trueOrFalse } from '../../base/argument-checks.ts';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
-import { checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
+import { callOptions, checkCalls, emits, textOptions } from '../../runtime/spawned/checked-calls.ts';
 import type { KubernetesObject, NewObject, TypedObject } from '../api/kubernetes-object.ts';
-import type { KubeObject } from '../api/object-meta.ts';
 import type { PatchType } from '../api/request.ts';
 import { statusErrorOf } from '../api/status.ts';
 import { badRequest } from '../api/status-errors.ts';
 import type { RequestSubject } from '../client/api-client.ts';
-import { type DiscoveryDocument, discoveryRequest } from '../client/discovered-kinds.ts';
 import { findSelection, selectorForNames } from '../client/find-kind.ts';
-import { type Find, KnownKinds } from '../client/known-kinds.ts';
 import { argumentChecks, findTarget, type Operation, type OperationOptions, subjectOf } from '../client/operations.ts';
 import type { ApiConnection } from '../informers/api-connection.ts';
 import type { Change } from '../informers/informer.ts';
 import { eachOf } from '../informers/operators.ts';
 import type { Fence } from '../protocol/apiserver.ts';
 import { isFenceRefusal } from '../protocol/fence-refusal.ts';
+import { ActorKinds } from './actor-kinds.ts';
 
 export interface ActorReference {
   /** Default: `default`. A watch without a namespace covers all namespaces. */
@@ -73,22 +72,29 @@ export class ActorApi {
   readonly #connection: () => ApiConnection;
   readonly #context: StreamContext;
   readonly #random: StreamContext['random'];
-  readonly #kinds = new KnownKinds();
+  readonly #kinds: ActorKinds;
 
   constructor(connection: () => ApiConnection, context: StreamContext, guard: WriteGuard) {
     this.#guard = guard;
     this.#connection = connection;
     this.#context = context;
     this.#random = context.random.fork('requests');
+    this.#kinds = new ActorKinds(connection, context);
   }
 
   /**
    * Emits the existing objects of a resource, and then each change, while there is a subscriber. The watch continues
-   * when an API server fails: no change is lost or duplicated. The objects are frozen.
+   * when an API server fails: no change is lost or duplicated. The objects are frozen. With `emitSynced: true`, it also
+   * emits `{ type: 'synced' }` once, after the existing objects.
    */
-  watch$<T = KubernetesObject>(resource: string, options: ActorWatchOptions = {}): Observable<ObjectChange<T>> {
-    const { namespace = '', selector = '', fieldSelector = '' } = options;
-    return this.#find$(findSelection, resource).pipe(
+  watch$<T = KubernetesObject>(
+    resource: string,
+    options: ActorWatchOptions & { readonly emitSynced: boolean },
+  ): Observable<ObjectChange<T> | { readonly type: 'synced' }>;
+  watch$<T = KubernetesObject>(resource: string, options?: ActorWatchOptions): Observable<ObjectChange<T>>;
+  watch$(resource: string, options: ActorWatchOptions & { readonly emitSynced?: boolean } = {}): Observable<unknown> {
+    const { namespace = '', selector = '', fieldSelector = '', emitSynced = false } = options;
+    return this.#kinds.find$(findSelection, resource).pipe(
       switchMap(({ info, name }) => {
         const selection = {
           resource: info,
@@ -97,9 +103,15 @@ export class ActorApi {
           ...selectorForNames([name], fieldSelector),
           isOfUser: true,
         } as const;
-        return this.#connection().changes$(this.#connection().informer(selection));
+        const informer = this.#connection().informer(selection);
+        let owesSynced = emitSynced;
+        const withSynced = (changes: readonly Change[]): readonly unknown[] => {
+          if (!owesSynced || !informer.hasSynced) return changes;
+          owesSynced = false;
+          return [...changes, { type: 'synced' }];
+        };
+        return this.#connection().changes$(informer).pipe(eachOf(withSynced));
       }),
-      eachOf((changes) => changes as readonly Change<KubeObject>[] as readonly ObjectChange<T>[]),
     );
   }
 
@@ -146,9 +158,9 @@ export class ActorApi {
   }
 
   #perform$<T>(operation: Operation, options: OperationOptions): Observable<T> {
-    return this.#find$(findTarget, operation).pipe(
-      mergeMap((found) => this.#send$<T>(subjectOf(operation, options, found, this.#random))),
-    );
+    return this.#kinds
+      .find$(findTarget, operation)
+      .pipe(mergeMap((found) => this.#send$<T>(subjectOf(operation, options, found, this.#random))));
   }
 
   #send$<T>(subject: RequestSubject): Observable<T> {
@@ -162,35 +174,16 @@ export class ActorApi {
       }),
     );
   }
-
-  #find$<Argument, Found>(find: Find<Argument, Found>, argument: Argument): Observable<Found> {
-    const { scheduler } = this.#context;
-    const definitions = { type: 'list', target: 'customresourcedefinitions' } as const;
-    return this.#kinds.find$(find, argument, {
-      discover$: () => this.#discover$(),
-      definitions$: () => this.#perform$<KubernetesObject>(definitions, {}).pipe(map(({ items }) => items)),
-      timer$: (delayMs) => timer(delayMs, scheduler),
-      nowMs: () => scheduler.now(),
-      remainingMs: () => Infinity,
-    });
-  }
-
-  #discover$(): Observable<DiscoveryDocument> {
-    const { run$, now } = this.#context;
-    return run$(() => this.#connection().client.sendRequest(discoveryRequest, () => now().monotonicMs)).pipe(
-      map((reply) => {
-        if (reply.type === 'refused') throw statusErrorOf(reply.status);
-        return reply.object as DiscoveryDocument;
-      }),
-    );
-  }
 }
 
 const { reference, resource, typedObject, patch } = argumentChecks;
 const selectionOptions = textOptions('namespace', 'selector', 'fieldSelector');
 
 checkCalls(ActorApi, badRequest, {
-  watch$: emits({ resource, options: selectionOptions }),
+  watch$: emits({
+    resource,
+    options: callOptions({ namespace: text(), selector: text(), fieldSelector: text(), emitSynced: trueOrFalse }),
+  }),
   list$: emits({ resource, options: selectionOptions }),
   update$: emits({ object: typedObject, options: textOptions('namespace', 'subresource') }),
   get$: emits({ reference, options: textOptions('namespace') }),

@@ -2,8 +2,11 @@
 
 import {
   accepting,
+  anything,
   callback,
+  either,
   exactFields,
+  fields,
   listOf,
   numberFrom,
   text,
@@ -11,6 +14,7 @@ import {
   wholeNumber,
 } from '../../base/argument-checks.ts';
 import type { BugName } from '../../base/bugs.ts';
+import type { ControllerDefinition } from '../../cluster/actor-api/controllers/controller-types.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterOptions } from '../../cluster/options/options.ts';
 import { bugs, checkArguments, clusterOf, type Fields, file } from '../common/argument-checks.ts';
@@ -24,7 +28,15 @@ export interface CrashOptions {
   readonly bugs?: readonly BugName[];
   /** Creates what the controller needs before it starts, such as custom resource definitions. */
   readonly setup?: (cluster: Cluster) => unknown;
-  readonly controller: Controller;
+  /** The result of `defineController`, or a function that starts a controller of any other design. */
+  readonly controller: ControllerDefinition<never> | Controller;
+  /**
+   * The number of actors that run a controller from `defineController`, which are named `NAME-0` and so on. Default: 3,
+   * or 1 without leader election.
+   */
+  readonly replicas?: number;
+  /** The `args` of these actors. */
+  readonly args?: unknown;
   /** Makes changes to the cluster while the controller runs. */
   readonly scenario: (cluster: Cluster) => unknown;
   /** Throws if the final state of the cluster is wrong. */
@@ -74,10 +86,18 @@ export const sharedFields = {
   onProgress: callback,
 };
 
-const controllerChecks = exactFields({ controller: callback, scenario: callback, check: callback }, {
+const controller = either(
+  'a function or the result of defineController',
+  callback,
+  fields({ module: text(), start: callback, name: text(), leaderElection: trueOrFalse }),
+);
+
+const controllerChecks = exactFields({ controller, scenario: callback, check: callback }, {
   ...sharedFields,
   accept: listOf(text()),
   setup: callback,
+  replicas: wholeNumber(1, 9),
+  args: anything,
   bugs,
   fakeTimers: trueOrFalse,
   pairsMax: wholeNumber(1, 1_000_000),

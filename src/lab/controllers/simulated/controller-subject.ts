@@ -4,6 +4,7 @@
  */
 
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import { clockOf } from '../../common/attempt.ts';
 import { untilSteady } from '../../common/steady.ts';
 import type { Trial } from '../../engine/core/trial.ts';
@@ -29,6 +30,9 @@ const checkRetryMs = 1_000;
 /** Rejects with ClusterOptionsError for invalid options, and with RangeError for an invalid fault. */
 export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
   const options = await completeOptions(trial.module, trial.options);
+  const isFunction = typeof options.controller === 'function';
+  if (isFunction && (options.replicas ?? options.args) !== undefined)
+    throw new ClusterOptionsError('replicas and args need a controller from defineController: remove them');
   const points = crashGrammar.faultsOf(trial);
   const errors: unknown[] = [];
   let running: ControllerRun | undefined;
@@ -40,11 +44,12 @@ export async function controllerSubject(trial: Trial): Promise<TrialSubject> {
     const failing = faults === null ? null : cluster.faults.run(faults, { signal: over.signal });
     // Its error is thrown after the run, and is not the controller's.
     failing?.catch(() => {});
-    const controller = new ControllerRun(cluster, options.controller, points, addEvent);
+    const controller = new ControllerRun(cluster, options, points, addEvent);
     await options.setup?.(cluster);
-    running = controller;
+    // Replicas are actors, whose uncaught errors crash them.
+    if (isFunction) running = controller;
     const runToEnd = (): Promise<ScenarioResult> => runScenario(options, cluster, controller);
-    const result = await whileTakingUncaught((error) => controller.fail(error), runToEnd);
+    const result = await (isFunction ? whileTakingUncaught((error) => controller.fail(error), runToEnd) : runToEnd());
     // Must come before the stop of the cluster, which the controller would notice.
     controller.end();
     const { recorded: requests, isHit, steps } = controller;
@@ -78,7 +83,7 @@ async function runScenario(
         () => ({ wrong: null }),
         (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
       );
-  controller.start();
+  await controller.start();
   const afterScenario = await resultOf(scenario);
   // If the scenario failed during a long downtime, it needs the controller between its steps, so the fault does not
   // count.
