@@ -1,6 +1,6 @@
 /**
- * Records the crashes of a user's actors as incidents. A fault can explain one that a failed request has caused,
- * because an actor may leave such errors to its supervisor.
+ * Records the crashes and the unhandled messages of a user's actors as incidents. A fault can explain a crash that a
+ * failed request has caused, because an actor may leave such errors to its supervisor.
  */
 import type { Subscription } from 'rxjs';
 import type { ClusterEvent, LogEntry } from '../../cluster/events.ts';
@@ -17,6 +17,7 @@ import { scriptedCrash } from './workloads/actors/spawning.ts';
 
 export const actorCrashes: Topic = { about: 'actors', claim: 'only faults crash them', outcome: 'violated' };
 
+const lostMessages: Topic = { about: 'actors', claim: 'they handle their messages', outcome: 'unknown' };
 /** The cause of a crash can lie as far back as a request or a watch takes to time out. */
 const requestMaxMs = 60_000;
 
@@ -25,6 +26,11 @@ export function watchActorCrashes(view: ClusterView, log: IncidentLog): Subscrip
   return view.events$.subscribe((event) => {
     const atMs = view.clock.trueMs();
     if (event.type === 'actorStarted') startsMs.set(event.path, atMs);
+    if (event.type === 'deadLetters' && event.reason === 'unhandled' && view.spawned().includes(memberOf(event.to))) {
+      const name = `actor ${withoutNumbers(event.to)} has no handler for ${event.messageType}`;
+      if (!builtInPod.test(event.to))
+        log.add({ topic: lostMessages, name, error: '', atMs, healthyMs: atMs, excuse: 'none' });
+    }
     if (ownerOfCrash(view, event) !== 'user') return;
     const crash = (place: string, type: string, error: string, excuse: 'fault' | 'none'): void => {
       const name = `actor ${withoutNumbers(place)} crashed with ${type}`;

@@ -18,6 +18,7 @@ import type { IncidentLog } from './incident-log.ts';
 import type { Load } from './load.ts';
 import type { StressOptions } from './options.ts';
 import { type PodCrashes, probeFailures } from './pod-crashes.ts';
+import type { PodRequests } from './pod-requests.ts';
 import { type FailedProbe, failingProbes } from './probe-pods.ts';
 import { maxWaitMs } from './workload.ts';
 
@@ -25,6 +26,7 @@ interface CalmParts {
   readonly log: IncidentLog;
   readonly load: Load;
   readonly crashes: PodCrashes;
+  readonly requests: PodRequests;
   readonly evidence: Evidence;
   readonly hasEnded: () => boolean;
 }
@@ -66,14 +68,17 @@ class CalmPeriod {
   }
 
   async run(): Promise<readonly CheckResult[]> {
-    const { log, load, crashes, evidence } = this.#parts;
+    const { log, load, crashes, requests, evidence } = this.#parts;
     const { options, timeouts } = this.#cluster.inspection;
     const hasPods = options.kubernetes && !hasFakeContainers(options);
     const beganMs = this.#cluster.nowMs();
     const isReady = ({ idle, unready }: PodState): boolean =>
       idle.length > 0 ? idle.every(({ isFinal }) => isFinal) : unready.length === 0;
     const isWell = (state: PodState): boolean =>
-      isReady(state) && crashes.areUp(state.manifests.pods) && state.probes.length === 0 && !this.#awaitsJob(state);
+      isReady(state) &&
+      crashes.areUp(state.manifests.pods) &&
+      state.probes.length + requests.failing.length === 0 &&
+      !this.#awaitsJob(state);
     const first = hasPods ? await this.#awaitPods(isReady, false) : null;
     const isStuck = hasPods && (first === null || !isReady(first));
     const timers = [...(timeouts?.pending ?? [])].filter(({ dueMs }) => dueMs <= this.#cluster.nowMs() + maxWaitMs);
@@ -85,6 +90,9 @@ class CalmPeriod {
     if (this.#isOver() || !hasPods) return stalls;
     if (last === null) return [...stalls, ...gapsOf('containers', 'pods', ['the API does not list the pods'])];
     if (last.idle.length === 0) this.#recordJobs(last);
+    if (!isStuck && !log.faults.isInForce())
+      for (const incident of requests.failing)
+        log.add({ ...incident, error: 'it keeps failing after the faults', excuse: 'none' });
     return [...stalls, ...this.#podFindings(last), ...evidence.unusedNames(last.manifests)];
   }
 
@@ -145,7 +153,7 @@ class CalmPeriod {
       log.add({
         topic: jobFailures,
         name,
-        error: failure ?? '',
+        error: failure ?? 'if it only needs more time, raise settleMs',
         atMs,
         healthyMs: -Infinity,
         excuse: isHit ? 'fault' : 'none',

@@ -116,17 +116,15 @@ export class Evidence {
   }
 
   /** Judges the workloads together. Each of them has a finding of its own if it never succeeds. */
-  #unreached(workloads: readonly Own[]): readonly Finding[] {
+  #unreached(workloads: readonly Own[]): readonly CheckResult[] {
     const tested = workloads.filter((each) => each.whyUntested() === null);
     if (tested.length === 0) return [];
     const hasPods = this.formerPods.length + this.#ended.size > 0;
     const hasNoTraffic = !this.#hasTraffic && this.#cluster.inspection.sockets() !== undefined;
     const isSilent = hasPods && hasNoTraffic && !workloads.some(({ hasUsedCluster }) => hasUsedCluster);
-    return gapsOf(
-      'work',
-      'workloads',
-      isSilent ? [withoutTraffic] : neverSuccessfulRequests(tested.map(({ replies }) => replies)),
-    );
+    if (isSilent) return gapsOf('work', 'workloads', [withoutTraffic]);
+    const refused = neverSuccessfulRequests(tested.map(({ replies }) => replies));
+    return acceptable({ about: 'workloads', claim: evidenceClaims.work }, refused, this.#test.accept);
   }
 }
 

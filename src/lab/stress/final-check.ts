@@ -36,6 +36,7 @@ const passesMax = 10;
 const pauseMs = 50;
 /** A check that passes is repeated for at most this time. */
 const repeatingMs = 5_000;
+const hintOfRepeats = 'The check had passed at an earlier call. If it changes data, make it safe to repeat';
 const ignoresFailures =
   'it passes, but one of its requests keeps failing after the faults. Correct it, or accept its failure';
 
@@ -47,6 +48,7 @@ export class FinalCheck {
   readonly #parts: CheckParts;
   readonly #topic = operationTopic('check');
   readonly #invariant: WorkloadInvariant;
+  #hasPassed = false;
 
   constructor(cluster: Cluster, options: StressOptions, parts: CheckParts) {
     this.#cluster = cluster;
@@ -81,6 +83,7 @@ export class FinalCheck {
       const nowMs = cluster.nowMs();
       if (checked.hasPassed) {
         if (passes === 0) passedMs = nowMs;
+        this.#hasPassed = true;
         passes += 1;
         requests += checked.requests;
         const hasReachedAll = checked.requests === 0 || requests >= requestsMin;
@@ -128,7 +131,8 @@ export class FinalCheck {
 
   #giveUp(checked: Checked | null): false {
     const error = checked?.error ?? null;
-    if (error !== null) this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+    const text = this.#hasPassed ? `${error}\n${hintOfRepeats}` : String(error);
+    if (error !== null) this.#invariant.note(text, { source: sourceOf(error), values: comparedValues(error) });
     else this.#invariant.doubt = checked === null ? 'the check timed out' : ignoresFailures;
     return false;
   }

@@ -81,6 +81,7 @@ export class Histories {
   readonly #conflicts: Conflict[] = [];
   readonly #undecided: string[] = [];
   readonly #modelErrors: string[] = [];
+  #lastNs = -1;
   #judged = 0;
   #hasCalls = false;
   #canConflict = false;
@@ -102,12 +103,11 @@ export class Histories {
     run: () => Promise<Reply>,
     isVoid = hadNoEffect,
   ): Promise<Reply> {
-    const { startMs } = this.#options;
     const call = this.#callOf(given);
     this.#hasCalls = true;
-    const call_ns = Math.floor((this.#nowMs() - startMs) * nanosecondsPerMs);
+    const call_ns = this.#stamp();
     const outcome = await attempt(run);
-    const return_ns = Math.ceil((this.#nowMs() - startMs) * nanosecondsPerMs);
+    const return_ns = this.#stamp();
     if (outcome.type === 'done') {
       this.#add({ ...call, client, call_ns, return_ns, ...this.#resultOf(call, outcome.value) });
       return outcome.value;
@@ -140,6 +140,13 @@ export class Histories {
       return { ...findingOf(about, claim, this.#illegal), seen: this.#seen, conflicts: this.#conflicts };
     const [first] = this.#undecided;
     return first === undefined ? findingOf(about, claim, []) : unknownFinding(about, claim, first);
+  }
+
+  /** Each stamp is later than the last, so that a call follows a return even while a simulated clock stands still. */
+  #stamp(): number {
+    const nowNs = Math.round((this.#nowMs() - this.#options.startMs) * nanosecondsPerMs);
+    this.#lastNs = Math.max(this.#lastNs + 1, nowNs);
+    return this.#lastNs;
   }
 
   #callOf(given: KeyCall | object): RecordedCall {

@@ -55,6 +55,7 @@ import { MaintenanceWatch } from './maintenance-watch.ts';
 import { surveyPods } from './obstacles.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
 import { PodCrashes, podCrashes } from './pod-crashes.ts';
+import { PodRequests } from './pod-requests.ts';
 import { runSetup } from './setup.ts';
 import { SlowMasters } from './slow-masters.ts';
 import { maxWaitMs, Workload } from './workload.ts';
@@ -97,6 +98,7 @@ export class StressRun {
   readonly #slowMasters: SlowMasters;
   readonly #log: IncidentLog;
   readonly #podCrashes: PodCrashes;
+  readonly #podRequests: PodRequests;
   readonly #evidence: Evidence;
   readonly #load: Load;
   readonly #uncaught = new WorkloadInvariant('test', 'it has no uncaught error', () => this.#cluster.nowMs());
@@ -121,6 +123,7 @@ export class StressRun {
     this.#checked = checkOptions(options);
     this.#log = new IncidentLog(cluster, options);
     this.#podCrashes = new PodCrashes(cluster, this.#log, options.classifyCrash);
+    this.#podRequests = new PodRequests(cluster, this.#log);
     this.#evidence = new Evidence(cluster, options);
     this.#options = options;
     this.#settings = settings;
@@ -236,6 +239,7 @@ export class StressRun {
     this.#subscriptions.add(progress);
     const traffic = this.#evidence.watchTraffic();
     this.#subscriptions.add(traffic);
+    this.#subscriptions.add(this.#podRequests.watch());
     this.#load.start(startMs);
     const { faults } = this.#options;
     this.#settings.onFaultTime?.(true);
@@ -270,6 +274,7 @@ export class StressRun {
       log: this.#log,
       load: this.#load,
       crashes: this.#podCrashes,
+      requests: this.#podRequests,
       evidence: this.#evidence,
       hasEnded: () => this.#hasEnded,
     });
@@ -463,7 +468,9 @@ export class StressRun {
         const claim = `it is never without service for more than ${outageMaxMs} ms`;
         this.#add(findingOf(name, claim, gapMs > outageMaxMs ? [lasted] : []));
       } else if ((gap?.avoidableUpTo(nowMs) ?? 0) > Math.max(this.#load.durationMs / 2, slowestMs)) {
-        this.#add(...gapsOf('service', name, [lasted]));
+        this.#add(
+          ...gapsOf('service', name, [`${lasted}. Raise seconds, or set outageMaxMs to the downtime that you expect`]),
+        );
       }
     }
   }

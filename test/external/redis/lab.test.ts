@@ -13,8 +13,8 @@ describe.runIf(installedRedis !== null)('with Redis', () => {
     const failureFile = join(temporaryProject({}), 'failure.json');
     const steps = [
       // The kill comes while Redis syncs the transaction, and so before its reply.
-      { slowDisk: 'pod/redis-0', by: '100ms', for: '1s' },
-      { when: 'any client sends Redis RPUSH payments', at: '150ms', kill: 'pod/redis-0' },
+      { slowDisk: 'pod/redis-0', by: '100ms', for: '2s' },
+      { when: 'any client sends Redis RPUSH payments', skip: 1, at: '50ms', kill: 'pod/redis-0' },
     ] as const;
     const verdict = await stress({ module, simulated: { seed: 1 }, faults: { steps }, failureFile });
     const [, order] = /(order-\d+) was paid twice/.exec(verdict.text) ?? [];

@@ -89,6 +89,10 @@ const withJob = (code: string, spec = {}) => ({
 const mailerServer = (status: string) => `import http from 'node:http';
   let count = 0;
   http.createServer((_, response) => response.writeHead(${status}).end()).listen(80);`;
+const calling = {
+  ...careful,
+  mailerCode: `setInterval(() => fetch('http://shop/mail', { method: 'POST' }).catch(() => {}), 500)`,
+};
 const stock = `assert.equal(await call(host, '/stock'), 200, 'the stock is wrong')`;
 const wrongAssertion = `(async () => assert.equal(1, 2, 'no lamp'))()`;
 
@@ -291,6 +295,16 @@ const quietSabotages: Readonly<Record<string, Sabotage>> = {
       handler: `if (count === 3) throw new Error('the payment provider refused the key ' + ['correct-horse', 'battery-staple'].join('-'))`,
     },
     /includes\("Error: the payment provider refused the key"\)/,
+  ),
+  'a worker whose requests always fail': unknown(
+    { ...calling, handler: `if (path === '/mail') return 500`, steps: [] },
+    /POST \/mail between pods ended with HTTP status 500/,
+    { ...slow, ...acceptable },
+  ),
+  'a worker whose requests fail for good after a fault': unknown(
+    { ...calling, handler: `if (wasPaused && path === '/mail') return 500` },
+    /between pods .*keeps failing/,
+    { ...slow, needsFault: true },
   ),
   'a real file': unknown(
     { workload: `import('node:fs/promises').then(({ stat }) => stat('.')).then(() => order(host))` },

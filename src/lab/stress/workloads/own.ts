@@ -59,6 +59,10 @@ type Classifier = (error: Error) => keyof typeof outcomesByClass | undefined;
 /** `judge` is absent for a success, an error of the cluster, and an unknown error. */
 type Judged<T> = Attempt<T> & { readonly judge?: 'user' | 'network' };
 
+const hintOfRequest =
+  "A request of this operation had failed. If a fault may cause this error, let classify return 'indeterminate' for it";
+const hintOfCalm = 'This happened in the calm period after the first check, in which the workloads are called again';
+
 /** The outcome of an operation that the end of the load has aborted. It is neither a success nor a failure. */
 const cancelled: Attempt<unknown> = { type: 'done', value: undefined };
 
@@ -117,7 +121,7 @@ export class Own extends Workload {
     const start = { healthyMs: progress.healthyMs, closesConnections: this.#closesConnections, signal };
     const operation = new Operation(this.#parts, start);
     const takeStray = (stray: Attempt<unknown>): void => {
-      const outcome = this.#take(this.#judged(stray), signal);
+      const outcome = this.#take(this.#judged(stray), signal, operation);
       if (outcome.type !== 'done' && outcome.type !== 'failed' && outcome.type !== 'conflict')
         operation.fail(outcome.error);
     };
@@ -139,7 +143,7 @@ export class Own extends Workload {
     });
     const { lastFailure } = operation.requests;
     if (outcome.type === 'done' && lastFailure !== null) this.firstFailure ??= { atMs: endMs, text: lastFailure };
-    const taken = this.#take(outcome, signal);
+    const taken = this.#take(outcome, signal, operation);
     operation.end(taken);
     if (outcome.type === 'done' && endMs === startMs && this.replies.byKind.size > 0) progress.noteIdle();
     else if (!operation.hasFailed && taken !== cancelled) progress.noteSuccess(startMs, endMs, signal.aborted);
@@ -193,12 +197,16 @@ export class Own extends Workload {
   }
 
   /** Notes a violation, and returns the outcome as it counts for the record of incidents. */
-  #take(outcome: Judged<unknown>, signal: AbortSignal): Attempt<unknown> {
+  #take(outcome: Judged<unknown>, signal: AbortSignal, operation: Operation): Attempt<unknown> {
     if (outcome.type === 'done' || outcome.type === 'conflict') return outcome;
     const { type, error, judge } = outcome;
     const isInvalid = judge !== 'user' && error instanceof StoreRequestError && error.code === 'invalidRequest';
     if (isInvalid || type === 'failed') {
-      this.#invariant.note(String(error), { source: sourceOf(error), values: comparedValues(error) });
+      const hints = [operation.hasFailedRequest ? hintOfRequest : [], this.#isResumed ? hintOfCalm : []].flat();
+      this.#invariant.note([String(error), ...hints].join('\n'), {
+        source: sourceOf(error),
+        values: comparedValues(error),
+      });
       return { type: 'failed', error };
     }
     if (signal.aborted && isAbort(error)) return cancelled;

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { stress } from '../../../../src/lab.ts';
-import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
+import { linkPackages, temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { CommandLine } from '../../../support/command.ts';
 
 /** A register that a restart empties. */
@@ -158,4 +158,25 @@ test('a check that converges may have several assertions in flight', async () =>
     Promise.all([10, 20, 30].map((ms) => cluster.sleep(ms).then(() => assert(cluster.nowMs() > 3_000))));
   const verdict = await stress({ ...bare, workloads: [async () => {}], check, settleMs: 5_000 });
   expect(verdict.outcome, verdict.text).toBe('ok');
+});
+
+test('a message for which an actor has no handler is not OK', async () => {
+  const folder = temporaryProject({
+    'counter.mjs': `import { defineActor } from 'threemaster';
+      export default defineActor(import.meta.url, () => ({ tells: { increment() {} } }));`,
+  });
+  linkPackages(folder, 'threemaster');
+  const setup = (cluster) => cluster.spawn('counter', join(folder, 'counter.mjs'));
+  const run = async ({ cluster }) => cluster.actor('counter').tell('incr');
+  const { text } = await stress({ ...bare, setup, workloads: [{ run, rate: 5 }] });
+  expect(text).toMatch(/^UNKNOWN.*actor counter has no handler for incr/s);
+});
+
+test('a read that begins at the moment when a write returns must see it', async () => {
+  let written = 0;
+  const run = async ({ cluster, record }) => {
+    await record({ op: 'put', key: 'x', value: String(++written) }, () => cluster.sleep(1));
+    await record({ op: 'get', key: 'x' }, () => cluster.sleep(1).then(() => String(written - 1)));
+  };
+  expect((await stress({ ...bare, workloads: [{ run, rate: 5 }] })).text).toMatch(/^VIOLATED.*no linearization/s);
 });

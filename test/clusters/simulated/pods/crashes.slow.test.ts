@@ -166,6 +166,22 @@ test.each([
   expect((await run({ web, db: server() }, { setup, faults })).details).toMatch(/TimeoutError/);
 });
 
+test('a CronJob has run if the test has made a Job from it', async () => {
+  const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'job', image: 'job' }] } };
+  const batch = { apiVersion: 'batch/v1', metadata: { name: 'yearly' } };
+  const setup = async (cluster: Cluster) => {
+    await cluster.apply({
+      ...batch,
+      kind: 'CronJob',
+      spec: { schedule: '0 0 29 2 *', jobTemplate: { spec: { template } } },
+    });
+    await cluster.apply({ ...batch, kind: 'Job', spec: { template } });
+    await deploy(cluster, 'web');
+  };
+  const { verdict } = await run({ web: server(), job: '' }, { setup });
+  expect(verdict.outcome, verdict.text).toBe('ok');
+});
+
 test('classifyCrash lets a pod fail on purpose, and its own mistakes are reported', async () => {
   const modules = { web: server(), flaky: `console.log('on purpose'); process.exit(2)` };
   const setup = (cluster: Cluster) => cluster.apply(service('flaky')).then(() => deploy(cluster, 'web'));

@@ -72,7 +72,17 @@ export function idleContainers({ pods, owners }: Manifests, exempt: readonly str
     ),
   ].filter(({ object }) => !builtInPod.test(nameOf(object)) && !isBeingDeleted(object));
   return groups.flatMap(({ kind, object, template }) => {
-    const own = kind === 'pod' ? [object as Pod] : (podsByOwner.get(uidOf(object)) ?? []);
+    // A Job that the test has made from a CronJob need not belong to it.
+    const isLike = (pod: Pod): boolean =>
+      containersOf(pod).some(({ name, image }) =>
+        containersIn(template).some((each) => each.name === name && each.image === image),
+      );
+    const own =
+      kind === 'pod'
+        ? [object as Pod]
+        : kind === 'cronjob'
+          ? pods.filter(isLike)
+          : (podsByOwner.get(uidOf(object)) ?? []);
     const hasRun = (name: string): boolean => own.some((pod) => hasStarted(statusOf(pod, name)));
     const idle = containersIn(template).find(({ name }) => !exempt.includes(name) && !hasRun(name));
     if (idle === undefined) return [];
@@ -139,7 +149,8 @@ export function titleOf(kind: string, object: KubeObject): string {
 }
 
 function causeOf(kind: string, owner: PodOwner, [pod]: readonly Pod[], container: string): IdleContainer {
-  if (kind === 'cronjob') return { text: 'its schedule was never due', isFinal: true };
+  if (kind === 'cronjob')
+    return { text: 'its schedule was never due, and the test has made no Job from it', isFinal: true };
   if (pod === undefined) {
     const failure = owner.status?.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message;
     return { text: failure ?? 'it has no pod, and its events may say why', isFinal: failure !== undefined };

@@ -3,6 +3,8 @@
  * resolves whatever the status is, so an operation can seem to succeed although its server never served it.
  */
 
+import type { Doubt } from './rule.ts';
+
 /** The number of requests by status. Null stands for no reply. */
 type StatusCounts = Map<number | null, number>;
 
@@ -67,21 +69,21 @@ export class Replies {
 }
 
 /** Describes the writes that no workload has got through, or all requests if that holds for each. */
-export function neverSuccessfulRequests(ofWorkloads: readonly Replies[]): readonly string[] {
+export function neverSuccessfulRequests(ofWorkloads: readonly Replies[]): readonly Doubt[] {
   const joined = new Replies();
   for (const [kind, counts] of ofWorkloads.flatMap(({ byKind }) => [...byKind]))
     for (const [status, count] of counts) joined.add(kind, status, count);
   const neverSucceeded = (counts: StatusCounts): boolean => counts.size > 0 && ![...counts.keys()].some(isSuccess);
-  const advice = (what: string): string =>
-    `Check the URL, the body and the credentials. If it must fail, also send ${what} that succeeds, or send it from check`;
+  const doubt = (name: string, counts: StatusCounts): Doubt => ({
+    name,
+    reason: `${name} (${listed(counts)}). Check the URL, the body and the credentials`,
+  });
   const writes = [...joined.byKind]
     .filter(([kind, counts]) => !readMethod.test(kind) && neverSucceeded(counts))
     .filter(([, counts]) => [...counts.values()].reduce((sum, count) => sum + count) >= failuresMin)
-    .map(([kind, counts]) => `no ${kind} has succeeded (${listed(counts)}). ${advice(`a ${kind}`)}`);
+    .map(([kind, counts]) => doubt(`no ${kind} has succeeded`, counts));
   const all = total(joined.byKind.values());
-  return writes.length > 0 || !neverSucceeded(all)
-    ? writes
-    : [`no HTTP request has succeeded (${listed(all)}). ${advice('one')}`];
+  return writes.length > 0 || !neverSucceeded(all) ? writes : [doubt('no HTTP request has succeeded', all)];
 }
 
 function total(all: Iterable<StatusCounts>): StatusCounts {
