@@ -29,7 +29,8 @@ export interface ControllerOptions<
   readonly kind: Kind;
   /**
    * The kinds of the children. They are cached, and a change of one reconciles its owner. When you create or apply one
-   * without `ownerReferences`, the reconciled object becomes its controller.
+   * without `ownerReferences`, the reconciled object becomes its controller. That is refused for an object that exists
+   * and has another controller or none, and for a new one in `finalize`, because it would be deleted with its owner.
    */
   readonly owns?: readonly (keyof Kinds)[];
   /** Further kinds to cache, and settings for any cached kind, including `kind` and those in `owns`. */

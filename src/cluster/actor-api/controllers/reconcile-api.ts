@@ -17,7 +17,13 @@ import { type Requirement, requirementsOf } from '../../../control-plane/work-lo
 import type { ActorPatchOptions, ActorReference } from '../../../kubernetes/actor-api/actor-api.ts';
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import type { TypedObject } from '../../../kubernetes/api/kubernetes-object.ts';
-import { controllerReference, type KubeObject, namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
+import {
+  controllerOf,
+  controllerReference,
+  type KubeObject,
+  namespaceOf,
+  objectKey,
+} from '../../../kubernetes/api/object-meta.ts';
 import { type Status, statusErrorOf } from '../../../kubernetes/api/status.ts';
 import { badRequest, isConflict, isNotFound } from '../../../kubernetes/api/status-errors.ts';
 import { isOutcomeUnknown } from '../../../kubernetes/api/store-failures.ts';
@@ -39,12 +45,15 @@ export class ReconcileApi implements ControllerApi {
   readonly #client: TermClient;
   readonly #object: KubeObject;
   readonly #because: WriteCause;
+  readonly #isFinalizing: boolean;
   readonly #requirements: Requirement[] = [];
   readonly #pending = new Set<Promise<unknown>>();
-  #hasSentStatus = false;
+  /** True once it has written the reconciled object, whose cached version is then outdated. */
+  #hasWrittenObject = false;
   #isClosed = false;
 
-  constructor(client: TermClient, object: KubeObject, because: WriteCause) {
+  constructor(client: TermClient, object: KubeObject, because: WriteCause, isFinalizing: boolean) {
+    this.#isFinalizing = isFinalizing;
     this.#client = client;
     this.#object = object;
     this.#because = because;
@@ -84,8 +93,8 @@ export class ReconcileApi implements ControllerApi {
   async updateStatus<T extends TypedObject>(object: T, status: unknown): Promise<T> {
     const updated = { ...object, status };
     // Most reconciles find the status as they would write it.
-    if (!this.#hasSentStatus && equalJson(updated, this.#object)) return updated;
-    this.#hasSentStatus = true;
+    if (!this.#hasWrittenObject && equalJson(updated, this.#object)) return updated;
+    this.#hasWrittenObject = true;
     try {
       return await this.#perform<T>({ type: 'update', target: updated }, { subresource: 'status' });
     } catch (error) {
@@ -136,12 +145,20 @@ export class ReconcileApi implements ControllerApi {
   async #call(given: Operation, options: OperationOptions): Promise<KubeObject> {
     const client = this.#client;
     const found = await client.find(given);
-    const operation = given.type === 'create' || given.type === 'apply' ? this.#completed(given, found) : given;
+    const operation = given.type === 'create' || given.type === 'apply' ? await this.#completed(given, found) : given;
     const subject = subjectOf(operation, options, found, client.random);
     const isRead = given.type === 'get' || given.type === 'list';
+    const name = subject.name ?? (operation.target as TypedObject).metadata?.name ?? '';
+    this.#hasWrittenObject ||= !isRead && found.info.kind === this.#object.kind && name === this.#object.metadata.name;
     const reply = await client.send(isRead ? subject : { because: this.#because, fence: client.fence, ...subject });
     if (!isRead && client.hasCache(found.info)) {
-      const name = subject.name ?? (operation.target as TypedObject).metadata?.name ?? '';
+      // A cache that has not even seen an object would count it as gone.
+      if (
+        given.type === 'delete' &&
+        typeof given.target === 'object' &&
+        (given.target as KubeObject).metadata?.resourceVersion
+      )
+        this.#require({ ...subject, name, verb: 'update' }, given.target as KubeObject);
       if (reply.type === 'done') this.#require({ ...subject, name }, reply.object);
       else if (isOutcomeUnknown(reply.status) || given.type === 'delete') {
         // The caller gets its error at once. This rejects only when the term is over.
@@ -153,7 +170,10 @@ export class ReconcileApi implements ControllerApi {
   }
 
   /** Adds the owner of a child, and the name for a `generateName`, with which a retry cannot create a second object. */
-  #completed<Write extends Operation & { readonly target: TypedObject }>(write: Write, { info }: NamedResource): Write {
+  async #completed<Write extends Operation & { readonly target: TypedObject }>(
+    write: Write,
+    { info }: NamedResource,
+  ): Promise<Write> {
     const metadata = { ...(write.target as KubeObject).metadata };
     if (write.type === 'create' && !metadata.name && typeof metadata.generateName === 'string')
       metadata.name = generatedName(metadata.generateName, this.#client.random);
@@ -163,9 +183,38 @@ export class ReconcileApi implements ControllerApi {
         throw badRequest(
           `${this.#object.kind} ${objectKey(this.#object)} cannot own a ${info.kind} outside its namespace: pass ownerReferences: [], and delete the ${info.kind} in a finalizer`,
         );
+      const place = {
+        namespace: namespaceIn(info, metadata.namespace ?? (home || 'default')),
+        name: metadata.name ?? '',
+      };
+      this.#requireOwnable(info.kind, write.type === 'apply' ? await this.#current(info, place) : undefined);
       metadata.ownerReferences = [controllerReference(this.#object)];
     }
     return { ...write, target: { ...(write.target as TypedObject), metadata } };
+  }
+
+  /** Throws if a child would be deleted with the reconciled object, although nobody has asked for that. */
+  #requireOwnable(kind: string, existing: KubeObject | undefined): void {
+    const owner = `${this.#object.kind} ${objectKey(this.#object)}`;
+    if (existing === undefined && this.#isFinalizing)
+      throw badRequest(`a new ${kind} would be deleted with ${owner}: pass ownerReferences: [] to keep it`);
+    if (existing !== undefined && controllerOf(existing)?.uid !== this.#object.metadata.uid)
+      throw badRequest(
+        `${kind} ${objectKey(existing)} exists, and does not belong to ${owner}: choose another name, or pass ownerReferences, which is empty to change it without owning it`,
+      );
+  }
+
+  /** Asks the API for an object that is not in the cache, because the cache can lag or have a selector. */
+  async #current(
+    resource: NamedResource['info'],
+    { namespace, name }: { readonly namespace: string; readonly name: string },
+  ): Promise<KubeObject | undefined> {
+    const cached = this.#client.cached(resource, namespace === '' ? name : `${namespace}/${name}`);
+    if (cached !== undefined || name === '') return cached;
+    const reply = await this.#client.sendUnobserved({ verb: 'get', resource, namespace, name });
+    if (reply.type === 'done') return reply.object;
+    if (reply.status.code !== 404) throw statusErrorOf(reply.status);
+    return undefined;
   }
 
   #require({ verb, resource, subresource, namespace = '', name = '' }: RequestSubject, object: KubeObject): void {

@@ -104,7 +104,7 @@ class Election {
   readonly #options: ControllerOptions;
 
   constructor(context: StreamContext<ReplicaArgs>, options: ControllerOptions) {
-    const isUnfenced = context.args.isUnfenced === true || options.fence === false;
+    const isUnfenced = options.fence === false;
     this.#context = { ...context, args: { ...context.args, isUnfenced } };
     this.#options = options;
   }

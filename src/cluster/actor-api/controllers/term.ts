@@ -95,7 +95,8 @@ export class Term {
   }
 
   async #attempt(object: KubeObject, because: WriteCause): Promise<Outcome> {
-    const api = new ReconcileApi(this.#client, object, because);
+    const isFinalizing = this.#parts.options.finalizer !== undefined && isBeingDeleted(object);
+    const api = new ReconcileApi(this.#client, object, because, isFinalizing);
     const cache = new CacheView(this.#parts.kinds, this.#caches.byName, object);
     try {
       const requeueAfterMs = await this.#handle(object, { api, cache, ...this.#shared });

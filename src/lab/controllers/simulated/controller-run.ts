@@ -111,6 +111,11 @@ export class ControllerRun {
     return this.#points.reduce((sum, { downMs = 0 }) => sum + downMs + takeoverMs, 0);
   }
 
+  /** Whether a fault of the run names a downtime in which the controller misses steps of the scenario. */
+  get hasLongDowntime(): boolean {
+    return this.#points.some(({ downMs = 0 }) => downMs > usualDownMs);
+  }
+
   /** The time that remains until the controller has run for one second after a long downtime, or 0. */
   get lateMs(): number {
     return Math.max(0, this.#lateUntilMs + usualDownMs - this.#cluster.nowMs());

@@ -5,7 +5,7 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
-import { clockOf } from '../../common/attempt.ts';
+import { clockOf, kindOf } from '../../common/attempt.ts';
 import { untilSteady } from '../../common/steady.ts';
 import type { Trial } from '../../engine/core/trial.ts';
 import type { TrialSubject } from '../../engine/subject.ts';
@@ -76,18 +76,19 @@ async function runScenario(
   controller: ControllerRun,
 ): Promise<ScenarioResult> {
   const { scenario, check, settleMs = 10_000 } = options;
-  const resultOf = (run: (cluster: Cluster) => unknown): Promise<ScenarioResult> =>
+  const resultOf = (run: (cluster: Cluster) => unknown): Promise<ScenarioResult & { readonly isTimeout?: boolean }> =>
     Promise.resolve(cluster)
       .then(run)
       .then(
         () => ({ wrong: null }),
-        (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error) }),
+        (error: unknown) => ({ wrong: errorText(error), source: sourceOf(error), isTimeout: kindOf(error) === 'late' }),
       );
   await controller.start();
-  const afterScenario = await resultOf(scenario);
+  const { isTimeout, ...afterScenario } = await resultOf(scenario);
   // If the scenario failed during a long downtime, it needs the controller between its steps, so the fault does not
-  // count.
-  if (afterScenario.wrong !== null && controller.lateMs > 0) return { wrong: null, isHit: false };
+  // count. A takeover explains only a timeout.
+  const isExcused = controller.lateMs > 0 && (controller.hasLongDowntime || isTimeout === true);
+  if (afterScenario.wrong !== null && isExcused) return { wrong: null, isHit: false };
   if (afterScenario.wrong !== null) return { ...afterScenario, wrong: `the scenario failed: ${afterScenario.wrong}` };
   const deadlineMs = cluster.nowMs() + settleMs;
   const checkWhenSettled = async (): Promise<ScenarioResult> => {

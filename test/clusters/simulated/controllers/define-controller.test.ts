@@ -8,6 +8,7 @@ import {
   type LogEntry,
   textOf,
 } from '../../../../src/index.ts';
+import { exploreCrashes } from '../../../../src/lab.ts';
 import * as controllers from './user-controllers.ts';
 
 async function start(options: ClusterOptions = {}) {
@@ -110,6 +111,7 @@ test.for([
   ['unwatched', 'has no cache of "pods", only of configmaps, secrets: add the kind to watches'],
   ['unindexed', 'has no index "colour": define it in watches.secrets.indexes'],
   ['foreign', 'ConfigMap default/shop cannot own a Secret outside its namespace: pass ownerReferences: []'],
+  ['adopting', 'Secret default/of-the-user exists, and does not belong to ConfigMap default/shop'],
   ['noStatus', 'its CRD needs `subresources: { status: {} }`'],
 ] as const)('the mistake %s gets advice', async ([step, advice]) => {
   await using run = await start();
@@ -117,6 +119,33 @@ test.for([
   await run.site('shop', { step });
   await run.cluster.sleep(500);
   expect(run.logged(failed)[0]).toMatchObject({ error: { message: expect.stringContaining(advice) } });
+});
+
+test('what a finalizer creates is not silently deleted with its object', async () => {
+  await using run = await start();
+  await run.spawn(controllers.backingUp);
+  await run.site('shop');
+  await run.cluster.sleep(1_000);
+  await run.cluster.api.delete('configmap/shop');
+  await run.cluster.sleep(500);
+  expect(run.logged(failed)[0]).toMatchObject({
+    error: { message: expect.stringContaining('a new Secret would be deleted') },
+  });
+});
+
+test('an assertion of the scenario counts while a standby takes over', async () => {
+  const { outcome, text } = await exploreCrashes({
+    cluster: { nodes: 0, scheduler: false, controllers: [], profile: 'kubernetes' },
+    controller: controllers.forgetful,
+    async scenario(cluster) {
+      await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shop', labels: { test: '' } } });
+      await cluster.waitFor('configmap/shop', ({ data }) => data?.done === 'yes', { timeoutMs: 60_000 });
+      expect(await cluster.api.list('secrets')).toHaveLength(1);
+    },
+    check() {},
+    only: 'crash after request 1',
+  });
+  expect(outcome, text).toBe('violated');
 });
 
 test('a deletion spares a later object of the same name, and one that has changed', async () => {

@@ -68,6 +68,10 @@ const steps: Record<string, ControllerOptions['reconcile']> = {
   unwatched: (_site, { cache }) => void cache.list('pods'),
   unindexed: (_site, { cache }) => void cache.list('secrets', { index: { colour: 'red' } }),
   foreign: (_site, { api }) => api.create(secret({ name: 'far', namespace: 'kube-system' })),
+  async adopting(_site, { api }) {
+    await api.create(secret({ name: 'of-the-user', ownerReferences: [] })).catch(() => {});
+    await api.apply(secret({ name: 'of-the-user', labels: { seen: 'yes' } }));
+  },
   noStatus: (site, { api }) => api.updateStatus(site, { phase: 'Done' }),
   async deletes(_site, { api, log }) {
     const child = () => api.create(secret({ name: 'child', ownerReferences: [] }));
@@ -131,6 +135,28 @@ export const follower = defineController(import.meta.url, {
     const { name, finalizers } = site.metadata;
     log('reconcile', { site: name, finalizers, hasSecret: cache.get('secrets', site['data'].secret) !== undefined });
     site['data'].secret = 'only a copy';
+  },
+});
+
+export const backingUp = defineController(import.meta.url, {
+  ...base,
+  owns: ['secrets'],
+  finalizer: {
+    name: 'example.com/backup',
+    finalize: async (_site, { api }) => void (await api.apply(secret({ name: 'backup' }))),
+  },
+  reconcile() {},
+});
+
+/** Remembers only in its memory which sites have their Secret. */
+const served = new Set<unknown>();
+export const forgetful = defineController(import.meta.url, {
+  ...base,
+  async reconcile({ metadata: { name }, data }, { api, name: replica }) {
+    if (data?.done) return;
+    if (!served.has(replica)) await api.create(secret({ generateName: `${name}-` }));
+    served.add(replica);
+    await api.patch(`configmap/${name}`, { data: { done: 'yes' } });
   },
 });
 
