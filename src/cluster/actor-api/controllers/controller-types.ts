@@ -123,8 +123,8 @@ export interface ControllerCache<Kinds = Record<string, KubernetesObject>> {
 }
 
 /**
- * The Kubernetes API for one reconcile. The default namespace is that of the reconciled object. Calls reject with a
- * StatusError, and are retried on other API servers as those of `cluster.api` are.
+ * The Kubernetes API for one reconcile. The default namespace is that of the reconciled object, or `default` if that
+ * has none. Calls reject with a StatusError, and are retried on other API servers as those of `cluster.api` are.
  */
 export interface ControllerApi {
   /** Reads an object such as `secret/password` from an API server. Rejects with NotFound if it does not exist. */

@@ -47,6 +47,8 @@ export type Controller = (context: ControllerContext) => unknown;
 
 /** A controller that fails this often is not restarted any more. */
 const failuresMax = 10;
+const readVerbs: ReadonlySet<string> = new Set(['get', 'list']);
+const hotWritesPerSecond = 50;
 /** The delay of a late watch. */
 const watchLagMs = 1_000;
 
@@ -73,6 +75,7 @@ export class ControllerRun {
   #failures = 0;
   #isDown = false;
   #hits = 0;
+  #lastWrite = '';
   /** The end of the last downtime that was longer than usual. */
   #lateUntilMs = Number.NEGATIVE_INFINITY;
   readonly #stopListening: () => void;
@@ -119,6 +122,16 @@ export class ControllerRun {
   /** The time that remains until the controller has run for one second after a long downtime, or 0. */
   get lateMs(): number {
     return Math.max(0, this.#lateUntilMs + usualDownMs - this.#cluster.nowMs());
+  }
+
+  /** Describes a controller that writes without a pause, as one does whose own writes trigger it. Otherwise null. */
+  get hotLoop(): string | null {
+    const { requests, times } = this.recorded;
+    const first = times.requests.findLastIndex((atMs) => atMs < this.#cluster.nowMs() - 1_000) + 1;
+    const writes = requests.slice(first).filter((verb) => !readVerbs.has(verb)).length;
+    return writes < hotWritesPerSecond
+      ? null
+      : `the controller never becomes idle: it sends ${writes} writes a second, such as ${this.#lastWrite}. Write only what has changed`;
   }
 
   /** How long the controller has run without a request. */
@@ -211,6 +224,7 @@ export class ControllerRun {
     const number = this.recorded.requests.push(request.verb);
     this.recorded.times.requests.push(this.#activeMs);
     const text = requestText(describeRequest(request));
+    if (!readVerbs.has(request.verb)) this.#lastWrite = text;
     const revisions = this.#staleReads.revisionsFor(request);
     this.recorded.behind.push(revisions.length);
     const line = currentCallSite();

@@ -95,7 +95,8 @@ async function runScenario(
     while ((controller.quietMs < quietMs && cluster.nowMs() < deadlineMs) || controller.lateMs > 0)
       // Rounds up to whole milliseconds. The clock has fractions, and a very short sleep would not advance it.
       await cluster.sleep(Math.ceil(Math.max(quietMs - controller.quietMs, controller.lateMs)));
-    return resultOf(check);
+    const { hotLoop } = controller;
+    return hotLoop === null ? resultOf(check) : { wrong: hotLoop };
   };
   const pace = { withinMs: settleMs + controller.downtimeMs, pauseMs: checkRetryMs };
   return untilSteady(clockOf(cluster), checkWhenSettled, ({ wrong }) => wrong === null, pace);

@@ -37,7 +37,6 @@ const candidatesMax = 1_000;
 const seedMax = 2 ** 31;
 
 export class ControllerGenerator implements FuzzGenerator {
-  readonly aims = [];
   readonly #given: Pick<Trial, 'module' | 'options'>;
   readonly #random: Random;
   /** The candidates by their number of faults, and by the type of their last fault. No list is empty. */
@@ -51,6 +50,13 @@ export class ControllerGenerator implements FuzzGenerator {
   constructor(given: Pick<Trial, 'module' | 'options'>, random: Random) {
     this.#given = given;
     this.#random = random;
+  }
+
+  /** No run has these labels, so the report lists them as never tried. */
+  get aims(): readonly string[] {
+    return this.#singlesLeft
+      ? [`${this.#singlesLeft} single faults at the requests and watches of the controller`]
+      : [];
   }
 
   next(): Trial {

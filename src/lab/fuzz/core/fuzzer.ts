@@ -66,6 +66,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
   readonly #timeouts = new Timeouts();
   #longestFaultMs = 0;
   #hasFaults = false;
+  #hasController = false;
 
   constructor(generator: FuzzGenerator) {
     this.#generator = generator;
@@ -85,6 +86,7 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
     for (const name of [...coverage.clients, ...coverage.actors]) this.#own.add(name);
     for (const name of coverage.targets ?? []) this.#hit.add(name);
     this.#hasFaults ||= coverage.faults.length > 0 || (controller?.run.isHit === true && trial.steps.length > 0);
+    this.#hasController ||= controller !== undefined;
     this.#checks.take(verdict);
     this.#timeouts.learn(coverage.timeouts);
     const isViolated = verdict.outcome === 'violated';
@@ -124,7 +126,10 @@ export class Fuzzer implements TrialGenerator<Trial, FuzzResult> {
       ],
       ...covered,
       runsByCluster: { wholeCluster: all, storeOnly: store, singleReplica: replica },
-      neverReached: aims.length === 0 && covered === undefined ? [] : [...rareSituations, ...marks].filter(isMissing),
+      neverReached:
+        this.#hasController || (aims.length === 0 && covered === undefined)
+          ? []
+          : [...rareSituations, ...marks].filter(isMissing),
       ...(this.#generator.isOwn && {
         longestFault: { ms: this.#longestFaultMs, timeoutsMs: this.#timeouts.longerThan(this.#longestFaultMs) },
       }),

@@ -146,3 +146,18 @@ test('a state that is only right now and then is no success of a controller', as
   });
   expect(ok, text).toBe(false);
 });
+
+test('a controller that writes without a pause fails without any fault', async () => {
+  const { ok, text } = await exploreCrashes({
+    cluster,
+    async controller({ api }) {
+      for (let round = 0; ; round += 1)
+        await api.patch('namespace/default', { metadata: { labels: { round: `${round}` } } });
+    },
+    scenario: () => {},
+    check: () => {},
+    settleMs: 1_000,
+  });
+  expect(ok).toBe(false);
+  expect(text).toMatch(/never becomes idle.*patch namespaces\/default/);
+});
