@@ -330,12 +330,8 @@ export class ApiClient {
   watch$<T = KubernetesObject>(resource: string, options?: WatchOptions): Observable<ObjectChange<T>>;
   watch$(resource: string, options: WatchOptions & { readonly emitSynced?: boolean } = {}): Observable<unknown> {
     const synced$ = options.emitSynced === true ? of({ type: 'synced' }) : EMPTY;
-    return this.#events$(resource, options).pipe(
-      mergeMap((event) => {
-        const change = changeOf(event);
-        return change === null ? synced$ : of(change);
-      }),
-    );
+    const changes$ = this.#events$(resource, options).pipe(map(changeOf));
+    return changes$.pipe(mergeMap((change) => (change === null ? synced$ : of(change))));
   }
 
   /**

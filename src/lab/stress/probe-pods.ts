@@ -6,7 +6,7 @@
 import { podName } from '../../cluster/api/pod-reports.ts';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { isBeingDeleted, nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
-import { probeActionOf, probeText } from '../../kubernetes/kinds/pod/probe-action.ts';
+import { probeActionOf, probeText } from '../../kubernetes/client/probe-action.ts';
 import { containersOf, statusesOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod, Probe } from '../../kubernetes/kinds/pod/types.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';

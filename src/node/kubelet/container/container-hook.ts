@@ -1,6 +1,6 @@
 /** Runs a lifecycle hook of a container. Models kubernetes pkg/kubelet/lifecycle/handlers.go. */
 import { utf8Text } from '../../../base/bytes.ts';
-import { probeActionOf } from '../../../kubernetes/kinds/pod/probe-action.ts';
+import { probeActionOf } from '../../../kubernetes/client/probe-action.ts';
 import type { Container, Handler } from '../../../kubernetes/kinds/pod/types.ts';
 import { addressOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';

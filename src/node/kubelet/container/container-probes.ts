@@ -4,7 +4,7 @@
  */
 import { utf8Text } from '../../../base/bytes.ts';
 import { isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
-import { probeActionOf, probeText } from '../../../kubernetes/kinds/pod/probe-action.ts';
+import { probeActionOf, probeText } from '../../../kubernetes/client/probe-action.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ProbeType } from '../../../kubernetes/protocol/probe-change.ts';
 import type { RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';

@@ -78,7 +78,9 @@ test('a workload that gets only server errors is untested, whatever it does with
       details: [expect.stringMatching(/every HTTP reply to it was a server error \(\d+ with status 500/)],
     },
     { about: 'http' },
-    ...Array(3).fill({ details: [expect.stringMatching(/^GET \/bad ended with HTTP status 500 4 times before any/)] }),
+    ...workloads.map(() => ({
+      details: [expect.stringMatching(/^GET \/bad ended with HTTP status 500 4 times before any/)],
+    })),
   ]);
 });
 

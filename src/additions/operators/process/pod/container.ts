@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { ClusterOptionsError } from '../../../../cluster/options/options.ts';
 import type { KubeObject } from '../../../../kubernetes/api/object-meta.ts';
-import { probeActionOf } from '../../../../kubernetes/kinds/pod/probe-action.ts';
+import { probeActionOf } from '../../../../kubernetes/client/probe-action.ts';
 import type { Container, Pod, Probe } from '../../../../kubernetes/kinds/pod/types.ts';
 import type { ProbeAction } from '../../../../kubernetes/protocol/runtime.ts';
 import { environmentOf, expand } from '../../../../node/kubelet/container/environment.ts';

@@ -2,9 +2,9 @@
  * Converts an `httpGet`, `tcpSocket` or `grpc` probe or hook into the request that the container runtime executes.
  * Models kubernetes pkg/probe and pkg/kubelet/prober/prober.go.
  */
-import type { IntOrString } from '../../api/int-or-string.ts';
-import type { ProbeAction } from '../../protocol/runtime.ts';
-import type { Container, Handler, Probe } from './types.ts';
+import type { IntOrString } from '../api/int-or-string.ts';
+import type { Container, Handler, Probe } from '../kinds/pod/types.ts';
+import type { ProbeAction } from '../protocol/runtime.ts';
 
 /** `address` is that of the pod. Returns null for a handler without httpGet, tcpSocket and grpc. */
 export function probeActionOf(
