@@ -28,7 +28,7 @@ export function asyncFailover(hasBug) {
     },
     workloads: [{ run: add, clients: 2, rate: 4 }],
     settleMs: 60_000,
-  async check() {
+    async check() {
       const { primary } = await call('http://sentinel/primary');
       assert(primary, 'there is no primary');
       const values = new Set(await call(`http://${primary}.db/values`));
