@@ -18,6 +18,7 @@ export function queue(hasBug: boolean): LabTest {
       for (const name of ['worker-0', 'worker-1']) await cluster.spawn(name, worker, { args: { hasBug } });
     },
     workloads: [{ run: submit, rate: 5 }],
+    settleMs: 60_000,
     async check({ api }) {
       const done = new Set((await api.list('secrets')).map(({ metadata }) => metadata.name));
       for (const job of accepted) assert(done.has(job), `${job} was never done`);

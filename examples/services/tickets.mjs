@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { Etcd3 } from 'etcd3';
+import { Etcd3, EtcdLockFailedError } from 'etcd3';
 
 const read = (name) => readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/etcd/${name}`);
 const etcd = new Etcd3({
@@ -39,7 +39,8 @@ async function putUnderLock(lock, ticket) {
 createServer((_request, response) =>
   issue().then(
     (ticket) => response.end(`ticket-${ticket}`),
-    (error) => response.writeHead(503).end(error.message),
+    // While another request has the lock, the client may try again.
+    (error) => response.writeHead(error instanceof EtcdLockFailedError ? 409 : 503).end(error.message),
   ),
 ).listen(8080);
 

@@ -30,6 +30,9 @@ export interface FindingsOptions extends Pick<ReduceOptions, 'signal' | 'mayShor
 
 type Save = (failed: ReducedTrial, story?: readonly string[]) => Found;
 
+/** The most steps that one kind of fault needs. In a longer plan, some steps often only shift the timing of another. */
+const plainStepsMax = 2;
+
 export class Findings {
   /** By the kind of failure. */
   readonly violated = new Map<string, Found>();
@@ -37,6 +40,10 @@ export class Findings {
   readonly #destination: FailureDestination;
   readonly #runner: TrialRunner;
   readonly #options: FindingsOptions;
+  /**
+   * The violations whose shrunk plan still has many steps, by kind. A second failure replaces one if it needs fewer.
+   */
+  readonly #replaceable = new Map<string, { readonly found: Found; readonly steps: number; readonly save: Save }>();
   #reduced: Promise<void> = Promise.resolve();
   #failsWithoutFaults = false;
 
@@ -68,6 +75,7 @@ export class Findings {
     const failedRun = { trial, trace, violation, coverage };
     if (known !== undefined) {
       all.set(kind, { ...known, runs: known.runs + 1 });
+      if (isViolated && known.runs === 1) this.#enqueue(() => this.#reduceSecond(kind, failedRun));
       return;
     }
     const { files, vitest, ...origin } = this.#destination;
@@ -104,7 +112,11 @@ export class Findings {
     const found = save(failedRun);
     if (!isViolated) return;
     this.#options.onFound?.(foundNote(found));
-    this.#reduced = this.#reduced.then(() => this.#shrink(failedRun, found, save));
+    this.#enqueue(() => this.#reduceFirst(kind, failedRun, found, save));
+  }
+
+  #enqueue(reduction: () => Promise<void>): void {
+    this.#reduced = this.#reduced.then(reduction);
     // The caller of `reduced` gets the error.
     this.#reduced.catch(() => {});
   }
@@ -112,7 +124,7 @@ export class Findings {
   /**
    * Shrinks the first failure of a kind. Each smaller plan is saved at once, because the process can end at any moment.
    */
-  async #shrink(first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
+  async #reduceFirst(kind: string, first: FailedTrial, firstFound: Found, save: Save): Promise<void> {
     let saved = { failed: first, found: firstFound };
     const reduced = await this.#reduce(first, (runs, failed) => {
       const isSmaller = failed !== saved.failed;
@@ -124,7 +136,20 @@ export class Findings {
     });
     save(reduced);
     const rerun = await this.#rerun(reduced);
-    if (rerun !== null) save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, traceLinesOf(rerun));
+    if (rerun === null) return;
+    const found = save({ ...rerun.failed, stoppedAfter: reduced.stoppedAfter }, traceLinesOf(rerun));
+    const steps = found.placed?.steps.length ?? 0;
+    if (steps > plainStepsMax && isSettled(kind, reduced, rerun)) this.#replaceable.set(kind, { found, steps, save });
+  }
+
+  async #reduceSecond(kind: string, second: FailedTrial): Promise<void> {
+    const first = this.#replaceable.get(kind);
+    if (first === undefined) return;
+    const reduced = await this.#reduce(second, (runs) =>
+      this.#options.onShrinking?.(shrinkingText(first.found, runs), false),
+    );
+    const rerun = reduced.trial.steps.length < first.steps ? await this.#rerun(reduced) : null;
+    if (rerun !== null && isSettled(kind, reduced, rerun)) first.save(rerun.failed, traceLinesOf(rerun));
   }
 
   #reduce(failed: FailedTrial, onRun: NonNullable<ReduceOptions['onRun']>): Promise<ReducedTrial> {
@@ -144,6 +169,11 @@ export class Findings {
     );
     return signal?.aborted ? null : rerun;
   }
+}
+
+/** Returns whether a reduction has come to its end, and its rerun has failed in the same way. */
+function isSettled(kind: string, { stoppedAfter }: ReducedTrial, { failed, notes }: Rerun): boolean {
+  return stoppedAfter === undefined && notes.length === 0 && kindOfFailure(failed.trial, failed.violation) === kind;
 }
 
 function traceLinesOf({ failed, recorded, notes }: Rerun): readonly string[] {

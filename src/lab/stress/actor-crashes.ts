@@ -43,7 +43,7 @@ export function watchActorCrashes(view: ClusterView, log: IncidentLog): Subscrip
     const isOfRequest = isCausedByFault(error);
     // The built-in workloads crash their actors on purpose.
     if (error.name === scriptedCrash || (isOfRequest && builtInPod.test(path))) return;
-    const frames = error.stack?.match(/^\s+at .*/gm) ?? [];
+    const frames = error.stack?.match(/^\s+at (?!.*node_modules).*/gm) ?? [];
     crash(path, error.name, [error.message, ...frames].join('\n'), isOfRequest ? 'fault' : 'none');
   });
 }

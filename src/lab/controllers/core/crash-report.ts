@@ -70,6 +70,13 @@ const idleText = {
   operator: 'the operator changes no object in this scenario',
 };
 const missedMax = 10;
+const stepsAtEachEnd = 100;
+
+/** A controller in a loop sends thousands of requests. */
+function withoutMiddle(steps: readonly string[]): readonly string[] {
+  const left = steps.length - 2 * stepsAtEachEnd;
+  return left <= 1 ? steps : [...steps.slice(0, stepsAtEachEnd), `... ${left} more`, ...steps.slice(-stepsAtEachEnd)];
+}
 
 /** `advice` tells how to replay a failure. `details` are further lines of the text. */
 export function summaryOf<Result extends Tested>(
@@ -101,7 +108,7 @@ export function summaryOf<Result extends Tested>(
   const text = [
     { ok: success, violated: `The ${subject} ${failure}`, unknown }[outcome],
     ...(first?.source === undefined ? [] : [`  ${first.errors[0]}`, ...excerptOf(first.source)]),
-    ...indented(shown?.steps ?? []),
+    ...indented(withoutMiddle(shown?.steps ?? [])),
     ...(first === undefined ? [] : [`Final state: ${atMost(errorsMax, first.errors).join('\n             ')}`]),
     ...(first?.faults ? [advice(first)] : []),
     ...section('It does not survive these either:', briefLines(others)),

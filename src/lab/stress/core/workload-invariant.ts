@@ -7,7 +7,7 @@ import { assert } from '../../../base/assert.ts';
 import { namesInText } from './names.ts';
 import { type CheckResult, type Finding, findingOf, notApplied, type Sight, unknownFinding } from './verdict.ts';
 
-const violationsMax = 100;
+export const violationsMax = 100;
 
 export class WorkloadInvariant {
   /** The reason why the claim is undecided if it is not violated, or null. */

@@ -18,6 +18,7 @@ import { Progress } from '../core/evidence/progress.ts';
 import { failureOf, Replies } from '../core/evidence/replies.ts';
 import { resultOf } from '../core/meter.ts';
 import { comparedValues } from '../core/names.ts';
+import { violationsMax } from '../core/workload-invariant.ts';
 import type { KeyAnswer, KeyCall } from '../histories.ts';
 import { errorText, type OpenRequest, Operation, type OperationParts, operationTopic } from '../operation.ts';
 import type { WorkloadContext } from '../workload.ts';
@@ -73,6 +74,8 @@ export class Own extends Workload {
   /** The number of operations in progress. */
   running = 0;
   hasUsedCluster = false;
+  /** The text for each error, so that a repeated one is listed once, with its first hints. */
+  readonly #violations = new Map<string, string>();
   #isResumed = false;
   #closesConnections = false;
   readonly #run: OwnWorkload;
@@ -203,7 +206,9 @@ export class Own extends Workload {
     const isInvalid = judge !== 'user' && error instanceof StoreRequestError && error.code === 'invalidRequest';
     if (isInvalid || type === 'failed') {
       const hints = [operation.hasFailedRequest ? hintOfRequest : [], this.#isResumed ? hintOfCalm : []].flat();
-      this.#invariant.note([String(error), ...hints].join('\n'), {
+      const text = this.#violations.get(String(error)) ?? [String(error), ...hints].join('\n');
+      if (this.#violations.size < violationsMax) this.#violations.set(String(error), text);
+      this.#invariant.note(text, {
         source: sourceOf(error),
         values: comparedValues(error),
       });

@@ -159,5 +159,5 @@ test('a controller that writes without a pause fails without any fault', async (
     settleMs: 1_000,
   });
   expect(ok).toBe(false);
-  expect(text).toMatch(/never becomes idle.*patch namespaces\/default/);
+  expect(text).toMatch(/never becomes idle.*patch namespaces default/);
 });

@@ -213,7 +213,7 @@ test('an error that no fault explains is not hidden among the refused operations
     count += 1;
     return cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'A' } });
   });
-  expect(refused.notApplied).toMatchObject([{ count, reason: expect.stringMatching(/status 422.*is invalid/) }]);
+  expect(refused.text).toMatch(new RegExp(`^UNKNOWN.*StatusError ${count} times before any fault.*is invalid`, 's'));
 });
 
 test('a workload none of whose checks was applied leaves the verdict unknown', async () => {

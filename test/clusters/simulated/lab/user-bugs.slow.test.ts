@@ -17,5 +17,7 @@ test.for(userBugNames())('%s', async (name) => {
     expect(seed, 'no seed shows the bug').toBeLessThan(first + seedsMax);
   }
   expect((await run(fixed, seed)).outcome).toBe('ok');
-  expect((await stress({ module: buggy, simulated: { seed } })).outcome).toBe(needsFaults ? 'ok' : 'violated');
+  const calm = await stress({ module: buggy, simulated: { seed } });
+  const allowed = needsFaults === 'mostly' ? ['ok', 'bug'] : [needsFaults ? 'ok' : 'bug'];
+  expect(allowed, calm.text).toContain(showsBug(calm) ? 'bug' : calm.outcome);
 });

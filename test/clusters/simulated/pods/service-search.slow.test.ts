@@ -30,14 +30,15 @@ test('a search without a failure names the timeouts that no fault has outlasted'
 });
 
 test('clients with a rate keep it, and overlap without a fault', async () => {
-  let [running, overlaps, operations] = [0, 0, 0];
+  let [running, overlaps] = [0, 0];
   async function run({ cluster }) {
-    operations += 1;
     if (++running > 1) overlaps += 1;
     await cluster.sleep(10);
     running -= 1;
   }
-  await stress({ kubernetes: false, simulated: { seed: 1 }, seconds: 30, workloads: [{ run, clients: 3, rate: 10 }] });
+  const workloads = [{ run, clients: 3, rate: 10 }];
+  const verdict = await stress({ kubernetes: false, simulated: { seed: 1 }, seconds: 30, workloads });
+  const operations = verdict.workloads[0]?.outcomes.done?.count;
   expect(operations).toBeGreaterThanOrEqual(297);
   expect(operations).toBeLessThanOrEqual(300);
   // Independent arrivals give about 20.
