@@ -31,6 +31,8 @@ const recoveryPauseMs = 50;
 const overtimeMs = 360_000;
 /** At the end of the calm period, operations get this time to end before they are told to. */
 const drainMs = 1_000;
+/** After this time without a reply, `fetch` fails by itself. */
+const fetchTimeoutMs = 300_000;
 const progressClaim = 'it makes progress after the faults';
 const stillWaiting =
   'some clients are still waiting for a response. A machine that loses power closes no connection, ' +
@@ -78,10 +80,24 @@ export class Load {
   /** Waits for the clients, whose time must be over. Resolves with a finding for each workload that has stuck ones. */
   async untilEnded(): Promise<readonly Finding[]> {
     const findings: Finding[] = [];
-    for (const [{ name }, clients] of this.#working) {
-      const ended = clients.then(() => true);
-      if (!(await withinTime(this.#cluster.inspection.clock, ended, maxWaitMs, false)))
-        findings.push(unknownFinding(name, 'its clients end', stillWaiting));
+    const { clock, universe } = this.#cluster.inspection;
+    for (const [workload, clients] of this.#working) {
+      // A fault can leave a request without any reply. A simulation has the time to wait until `fetch` gives up.
+      const isCutOff =
+        workload instanceof Own &&
+        !workload.isResumed &&
+        workload.openRequests.size > 0 &&
+        this.#parts.log.faults.lastMs > -Infinity;
+      const withinMs = maxWaitMs + (isCutOff && universe !== null ? fetchTimeoutMs : 0);
+      if (
+        !(await withinTime(
+          clock,
+          clients.then(() => true),
+          withinMs,
+          false,
+        ))
+      )
+        findings.push(unknownFinding(workload.name, 'its clients end', stillWaiting));
     }
     return findings;
   }

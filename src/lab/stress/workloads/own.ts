@@ -76,7 +76,7 @@ export class Own extends Workload {
   hasUsedCluster = false;
   /** The text for each error, so that a repeated one is listed once, with its first hints. */
   readonly #violations = new Map<string, string>();
-  #isResumed = false;
+  isResumed = false;
   #closesConnections = false;
   readonly #run: OwnWorkload;
   readonly #invariant = this.invariant('it throws no error');
@@ -156,13 +156,13 @@ export class Own extends Workload {
   /** Prepares further operations after the load. They count for all checks, but not for the figures. */
   resume(signal: AbortSignal, closesConnections: boolean): void {
     this.signal = signal;
-    this.#isResumed = true;
+    this.isResumed = true;
     this.#closesConnections = closesConnections;
     this.progress.resume(this.cluster.nowMs());
   }
 
   async #attempt(run: () => Promise<unknown>, { requests }: Operation): Promise<Judged<unknown>> {
-    if (this.#isResumed) return this.#judged(await attempt(run));
+    if (this.isResumed) return this.#judged(await attempt(run));
     return this.measure(
       run,
       (each) => this.#judged(each),
@@ -205,7 +205,7 @@ export class Own extends Workload {
     const { type, error, judge } = outcome;
     const isInvalid = judge !== 'user' && error instanceof StoreRequestError && error.code === 'invalidRequest';
     if (isInvalid || type === 'failed') {
-      const hints = [operation.hasFailedRequest ? hintOfRequest : [], this.#isResumed ? hintOfCalm : []].flat();
+      const hints = [operation.hasFailedRequest ? hintOfRequest : [], this.isResumed ? hintOfCalm : []].flat();
       const text = this.#violations.get(String(error)) ?? [String(error), ...hints].join('\n');
       if (this.#violations.size < violationsMax) this.#violations.set(String(error), text);
       this.#invariant.note(text, {

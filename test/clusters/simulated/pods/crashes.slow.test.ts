@@ -82,6 +82,16 @@ test('a crash loop after a kill is found, even if each turn takes seconds', asyn
   expect((await run({ web }, { faults: killWeb, seconds: 6 })).details).toMatch(/web, .*exited with code 1/);
 });
 
+test('a request without a timeout may lose its server to a power failure', async () => {
+  const web = server(`return setTimeout(() => response.end(), 400)`);
+  const faults = { steps: [{ at: '200ms', kill: 'every node', for: '1s' }] };
+  const { verdict } = await run(
+    { web },
+    { faults, workloads: [{ run: () => fetch('http://web'), clients: 2, rate: 4 }], seconds: 4 },
+  );
+  expect(verdict.text).toMatch(/^OK.*1 indeterminate/s);
+});
+
 test('a body that a kill cuts short is no violation, also without keep-alive', async () => {
   const web = server(`response.write('a'); return setTimeout(() => response.end(), 400)`);
   const read = async () => (await fetch('http://web', { headers: { connection: 'close' } })).text();
