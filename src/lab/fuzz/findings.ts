@@ -53,7 +53,7 @@ export class Findings {
     this.#options = options;
   }
 
-  /** True once a run with an empty plan was violated or undecided, in the search or while it was shrunk. */
+  /** True once a violation has happened with an empty plan, in the search or while it was shrunk. */
   get failsWithoutFaults(): boolean {
     return this.#failsWithoutFaults;
   }
@@ -90,7 +90,7 @@ export class Findings {
         servers: verdict.servers,
         trial: { ...failed.trial, ...origin, ...(vitest && { vitest }), ...(anchored && { anchored }) },
       });
-      this.#failsWithoutFaults ||= failed.trial.steps.length === 0;
+      this.#failsWithoutFaults ||= isViolated && failed.trial.steps.length === 0;
       const runs = all.get(kind)?.runs ?? 1;
       const found = {
         claim,
