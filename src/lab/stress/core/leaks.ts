@@ -29,7 +29,8 @@ export function withLeaks(verdict: StressVerdict, leaks: readonly Leak[], accept
   const escape = leaks.find(({ type }) => type === 'escape');
   if (escape !== undefined)
     return extended(verdict, [unknownFinding('simulation', escapeClaim, escape.text)], [escape.text]);
-  const unlisted = leaks.filter(({ text }) => !verdict.text.includes(text));
+  // The list of obstacles can have the same text.
+  const unlisted = leaks.filter(({ text }) => !(hasHalted(verdict) && verdict.text.includes(text)));
   return withDifferences(
     verdict,
     unlisted.map(({ name, text }) => ({ name, reason: text })),
