@@ -7,6 +7,7 @@ let state;
 export const sagaCancel = (hasBug) => ({
   ...serviceTest('saga-cancel', hasBug, { orders: durable, stock: durable }, () => (state = { next: 0 })),
   workloads: [{ run: () => call('http://orders/order', { id: `order-${++state.next}` }), clients: 2, rate: 5 }],
+  settleMs: 60_000,
   async check() {
     const orders = await call('http://orders/orders');
     for (const id of await call('http://stock/held'))
