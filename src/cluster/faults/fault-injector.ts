@@ -19,15 +19,14 @@ import type { Faults } from '../fabric/faults.ts';
 import { HeldMembers } from '../fabric/held-members.ts';
 import { type FaultyClients, wholeCluster } from '../fabric/member-faults.ts';
 import { partitionRules } from '../fabric/partitions.ts';
-import type { PodTarget } from '../fabric/pod-faults.ts';
 import type { Masters } from '../membership/masters.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { type PlannedAction, sidesText } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
 import type { InjectedFault } from './core/report.ts';
-import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
 import { clientLinkFault, type LinksAction, linkRules } from './link-rules.ts';
 import { beginDrain, beginRollout, type Maintenance, type MaintenanceWorld } from './maintenance.ts';
+import { type ChooserSources, NotInjectedError, TargetChooser } from './target-chooser.ts';
 
 /** The parts of a cluster in which faults are injected and healed. */
 interface World extends MaintenanceWorld {
@@ -56,18 +55,13 @@ export interface Injection {
   readonly onPods?: PodEffect;
 }
 
-export interface InjectorSources extends MaintenanceWorld {
-  readonly faults: Faults;
-  readonly clients: FaultyClients;
+export interface InjectorSources extends MaintenanceWorld, ChooserSources {
   readonly masters: Pick<Masters, 'add' | 'remove' | 'setVersion' | 'optionsOf'>;
-  /** Resolves with the members. If leaders are needed, waits up to a time limit for an election. */
-  readonly membership: (needs: Needs) => Promise<Membership>;
   readonly nodes: () => readonly string[];
   /** Ends the actors of a master as on SIGTERM. */
   readonly stopGracefully: (name: string) => Promise<void>;
   /** Compacts the store up to its newest revision. */
   readonly compact: () => Promise<unknown>;
-  readonly findPods: (choice: PodChoice) => Promise<readonly PodTarget[]>;
   /** Deletes some pods, and resolves with their names. */
   readonly deletePods: (choice: PodChoice, random: Random, isGraceful: boolean) => Promise<readonly string[]>;
 }
@@ -75,12 +69,10 @@ export interface InjectorSources extends MaintenanceWorld {
 const neutralReason = 'a shift by 0 or a rate of 1 leaves the clock as it is: choose another value';
 const writeVerbs = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 
-/** The fault cannot be injected. The message says why. */
-class NotInjectedError extends Error {}
-
 export class FaultInjector {
   readonly #sources: InjectorSources;
   readonly #world: World;
+  readonly #targets: TargetChooser;
   /**
    * The active faults that have had no effect so far, with the reason. They are injected anyway, because their target
    * can be restarted, become the leader or get a peer while they last.
@@ -93,6 +85,7 @@ export class FaultInjector {
 
   constructor(sources: InjectorSources) {
     this.#sources = sources;
+    this.#targets = new TargetChooser(sources);
     const { faults, clients, masters, api, fabric, queue } = sources;
     this.#world = { faults, clients, api, fabric, queue, masters, held: new HeldMembers(faults) };
   }
@@ -174,7 +167,7 @@ export class FaultInjector {
     };
     switch (action.type) {
       case 'kill': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         // A node that loses power must be cut off before its sockets close.
         if (faults.pods.hasPrograms && faults.nodesIn(targets).length > 0) await Promise.allSettled(this.#cutting);
         const kill = (name: string): Promise<Heal> =>
@@ -184,15 +177,15 @@ export class FaultInjector {
       }
       case 'pause': {
         const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
-        const targets = isWhole ? [wholeCluster] : await this.#choose(action.targets, random, true);
+        const targets = isWhole ? [wholeCluster] : await this.#targets.choose(action.targets, random, true);
         return onActors(targets, await this.#all(targets.map((name) => () => this.#pause(name))), 'pause');
       }
       case 'slow': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         return onActors(targets, await this.#disturbHosts(faults.slowdownOf(targets, action)), 'slow');
       }
       case 'isolate': {
-        const targets = await this.#choose(action.targets, random, true);
+        const targets = await this.#targets.choose(action.targets, random, true);
         const members = targets.filter((name) => !this.#world.clients.has(name));
         const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
@@ -201,7 +194,7 @@ export class FaultInjector {
         return { targets, heal, futility, ...this.#onLinks(rules) };
       }
       case 'partition': {
-        const groups = await this.#chooseGroups(action.groups, random);
+        const groups = await this.#targets.chooseGroups(action.groups, random);
         const targets = groups.flat();
         const rules = partitionRules(groups, action);
         const heal = await this.#disturbLinks(rules, 'partition');
@@ -215,11 +208,11 @@ export class FaultInjector {
         faults.heldUntilMs = Math.max(faults.heldUntilMs, this.#sources.fabric.trueMs() + action.delayMs);
         return { targets: [must(action.sender, 'the sender of a request')], heal: async () => {} };
       case 'disk': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         return onActors(targets, await this.#disturbDisks(targets, action));
       }
       case 'clock': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         const { offsetMs, rate } = action;
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
         const shifted = rate === 1 ? clocks.map(({ thread }) => thread) : [];
@@ -229,7 +222,7 @@ export class FaultInjector {
       }
       case 'refuseWrites':
       case 'delayWatches': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         const heal = await this.#disturbHosts(apiServerFaults(action, targets));
         return { targets, heal, futility: (reach) => reach.ofApiServers(targets) };
       }
@@ -241,8 +234,8 @@ export class FaultInjector {
   async #injectOnLinks(action: LinksAction, random: Random): Promise<Injection> {
     const { fault, oneWay } = action;
     const { clients } = this.#world;
-    const targets = await this.#choose(action.targets, random, (fault.drop ?? fault.delayMaxMs) !== undefined);
-    const others = action.to === null ? null : await this.#choose(action.to, random);
+    const targets = await this.#targets.choose(action.targets, random, (fault.drop ?? fault.delayMaxMs) !== undefined);
+    const others = action.to === null ? null : await this.#targets.choose(action.to, random);
     const members = targets.filter((name) => !clients.has(name));
     const rules = linkRules(members, others, fault, oneWay);
     const ofMembers = members.length === 0 ? null : await this.#disturbLinks(rules);
@@ -285,13 +278,13 @@ export class FaultInjector {
       case 'rollout':
         return beginRollout(this.#world, action.controllers, random);
       case 'drain': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         const other = targets.find((name) => !this.#sources.nodes().includes(name));
         if (other !== undefined) throw new NotInjectedError(`${other} is not a node, so it cannot be drained`);
         return beginDrain(this.#world, targets);
       }
       case 'upgrade': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         for (const name of targets) this.#world.held.assertKillable(name);
         await masters.setVersion(targets, action.version);
         const stop = action.graceful && this.#sources.stopGracefully;
@@ -307,7 +300,7 @@ export class FaultInjector {
         return { heal: await this.#all(Array.from({ length: action.count }, () => join)), targets };
       }
       case 'removeMasters': {
-        const targets = await this.#choose(action.targets, random);
+        const targets = await this.#targets.choose(action.targets, random);
         const leave = (name: string) => async (): Promise<Heal> => {
           const options = masters.optionsOf(name);
           await masters.remove(name);
@@ -420,60 +413,6 @@ export class FaultInjector {
     if (failed === undefined) return heal;
     await heal(this.#world);
     throw failed.reason;
-  }
-
-  async #choose(choices: readonly TargetChoice[], random: Random, mayBeClients = false): Promise<readonly string[]> {
-    const [names = []] = await this.#chooseGroups([choices], random, mayBeClients);
-    return names;
-  }
-
-  /**
-   * Chooses the groups of a partition. A member is in two groups only if the plan names it in both. Only `pause`,
-   * `isolate`, `delay` and `drop` can have clients as targets.
-   */
-  async #chooseGroups(
-    groups: readonly (readonly TargetChoice[])[],
-    random: Random,
-    mayBeClients = false,
-  ): Promise<readonly (readonly string[])[]> {
-    const { membership: readMembership, faults } = this.#sources;
-    const choices = groups.flat();
-    const members = await readMembership(needsOf(choices));
-    const membership = choices.some((each) => this.#isOfPods(each))
-      ? { ...members, pods: await this.#bindPods(choices) }
-      : members;
-    const taken: string[] = [];
-    return groups.map((group) => {
-      const chosen = chooseTargets(group, membership, random, taken);
-      if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
-      for (const name of chosen.names) if (!mayBeClients || !this.#world.clients.has(name)) faults.assertEnd(name);
-      taken.push(...chosen.names);
-      return chosen.names;
-    });
-  }
-
-  #isOfPods(choice: TargetChoice): boolean {
-    return choice.type === 'pods' || (choice.type === 'name' && this.#world.faults.pods.isPod(choice.name));
-  }
-
-  /**
-   * Resolves the names of all pods that can be chosen to their uids (see `PodFaults.bind`). Resolves with the
-   * candidates of each selector.
-   */
-  async #bindPods(choices: readonly TargetChoice[]): Promise<NonNullable<Membership['pods']>> {
-    const { pods } = this.#world.faults;
-    const candidates = new Map<PodChoice, readonly string[]>();
-    for (const choice of choices.filter((each) => this.#isOfPods(each))) {
-      if (choice.type === 'name') await pods.bind(choice.name);
-      if (choice.type !== 'pods') continue;
-      const found = await this.#sources.findPods(choice.pods);
-      for (const pod of found) await pods.bind(pod.name, [pod]);
-      candidates.set(
-        choice.pods,
-        found.map(({ name }) => name),
-      );
-    }
-    return candidates;
   }
 }
 
