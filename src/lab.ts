@@ -48,7 +48,14 @@ export type {
   FailoverSetup,
 } from './lab/designs/core/failover-round.ts';
 export type { FailoverRow, TrafficRow } from './lab/designs/core/failover-rows.ts';
-export type { DesignRow, Figure, LatencyFigures } from './lab/designs/core/figures.ts';
+export type {
+  DesignRow,
+  DowntimeFigures,
+  FaultRow,
+  Figure,
+  LatencyFigures,
+  PhaseRow,
+} from './lab/designs/core/figures.ts';
 export type { DesignRegions, Regions } from './lab/designs/core/regions.ts';
 export type {
   DesignFault,

@@ -8,6 +8,7 @@ import type { ServerVersions } from '../kubernetes/ports/server-catalog.ts';
 import type { ClientSockets } from '../kubernetes/ports/simulated-pods.ts';
 import type { ContainerEnd } from '../kubernetes/protocol/container-end.ts';
 import type { ProbeChange } from '../kubernetes/protocol/probe-change.ts';
+import { memberOf } from '../runtime/actor/address.ts';
 import type { Clock, FabricClock } from '../runtime/fabric/fabric.ts';
 import { type ReachedMark } from '../runtime/host/host-world.ts';
 import type { Inspector } from '../runtime/host/inspector.ts';
@@ -26,6 +27,7 @@ import { forkCluster } from './lifecycle/fork-cluster.ts';
 import type { RunningCluster } from './lifecycle/running-cluster.ts';
 import type { Serving } from './lifecycle/running-platform.ts';
 import type { CheckedOptions } from './options/options.ts';
+import type { Holders } from './reports/holds.ts';
 import type { ReplicaView } from './reports/leadership.ts';
 import { claimsOfLeadership, replicaViews } from './reports/leadership.ts';
 import type { StatusReader } from './reports/status.ts';
@@ -43,6 +45,8 @@ export interface ClusterView {
   readonly observer: Pick<RunningCluster, 'store' | 'api'>;
   /** Returns whether the cluster has an actor at this path, running or not. */
   hasActor(path: string): boolean;
+  /** Returns the member on which an actor lives. A spawned actor that lives on none is its own. */
+  homeOf(path: string): string;
   /** Returns the paths of the actors of the topology, running or not: those of one thread, or all. */
   actorPaths(thread?: string): readonly string[];
   /** The threads, disks and messages of the simulation. Null on real threads. */
@@ -69,6 +73,8 @@ export interface ClusterView {
   readonly containerEnds$: Observable<ContainerEnd>;
   readonly probeChanges$: Observable<ProbeChange>;
   readonly marks$: Observable<ReachedMark>;
+  /** Emits who believes that they hold each lock and leadership of the user's code, now and at each change. */
+  readonly holders$: Observable<Holders>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
   /** Emits each replica that believes that it leads, even if another one has been elected since. */
@@ -127,6 +133,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     actors: bridge,
     observer: running,
     hasActor: (path) => parts.launcher.holds(path),
+    homeOf: (path) => parts.launcher.topology.actorAt(memberOf(path))?.thread.home ?? memberOf(path),
     actorPaths: (thread) =>
       [...parts.launcher.topology.threads.values()]
         .filter(({ name }) => name === (thread ?? name))
@@ -145,6 +152,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     containerEnds$: reports.containerEnds$,
     probeChanges$: reports.probeChanges$,
     marks$: reports.marks$,
+    holders$: reports.holds.holders$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),
     spawned: () => running.spawnedActors.names(),

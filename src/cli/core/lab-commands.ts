@@ -5,6 +5,7 @@
 
 import { type Command, InvalidArgumentError } from 'commander';
 import type { BugName } from '../../base/bugs.ts';
+import { readyFaultPlans } from '../../cluster/faults/core/ready-plans.ts';
 import { addFuzzCommand, type FuzzRequest } from './lab-fuzz.ts';
 import { addOperatorCommand, type OperatorRequest } from './lab-operator.ts';
 import { addReplayCommand, type ReplayRequest } from './lab-replay.ts';
@@ -39,7 +40,8 @@ export interface DesignsRequest {
   readonly clients: Readonly<Record<string, number>> | null;
   readonly seeds: number;
   readonly firstSeed: number;
-  readonly seconds: number;
+  /** Null for the default. */
+  readonly seconds: number | null;
   /** A built-in fault plan or a file, or null for no faults. */
   readonly faults: string | null;
   readonly reports: readonly string[];
@@ -161,15 +163,16 @@ interface ComparisonGiven extends Omit<GivenOptions, 'faults'> {
 }
 
 const designsHelp = `
-Without --seeds, --seconds, --clients and --regions, this compares the failover times of two setups. With any of them,
-it compares any number of simulated designs under the same load and faults.
+Without --seeds, --seconds, --clients, --regions and a built-in fault plan, this compares the failover times of two
+setups. With any of them, it compares any number of simulated designs under the same load and faults.
 
-Example:
+Examples:
+  threemaster lab compare masters=3 masters=5 --regions r.yaml --faults each-failure
   threemaster lab compare masters=3 masters=5 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:10 --seeds 20`;
 
 /**
- * Declares `lab compare`. Exactly two setups without `--seeds`, `--seconds`, `--clients` or `--regions` are compared by
- * their failover times; anything else is compared as designs under load.
+ * Declares `lab compare`. Exactly two setups without `--seeds`, `--seconds`, `--clients`, `--regions` or a built-in
+ * fault plan are compared by their failover times; anything else is compared as designs under load.
  */
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
@@ -183,14 +186,23 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
       `failovers: ${labFaults.join(', ')} (default: all); designs: a fault plan, as for \`stress\``,
     )
     .option('--seeds <count>', 'number of runs of each design (default: 10)', wholeNumber(1, 10_000))
-    .option('--seconds <count>', 'duration of the load in each run (default: 10)', wholeNumber(1, 86_400))
-    .option('--clients <list>', 'number of clients in each region: eu:10,asia:10 (default: 10 in each)', clientList)
+    .option(
+      '--seconds <count>',
+      'duration of the load in each run (default: 10, or all of each-failure)',
+      wholeNumber(1, 86_400),
+    )
+    .option(
+      '--clients <list>',
+      'number of clients in each region: eu:10,asia:10 (default: 10 in each, 1 with each-failure)',
+      clientList,
+    )
     .option('--regions <file>', 'a YAML file with roundTripMs, the round-trip times between regions')
     .addHelpText('after', designsHelp)
     .action((setups: readonly LabSetup[], given: ComparisonGiven, command: Command) => {
       const [one, other, ...more] = setups as readonly [LabSetup, ...LabSetup[]];
       const { regions, clients, seeds, seconds, faults, simulated, report: reports = [] } = given;
-      const areDesigns = [regions, clients, seeds, seconds].some((value) => value !== undefined);
+      const isPlan = faults !== undefined && Object.hasOwn(readyFaultPlans, faults);
+      const areDesigns = isPlan || [regions, clients, seeds, seconds].some((value) => value !== undefined);
       if (!areDesigns && other !== undefined && more.length === 0) {
         const chosen = faults === undefined ? labFaults : checkedFaults(command, faults);
         return take({ type: 'compare', setups: [one, other], ...commonOf({ ...given, faults: chosen }) });
@@ -204,7 +216,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
         clients: clients ?? null,
         seeds: seeds ?? 10,
         firstSeed: seedOf(simulated) ?? 1,
-        seconds: seconds ?? 10,
+        seconds: seconds ?? null,
         faults: faults ?? null,
         reports,
       });

@@ -31,7 +31,7 @@ export async function runDesigns(request: DesignsRequest, terminal: Terminal): P
     ...(faults === null ? {} : { faults: await faultPlanNamed(faults) }),
     seeds,
     firstSeed,
-    seconds,
+    ...(seconds === null ? {} : { seconds }),
     signal: interrupt.signal,
     onProgress: ({ done, runs }) =>
       terminal.progress(progressLine(done, runs, performance.now() - startedMs), isMilestone(done, runs)),

@@ -179,6 +179,7 @@ class ProgramHold {
     // The lease is left to expire, which gives the holder a little time to end its work.
     else if (event.type === 'lost') this.#end(event.reason, true);
     else {
+      if (this.#held === null) this.#client.noteHold(this.#title, true);
       this.#held ??= this.#handle(event.fence);
       this.#won$.next();
       this.#validMs$.next(event.validMs);
@@ -224,6 +225,7 @@ class ProgramHold {
   #end(reason: string, isLost: boolean): void {
     if (this.#ending.signal.aborted) return;
     this.#isLost = isLost;
+    this.#client.noteHold(this.#title, false);
     this.#over$.next();
     this.#ending.abort(lockLost(this.#title, reason));
     if (isLost) this.#lost$.next();

@@ -13,9 +13,11 @@ import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
 import { ClientBridge } from '../fabric/client-bridge.ts';
+import { wholeProgram } from '../fabric/member-faults.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { Environment } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
+import type { Holds } from '../reports/holds.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
@@ -33,6 +35,7 @@ export interface ProgramClientParts {
   readonly apiServers: () => readonly ApiServerRef[];
   /** Returns the masters whose disks are full, which the error of a failed request mentions; see `outageAdvice`. */
   readonly fullDisks: () => readonly string[];
+  readonly holds: Pick<Holds, 'note'>;
   readonly settings: Pick<CheckedOptions, 'kubernetes' | 'loadBalancer' | 'apiServer'>;
 }
 
@@ -41,6 +44,9 @@ const namespaces = { group: '', version: 'v1', resource: 'namespaces', isNamespa
 export class ProgramClient {
   readonly store: StoreClient;
   readonly api: ApiClient;
+  readonly site: string | undefined;
+  /** Tells the cluster's observers that this client has begun or ceased to hold a lock or leadership. */
+  readonly noteHold: (title: string, isHeld: boolean) => void;
   readonly joins = new JoinQueue();
   /** For further clients of the API that are paused together with this one. */
   readonly parts: ApiClientParts;
@@ -51,6 +57,8 @@ export class ProgramClient {
   constructor(parts: ProgramClientParts, options: ClientOptions) {
     const { bridge, fabric, environment, random, replicas, apiServers, fullDisks, settings } = parts;
     this.#bridge = new ClientBridge(bridge, fabric, options);
+    this.site = options.location?.site;
+    this.noteHold = (title, isHeld) => parts.holds.note({ title, holder: options.name ?? wholeProgram, isHeld });
     this.#fabric = fabric;
     this.#hasKubernetes = settings.kubernetes;
     this.parts = { bridge: this.#bridge, fabric, environment, random, fullDisks };

@@ -27,6 +27,8 @@ export interface ClientOptions {
   readonly onReply?: (reply: unknown) => void;
   /** Where the client is in the network. Default: it has no latency to any member, and uses any of them. */
   readonly location?: {
+    /** The client shares the faults of this site, and cannot reach what a fault plan has cut off. */
+    readonly site: string;
     /** Returns how long a message travels between the client and an actor, in milliseconds. */
     readonly delayMs: (path: string) => number;
     /** Chooses among servers that are equally near. */
@@ -151,20 +153,22 @@ export class ClientBridge implements ActorCalls {
     return sockets && ((receive) => this.#carrying(true, sockets(this.#carrying(false, receive))));
   }
 
-  /** Returns a function that passes packets to `take` in their order. Lost ones are sent again, as by TCP. */
+  /** Returns a function that passes packets to `take` in their order. */
   #carrying<Packet>(isRequest: boolean, take: (packet: Packet) => void): (packet: Packet) => void {
-    const sleep = (delayMs: number): Promise<void> =>
-      new Promise((resolve) => void this.#fabric.after(delayMs, resolve));
-    const travel = async (): Promise<void> => {
-      await this.#network.pass(null);
-      const delayMs = this.links.delayMs('pods', isRequest);
-      if (delayMs === Infinity) await sleep(retransmissionMs).then(travel);
-      else if (delayMs > 0) await sleep(delayMs);
-    };
     let last: Promise<unknown> = Promise.resolve();
     return (packet) => {
-      last = Promise.all([last, travel()]).then(async () => take(await this.whenRunning(packet)));
+      last = Promise.all([last, this.#transmit('pods', isRequest)]).then(async () =>
+        take(await this.whenRunning(packet)),
+      );
     };
+  }
+
+  /** Resolves when a packet has passed the faults of the network. A lost one is sent again, as by TCP. */
+  async #transmit(server: string, isRequest: boolean): Promise<void> {
+    await this.#network.pass(null);
+    const delayMs = this.links.delayMs(server, isRequest);
+    if (delayMs === Infinity) await this.#travel(retransmissionMs).then(() => this.#transmit(server, isRequest));
+    else if (delayMs > 0) await this.#travel(delayMs);
   }
 
   /** Resolves with `value` as soon as the client is not paused. */
@@ -192,9 +196,9 @@ export class ClientBridge implements ActorCalls {
     timeoutMs: number,
   ): Promise<AskOutcome<ReplyOf<P['asks'][Type]>>> {
     if (this.#process.isClosed) await this.whenRunning(null);
-    const endMs = this.#fabric.monotonicMs() + timeoutMs;
-    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     const { location } = this.#options;
+    const endMs = this.#fabric.monotonicMs() + Math.min(timeoutMs, location?.timeoutMs ?? Infinity);
+    if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     const delayMs = location?.delayMs(to) ?? 0;
     if (delayMs > 0) await this.#travel(delayMs);
     const requestMs = this.links.delayMs(to, true);
@@ -204,12 +208,8 @@ export class ClientBridge implements ActorCalls {
     };
     // A request that arrives after its timeout still takes effect.
     const unsent = requestMs > 0 && (await this.links.carry(requestMs, endMs, () => send(timeoutMs)));
-    if (unsent) return this.whenRunning({ type: 'failed', failure: unsent });
-    const remainingMs = Math.max(1, endMs - this.#fabric.monotonicMs());
-    const outcome = await send(Math.min(remainingMs, location?.timeoutMs ?? Infinity));
-    if (location !== undefined && cannotServe(outcome))
-      this.#avoidedUntilMs.set(to, this.#fabric.monotonicMs() + avoidedTimeouts * location.timeoutMs);
-    else if (location !== undefined && outcome.type === 'reply') this.#avoidedUntilMs.delete(to);
+    if (unsent) return this.whenRunning(this.#noted(to, { type: 'failed', failure: unsent }));
+    const outcome = await send(Math.max(1, endMs - this.#fabric.monotonicMs()));
     if (delayMs > 0) await this.#travel(delayMs);
     const replyMs = this.links.delayMs(to, false);
     if (replyMs > 0 && outcome.type === 'reply') {
@@ -217,10 +217,21 @@ export class ClientBridge implements ActorCalls {
       this.#bridge.onClientFault(body, { isRequest: false, delayMs: replyMs, isOverdue });
     }
     const unanswered = replyMs > 0 && (await this.links.carry(replyMs, endMs));
-    if (unanswered) return this.whenRunning({ type: 'failed', failure: unanswered });
+    if (unanswered) return this.whenRunning(this.#noted(to, { type: 'failed', failure: unanswered }));
+    this.#noted(to, outcome);
     if (this.#network.isClosed && !(await this.#reconnectsBefore(endMs))) return this.whenRunning(timedOut);
     if (outcome.type !== 'failed') this.#options.onReply?.(outcome.reply);
     return this.#process.isClosed ? this.whenRunning(outcome) : outcome;
+  }
+
+  /** Avoids a server that could not serve, and returns to one that has. Returns the outcome. */
+  #noted<Outcome extends AskOutcome<unknown>>(server: string, outcome: Outcome): Outcome {
+    const { location } = this.#options;
+    if (location === undefined) return outcome;
+    if (cannotServe(outcome))
+      this.#avoidedUntilMs.set(server, this.#fabric.monotonicMs() + avoidedTimeouts * location.timeoutMs);
+    else if (outcome.type === 'reply') this.#avoidedUntilMs.delete(server);
+    return outcome;
   }
 
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(
@@ -229,12 +240,12 @@ export class ClientBridge implements ActorCalls {
     pacing?: Pacing,
   ): Observable<ItemOf<P['streams'][Type]>> {
     const items$ = this.#bridge.stream(to, this.#signed(body), pacing);
-    const delayMs = this.#options.location?.delayMs(to) ?? 0;
+    const delayMs = this.#options.location?.delayMs(to);
     const arriving$ =
-      delayMs === 0
+      delayMs === undefined
         ? items$
         : items$.pipe(
-            map((item) => ({ item, arrived: this.#travel(delayMs) })),
+            map((item) => ({ item, arrived: this.#travel(delayMs).then(() => this.#transmit(to, false)) })),
             concatMap(arrival),
           );
     const received$ = arriving$.pipe(

@@ -30,6 +30,8 @@ export const wholeProgram = 'program';
 
 /** A client in this program. */
 export interface FaultyClient {
+  /** The site whose faults the client shares, if it is at one. */
+  readonly site: string | undefined;
   readonly links: Pick<ClientLinks, 'begin' | 'end'>;
   pause(): void;
   resume(): void;

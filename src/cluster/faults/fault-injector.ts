@@ -24,8 +24,10 @@ import { apiServerPath, storePath } from '../topology/names.ts';
 import { type PlannedAction, sidesText } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
 import type { InjectedFault } from './core/report.ts';
+import { areSiteClients } from './core/site-clients.ts';
 import { clientLinkFault, type LinksAction, linkRules } from './link-rules.ts';
 import { beginDrain, beginRollout, type Maintenance, type MaintenanceWorld } from './maintenance.ts';
+import { SiteLinks } from './site-links.ts';
 import { type ChooserSources, NotInjectedError, TargetChooser } from './target-chooser.ts';
 
 /** The parts of a cluster in which faults are injected and healed. */
@@ -172,34 +174,44 @@ export class FaultInjector {
         if (faults.pods.hasPrograms && faults.nodesIn(targets).length > 0) await Promise.allSettled(this.#cutting);
         const kill = (name: string): Promise<Heal> =>
           faults.pods.isPod(name) ? this.#killPods(name, hasDuration) : this.#kill(name);
-        const heal = await this.#all(targets.map((name) => () => kill(name)));
+        const heal = await this.#stopAll(targets, kill, random);
         return { targets, heal, futility: (reach) => reach.ofKill(targets) };
       }
       case 'pause': {
         const isWhole = action.targets.some((choice) => choice.type === 'name' && choice.name === wholeCluster);
         const targets = isWhole ? [wholeCluster] : await this.#targets.choose(action.targets, random, true);
-        return onActors(targets, await this.#all(targets.map((name) => () => this.#pause(name))), 'pause');
+        return onActors(targets, await this.#stopAll(targets, (name) => this.#pause(name), random), 'pause');
       }
       case 'slow': {
         const targets = await this.#targets.choose(action.targets, random);
-        return onActors(targets, await this.#disturbHosts(faults.slowdownOf(targets, action)), 'slow');
+        const members = targets.filter((name) => !areSiteClients(name));
+        // A reply waits until its client runs again.
+        const delayMaxMs = action.ofMs - action.runMs;
+        const waits = targets.filter(areSiteClients).map((to) => ({ from: '*', to, delayMinMs: 0, delayMaxMs }));
+        const slowDown = (): Promise<Heal> => this.#disturbHosts(faults.slowdownOf(members, action));
+        if (waits.length === 0) return onActors(targets, await slowDown(), 'slow');
+        const wait = async (): Promise<Heal> => this.#disturbSiteClients(waits, random);
+        return onActors(targets, await this.#all([slowDown, wait]), 'slow');
       }
       case 'isolate': {
         const targets = await this.#targets.choose(action.targets, random, true);
         const members = targets.filter((name) => !this.#world.clients.has(name));
         const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
         const rules = members.length === 0 ? [] : partitionRules([members], action);
-        const heal = await this.#all([() => this.#disturbLinks(rules, 'isolate'), ...clients]);
-        const futility: Injection['futility'] = (reach) => (clients.length > 0 ? null : reach.ofLinks(rules, targets));
+        const sites = this.#siteLinks(rules, random);
+        const heal = await this.#all([() => this.#disturbLinks(rules, sites, 'isolate'), ...clients]);
+        const futility: Injection['futility'] = (reach) =>
+          clients.length > 0 || sites.haveHit ? null : reach.ofLinks(rules, targets);
         return { targets, heal, futility, ...this.#onLinks(rules) };
       }
       case 'partition': {
         const groups = await this.#targets.chooseGroups(action.groups, random);
         const targets = groups.flat();
         const rules = partitionRules(groups, action);
-        const heal = await this.#disturbLinks(rules, 'partition');
-        const sides = sidesText(groups, action.oneWay);
-        return { targets, sides, heal, futility: (reach) => reach.ofLinks(rules, targets), ...this.#onLinks(rules) };
+        const sites = this.#siteLinks(rules, random);
+        const heal = await this.#disturbLinks(rules, sites, 'partition');
+        const futility: Injection['futility'] = (reach) => (sites.haveHit ? null : reach.ofLinks(rules, targets));
+        return { targets, sides: sidesText(groups, action.oneWay), heal, futility, ...this.#onLinks(rules) };
       }
       case 'links':
         return this.#injectOnLinks(action, random);
@@ -208,11 +220,11 @@ export class FaultInjector {
         faults.heldUntilMs = Math.max(faults.heldUntilMs, this.#sources.fabric.trueMs() + action.delayMs);
         return { targets: [must(action.sender, 'the sender of a request')], heal: async () => {} };
       case 'disk': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         return onActors(targets, await this.#disturbDisks(targets, action));
       }
       case 'clock': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         const { offsetMs, rate } = action;
         const clocks = targets.flatMap((name) => this.#threadsOf(name)).map((thread) => ({ thread, offsetMs, rate }));
         const shifted = rate === 1 ? clocks.map(({ thread }) => thread) : [];
@@ -222,7 +234,7 @@ export class FaultInjector {
       }
       case 'refuseWrites':
       case 'delayWatches': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         const heal = await this.#disturbHosts(apiServerFaults(action, targets));
         return { targets, heal, futility: (reach) => reach.ofApiServers(targets) };
       }
@@ -238,15 +250,18 @@ export class FaultInjector {
     const others = action.to === null ? null : await this.#targets.choose(action.to, random);
     const members = targets.filter((name) => !clients.has(name));
     const rules = linkRules(members, others, fault, oneWay);
-    const ofMembers = members.length === 0 ? null : await this.#disturbLinks(rules);
+    const sites = this.#siteLinks(rules, random);
+    const ofMembers = members.length === 0 ? null : await this.#disturbLinks(rules, sites);
     const ofClients = clientLinkFault(action, others, random);
     for (const name of targets) clients.get(name)?.links.begin(ofClients);
     const heal: Heal = async (world) => {
       for (const name of targets) world.clients.get(name)?.links.end(ofClients);
       await ofMembers?.(world);
     };
-    const futility: Injection['futility'] = (reach) =>
-      members.length < targets.length ? reach.ofClients(others) : reach.ofLinks(rules, [...targets, ...(others ?? [])]);
+    const futility: Injection['futility'] = (reach) => {
+      if (members.length < targets.length) return reach.ofClients(others);
+      return sites.haveHit ? null : reach.ofLinks(rules, [...targets, ...(others ?? [])]);
+    };
     return { targets, heal, futility, ...this.#onLinks(rules) };
   }
 
@@ -278,13 +293,13 @@ export class FaultInjector {
       case 'rollout':
         return beginRollout(this.#world, action.controllers, random);
       case 'drain': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         const other = targets.find((name) => !this.#sources.nodes().includes(name));
         if (other !== undefined) throw new NotInjectedError(`${other} is not a node, so it cannot be drained`);
         return beginDrain(this.#world, targets);
       }
       case 'upgrade': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         for (const name of targets) this.#world.held.assertKillable(name);
         await masters.setVersion(targets, action.version);
         const stop = action.graceful && this.#sources.stopGracefully;
@@ -300,7 +315,7 @@ export class FaultInjector {
         return { heal: await this.#all(Array.from({ length: action.count }, () => join)), targets };
       }
       case 'removeMasters': {
-        const targets = await this.#targets.choose(action.targets, random);
+        const targets = await this.#targets.chooseMembers(action.targets, random);
         const leave = (name: string) => async (): Promise<Heal> => {
           const options = masters.optionsOf(name);
           await masters.remove(name);
@@ -355,9 +370,30 @@ export class FaultInjector {
     };
   }
 
-  async #disturbLinks(rules: readonly FaultRule[], fault?: 'partition' | 'isolate'): Promise<Heal> {
+  /** Kills or pauses the targets. The clients of a site get nothing done meanwhile, as if no message reached them. */
+  #stopAll(targets: readonly string[], stop: (name: string) => Promise<Heal>, random: Random): Promise<Heal> {
+    const stopClients = async (name: string): Promise<Heal> =>
+      this.#disturbSiteClients(partitionRules([[name]]), random);
+    return this.#all(targets.map((name) => () => (areSiteClients(name) ? stopClients(name) : stop(name))));
+  }
+
+  #siteLinks(rules: readonly FaultRule[], random: Random): SiteLinks {
+    return new SiteLinks(this.#world.clients, () => this.#world.faults.links.placed(rules), random);
+  }
+
+  #disturbSiteClients(rules: readonly FaultRule[], random: Random): Heal {
+    const sites = this.#siteLinks(rules, random);
+    sites.begin();
+    return async () => sites.end();
+  }
+
+  async #disturbLinks(rules: readonly FaultRule[], sites: SiteLinks, fault?: 'partition' | 'isolate'): Promise<Heal> {
     await this.#world.faults.links.add(rules, fault);
-    return ({ faults }) => faults.links.end(rules);
+    sites.begin();
+    return ({ faults }) => {
+      sites.end();
+      return faults.links.end(rules);
+    };
   }
 
   async #disturbHosts(disturbed: Partial<HostFaults>): Promise<Heal> {

@@ -28,8 +28,10 @@ import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
 import type { FaultProgress, FaultReport } from './core/report.ts';
 import type { SeenRequests } from './core/seen-requests.ts';
+import { clientsIn } from './core/site-clients.ts';
 import type { Membership, Needs } from './core/targets.ts';
 import { type Trigger } from './core/triggers.ts';
+import { withTurns } from './core/turns.ts';
 import { FaultInjector, type InjectorSources } from './fault-injector.ts';
 import { FaultRun, type FaultRunSources } from './fault-run.ts';
 import type { HistoryReaders } from './history-readers.ts';
@@ -190,7 +192,9 @@ export class FaultPlans {
   async #run(planned: PlannedFaults, { signal, onFault = () => {} }: FaultRunOptions): Promise<FaultReport> {
     this.#lastNumber += 1;
     const number = this.#lastNumber;
-    const running = this.#begin(number, { plan: planned, onFault, leader: await this.#leaderBefore(planned) });
+    const leader = await this.#leaderBefore(planned);
+    const plan = withTurns(planned, this.#sources.members(), this.#sites());
+    const running = this.#begin(number, { plan, onFault, leader });
     const abort = (): void => running.run.abort();
     signal?.addEventListener('abort', abort);
     if (signal?.aborted === true) abort();
@@ -294,7 +298,7 @@ export class FaultPlans {
   }
 
   async #membership(needs: Needs): Promise<Membership> {
-    const { masters, members, nodes, sites } = this.#sources;
+    const { masters, members, nodes } = this.#sources;
     const leaders = needs.leaders ? await this.#leaders() : noLeaders;
     const labels = needs.labels ? await nodeLabels(this.#sources.api) : new Map<string, StringMap>();
     this.#sources.queue.assertOpen('the fault');
@@ -306,7 +310,20 @@ export class FaultPlans {
     const spawned = new Set(actors);
     const children = this.#sources.children().filter((path) => spawned.has(memberOf(path)));
     const own = { clients, actors, children: children.sort() };
-    return { masters: members(), lacking, nodes: nodes(), labels, leaders, sites: sites(), ...own };
+    return { masters: members(), lacking, nodes: nodes(), labels, leaders, sites: this.#sites(), ...own };
+  }
+
+  /** Returns all that is at each site. */
+  #sites(): ReadonlyMap<string, readonly string[]> {
+    const { sites, clients, members, nodes } = this.#sources;
+    const present = new Set([...members(), ...nodes()]);
+    const withClients = new Set(Array.from(clients.values(), ({ site }) => site));
+    return new Map(
+      Array.from(sites(), ([site, placed]) => [
+        site,
+        [...placed.filter((name) => present.has(name)), ...(withClients.has(site) ? [clientsIn(site)] : [])],
+      ]),
+    );
   }
 
   async #compact(): Promise<unknown> {

@@ -230,7 +230,7 @@ export class FaultRun {
     const random = new Random(this.plan.seed, 'step', step.index, round);
     const rounds = this.#rounds.get(step.index) ?? [];
     const { beganMs, member } = rounds[round] ?? { beganMs: this.#sources.fabric.trueMs(), member: concerned };
-    const aimed = member === null ? step : { ...step, action: aimedAt(step.action, member) };
+    const aimed = member === null ? step.action : aimedAt(step.action, member);
     if (rounds[round] === undefined) this.#rounds.set(step.index, [...rounds, { beganMs, member }]);
     this.#setBusy(1);
     const faults: Promise<unknown>[] = [];
@@ -241,7 +241,8 @@ export class FaultRun {
       if (this.#over.has(name)) continue;
       if (!this.#begun.has(name)) await this.#wait(`${name} begins`, beganMs + delayMs);
       if (this.#isAborted && !this.#begun.has(name)) continue;
-      faults.push(this.#runFault(aimed, name, own).then(() => this.#over.add(name)));
+      const action = step.turns?.[index] ?? aimed;
+      faults.push(this.#runFault({ ...step, action }, name, own).then(() => this.#over.add(name)));
     }
     await Promise.all(faults);
     this.#setBusy(-1);

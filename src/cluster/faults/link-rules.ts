@@ -22,10 +22,10 @@ export function linkRules(
     return oneWay ? out : [...out, ...back];
   }
   const pairs = targets.flatMap((from) =>
-    others.flatMap((to) => (oneWay ? [`${from} ${to}`] : [`${from} ${to}`, `${to} ${from}`])),
+    others.flatMap((to) => (oneWay ? [`${from}\n${to}`] : [`${from}\n${to}`, `${to}\n${from}`])),
   );
   return [...new Set(pairs)].map((pair) => {
-    const [from = '', to = ''] = pair.split(' ');
+    const [from = '', to = ''] = pair.split('\n');
     return { from, to, ...fault };
   });
 }

@@ -6,6 +6,7 @@ import type { FaultyClients } from '../fabric/member-faults.ts';
 import type { PodTarget } from '../fabric/pod-faults.ts';
 import type { Targets } from './core/actions.ts';
 import type { PodChoice } from './core/pod-targets.ts';
+import { areSiteClients } from './core/site-clients.ts';
 import { chooseTargets, type Membership, type Needs, needsOf, type TargetChoice } from './core/targets.ts';
 
 export interface ChooserSources {
@@ -32,6 +33,14 @@ export class TargetChooser {
     return names;
   }
 
+  /** Chooses the targets of a fault that clients cannot have, such as one of disks. */
+  async chooseMembers(choices: Targets, random: Random): Promise<readonly string[]> {
+    const chosen = await this.choose(choices, random);
+    const members = chosen.filter((name) => !areSiteClients(name));
+    if (members.length === 0) throw new NotInjectedError(`there are only ${chosen[0]}, which cannot have this fault`);
+    return members;
+  }
+
   /** Chooses the groups of a partition. A member is in two groups only if the plan names it in both. */
   async chooseGroups(
     groups: readonly Targets[],
@@ -48,7 +57,8 @@ export class TargetChooser {
     return groups.map((group) => {
       const chosen = chooseTargets(group, membership, random, taken);
       if (chosen.type === 'nobody') throw new NotInjectedError(chosen.reason);
-      for (const name of chosen.names) if (!mayBeClients || !clients.has(name)) faults.assertEnd(name);
+      for (const name of chosen.names)
+        if (!areSiteClients(name) && !(mayBeClients && clients.has(name))) faults.assertEnd(name);
       taken.push(...chosen.names);
       return chosen.names;
     });

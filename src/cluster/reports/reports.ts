@@ -1,4 +1,5 @@
 /** Makes the Observables `events$`, `logs$` and `messages$` of a cluster from the events of its threads. */
+
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import { type ContainerEnd, containerEndMessage } from '../../kubernetes/protocol/container-end.ts';
@@ -7,9 +8,12 @@ import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
 import { type ReachedMark } from '../../runtime/host/host-world.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import { type HoldReport, holdMessage } from '../../store/coordination/hold-report.ts';
 import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
+import { Holds } from './holds.ts';
 
 export class Reports {
+  readonly holds = new Holds();
   readonly #fabric: Fabric;
   readonly #events$ = new Subject<ClusterEvent>();
   readonly #logs$ = new Subject<LogEntry>();
@@ -56,6 +60,7 @@ export class Reports {
   }
 
   emit(event: ClusterEvent): void {
+    this.holds.take(event);
     this.#events$.next(event);
   }
 
@@ -80,6 +85,8 @@ export class Reports {
           this.#containerEnds$.next(event.entry.fields as ContainerEnd);
         else if (event.entry.message === probeChangeMessage && event.entry.actor.endsWith('/kubelet'))
           this.#probeChanges$.next(event.entry.fields as ProbeChange);
+        else if (event.entry.message === holdMessage)
+          this.holds.note({ holder: event.entry.actor, ...(event.entry.fields as HoldReport) });
         else this.#logs$.next(event.entry);
         return;
       case 'mark':

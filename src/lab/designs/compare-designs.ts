@@ -20,6 +20,7 @@ import type { Recording } from '../reports/core/picture/recording.ts';
 import { loadTexts, planTexts, traitsOf } from './core/experiment.ts';
 import { onlyRegion, placeDesign, regionNames } from './core/regions.ts';
 import type { DesignRun } from './core/run.ts';
+import { hasTurns } from './design-faults.ts';
 import { DesignReport } from './design-report.ts';
 import { memberNames } from './layout.ts';
 import { type DesignTask, type Measurement, measureDesign } from './measure-design.ts';
@@ -92,15 +93,17 @@ function designTaskOf(name: string, design: Design, options: DesignOptions): Omi
     if (isSite && !known.includes(site))
       throw new FaultPlanError(path, `a site among the regions [${known.join(', ')}]`, site);
   }
-  const clients = clientsIn(known.length === 0 ? [onlyRegion] : known, options.clients);
-  const { workload, rate = 10, timeoutMs = 2_000, seconds = 10 } = options;
-  const load = { workload, clients, rate, timeoutMs, lastedMs: seconds * 1_000 };
+  // Turns take minutes, so ten clients in each region would take hours to simulate.
+  const isInTurns = options.faults !== undefined && hasTurns(options.faults);
+  const clients = clientsIn(known.length === 0 ? [onlyRegion] : known, options.clients, isInTurns ? 1 : 10);
+  const { workload, rate = 10, timeoutMs = 2_000, seconds = faults.some(hasTurns) ? null : 10 } = options;
+  const load = { workload, clients, rate, timeoutMs, lastedMs: seconds === null ? null : seconds * 1_000 };
   return { design: name, cluster, regions, links, faults, ...load };
 }
 
 /** Returns the region of each client. */
-function clientsIn(known: readonly string[], given: DesignOptions['clients']): readonly string[] {
-  const counts = given === undefined ? known.map((region) => [region, 10] as const) : Object.entries(given);
+function clientsIn(known: readonly string[], given: DesignOptions['clients'], inEach: number): readonly string[] {
+  const counts = given === undefined ? known.map((region) => [region, inEach] as const) : Object.entries(given);
   if (counts.length === 0) throw new ClusterOptionsError('clients must name at least one region');
   return counts.flatMap(([region, length]) => {
     if (known.includes(region)) return Array.from({ length }, () => region);

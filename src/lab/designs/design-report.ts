@@ -1,13 +1,14 @@
 /** The report of a comparison of designs: a row for each of them, as values, text, CSV, JSON, or an HTML page. */
 
-import { csvQuoted, csvText, profileNote, tableText } from '../reports/core/format.ts';
+import { paragraphText, profileNote, tableText } from '../reports/core/format.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
+import { designsCsv } from './core/csv.ts';
 import { designsPage } from './core/designs-page.ts';
 import { type Experiment, unknownExperiment } from './core/experiment.ts';
 import { type DesignRow, rowOf } from './core/figures.ts';
 import { type DesignRun } from './core/run.ts';
-import { designsTable, faultNotes, tableLegend } from './core/table.ts';
+import { designTables, faultNotes, tableLegend } from './core/table.ts';
 
 export class DesignReport implements LabReport {
   readonly designs: readonly string[];
@@ -30,49 +31,16 @@ export class DesignReport implements LabReport {
     });
   }
 
-  /** A table with a row for each design. */
+  /** Tables of the designs, of their faults, and of their operations in each phase. They fit into 120 columns. */
   get text(): string {
-    const notes = faultNotes(this.runs);
-    const profiles = profileNote(this.runs.map(({ profile }) => profile));
-    const table = `${profiles}\n${tableLegend(this.runs)}\n\n${tableText(designsTable(this.rows()))}`;
-    return notes.length === 0 ? table : `${table}\n\n${notes.join('\n')}`;
+    const legend = `${profileNote(this.runs.map(({ profile }) => profile))}\n${tableLegend(this.runs)}`;
+    const tables = designTables(this.rows()).map(({ table, keys }) => tableText(table, keys));
+    return [paragraphText(legend), ...tables, paragraphText(faultNotes(this.runs).join('\n'))].join('\n\n').trimEnd();
   }
 
   /** Returns CSV with one line for each design and seed. */
   toCsv(): string {
-    const regions = Object.keys(this.rows()[0]?.latency ?? {});
-    const columns = regions.flatMap((region) => [`${region}_p50_ms`, `${region}_p99_ms`]);
-    const others = ['without_service_ms', 'messages_per_write', 'survives', 'failed', 'unclear', 'needless_elections'];
-    const head = [
-      'design',
-      'seed',
-      ...columns,
-      ...others,
-      'profile',
-      'faults',
-      'faults_prevented',
-      'lost_leases',
-      'not_ready_nodes',
-    ];
-    const lines = this.runs.map((run) => {
-      const { profile, latency, unclear, needlessElections } = rowOf(run.design, [run]);
-      const times = regions.flatMap((region) => [latency[region]?.p50.median, latency[region]?.p99.median]);
-      const { design, seed, withoutServiceMs, messagesPerWrite, survives, failed } = run;
-      const counts = [messagesPerWrite, survives, failed, unclear.median, needlessElections.median];
-      const faults = [run.faults.length, run.prevented?.length ?? 0];
-      return [
-        csvQuoted(design),
-        seed,
-        ...times,
-        withoutServiceMs,
-        ...counts,
-        profile,
-        ...faults,
-        run.lostLeases,
-        run.notReadyNodes,
-      ];
-    });
-    return csvText([head, ...lines]);
+    return designsCsv(this.runs);
   }
 
   /** Returns a self-contained HTML page with the question, the conditions, the result and charts. */

@@ -1,6 +1,14 @@
 /** The results of many failovers: distributions for each phase, as values, text, CSV, JSON, or an HTML page. */
 
-import { type Column, csvQuoted, csvText, profileNote, tableOf, tableText } from '../reports/core/format.ts';
+import {
+  type Column,
+  csvQuoted,
+  csvText,
+  paragraphText,
+  profileNote,
+  tableOf,
+  tableText,
+} from '../reports/core/format.ts';
 import type { LabReport } from '../reports/core/report.ts';
 import { reportHtml } from '../reports/report-html.ts';
 import { type Experiment, unknownExperiment } from './core/experiment.ts';
@@ -69,7 +77,7 @@ export class FailoverReport implements LabReport {
       `API WRITES: ${writesNote}`,
       profileNote(this.setups.map(({ profile }) => profile)),
     ];
-    return `${legend.join('\n')}\n\n${tableText(table)}`;
+    return `${paragraphText(legend.join('\n'))}\n\n${tableText(table, 2)}`;
   }
 
   /** Returns CSV with one line for each round. */

@@ -5,9 +5,7 @@
 
 import type { Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { parseFaultPlan } from '../../cluster/faults/core/parse-plan.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
-import type { FaultProgress, FaultReport } from '../../cluster/faults/core/report.ts';
 import { storePath } from '../../cluster/topology/names.ts';
 import type { ReachedMark } from '../../runtime/host/host-world.ts';
 import { attempt, poll } from '../common/attempt.ts';
@@ -15,8 +13,11 @@ import { handOver } from '../common/hand-over.ts';
 import { RunRecorder } from '../recorder/run-recorder.ts';
 import { isStore } from '../replay/core/participants.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
-import { type DesignFault, type DesignRun, gapsOf, masterSites, needlessElections } from './core/run.ts';
-import { type Layout, placeMembers } from './layout.ts';
+import { gapsOf, longestOf } from './core/downtime.ts';
+import { regionOf } from './core/regions.ts';
+import { type DesignRun, masterSites, needlessElections } from './core/run.ts';
+import { faultsOf, hasTurns, type PlanResult, runPlan } from './design-faults.ts';
+import { type Layout, Placement, placeMembers } from './layout.ts';
 import { type Load, runLoad } from './load.ts';
 
 const retryMs = 20;
@@ -28,10 +29,19 @@ const idleMs = 1_000;
 const survivalMs = 15_000;
 /** With a long election timeout, writes are tried for this many timeouts, because votes can be split. */
 const survivalTimeouts = 10;
+/** How long a load without a fixed length goes on after its last fault. */
+const afterFaultsMs = 10_000;
 
 export interface DesignTask extends Layout, Load, Pick<DesignRun, 'design'> {
+  /** The length of the load. Null if it lasts until each master and site has had its turn. */
+  readonly lastedMs: number | null;
   readonly faults: readonly FaultPlan[];
   readonly isDrawn: boolean;
+}
+
+interface Leader {
+  readonly master: string;
+  readonly term: number;
 }
 
 export interface Measurement {
@@ -42,7 +52,7 @@ export interface Measurement {
 
 /** The cluster must have just started. Its masters are killed at the end. */
 export async function measureDesign(cluster: Cluster, task: DesignTask): Promise<Measurement> {
-  const { design, seed, lastedMs } = task;
+  const { design, seed } = task;
   const { roster, options } = cluster.inspection;
   const [first = ''] = roster.voters();
   // Always start with the same leader, because its region decides how long writes take.
@@ -53,25 +63,11 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const statuses = await cluster.storeStatuses();
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
   const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
-  const deposedMs: number[] = [];
-  const leader = { master: first, term: Math.max(...statuses.map(({ term }) => term)) };
-  const elections = followElections(cluster, leader, (atMs) => deposedMs.push(atMs));
   await placeMembers(cluster, task);
-  const recorder = task.isDrawn ? new RunRecorder(cluster.inspection) : null;
   const marks: ReachedMark[] = [];
   const marking = cluster.inspection.marks$.subscribe((mark) => marks.push(mark));
-  const over = new AbortController();
-  const startMs = cluster.nowMs();
-  const failing = runFaults(cluster, task, over.signal);
-  // A wrong plan is refused at once, and its error must not wait for the end of the load.
-  const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
-  const { operations, failures } = await Promise.race([runLoad(cluster, task, over.signal), refused]);
-  recorder?.close();
-  over.abort();
-  elections.unsubscribe();
-  const reports = await Promise.all(failing);
-  const faults = reports.flatMap((report) => faultsOf(report, startMs));
-  const prevented = reports.flatMap((report, index) => preventedOf(report, task.faults[index]));
+  const leader = { master: first, term: Math.max(...statuses.map(({ term }) => term)) };
+  const { recording, ...load } = await measureLoad(cluster, task, leader);
   // A design can be unable to keep a leader on its links. That is a result.
   const isUnusable = (await attempt(() => cluster.ready())).type !== 'done' && !(await canWrite(cluster));
   marking.unsubscribe();
@@ -79,23 +75,66 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   // The masters that die could also be those with the API servers.
   const spareServers = (roster.withPart('apiserver').length || Infinity) - 1;
   const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), spareServers);
-  const withoutServiceMs = gapsOf({ operations, lastedMs }).reduce((most, [from, to]) => Math.max(most, to - from), 0);
-  const load = { lastedMs, operations, failed: failures.length, failures, withoutServiceMs };
-  const sinceStartMs = deposedMs.map((atMs) => atMs - startMs);
-  const counts = { messagesPerWrite, survives, needlessElections: needlessElections(sinceStartMs, faults) };
-  const run = {
-    design,
-    seed,
-    profile: options.profile,
+  const traits = { messagesPerWrite, survives, isUnusable, sites };
+  return { run: { design, seed, profile: options.profile, ...load, ...traits, ...damage }, recording };
+}
+
+/** Runs the load and the faults. */
+async function measureLoad(
+  cluster: Cluster,
+  task: DesignTask,
+  first: Leader,
+): Promise<Omit<DesignRun, 'design' | 'seed' | 'messagesPerWrite' | 'survives'> & Pick<Measurement, 'recording'>> {
+  const startMs = cluster.nowMs();
+  const sinceStartMs = (atMs = cluster.nowMs()): number => atMs - startMs;
+  const terms = [{ atMs: 0, master: first.master }];
+  const deposedMs: number[] = [];
+  const elections = followElections(cluster, first, (master, atMs) => {
+    terms.push({ atMs: sinceStartMs(), master });
+    deposedMs.push(sinceStartMs(atMs));
+  });
+  using placement = new Placement(cluster, task);
+  const recorder = task.isDrawn ? new RunRecorder(cluster.inspection, { clients: false }) : null;
+  const late = new AbortController();
+  const over = new AbortController();
+  let lastedMs = Infinity;
+  const endLoadIn = (delayMs: number): void => {
+    lastedMs = sinceStartMs() + delayMs;
+    cluster.inspection.clock.after(delayMs, () => late.abort());
+  };
+  if (task.lastedMs !== null) endLoadIn(task.lastedMs);
+  const begin = (plan: FaultPlan): Promise<PlanResult> =>
+    runPlan(cluster, plan, { late: late.signal, over: over.signal });
+  const inTurns = task.faults.filter(hasTurns).map(begin);
+  const failing = [...inTurns, ...task.faults.filter((plan) => !hasTurns(plan)).map(begin)];
+  if (task.lastedMs === null) void Promise.allSettled(inTurns).then(() => endLoadIn(afterFaultsMs));
+  // A wrong plan is refused at once, and its error must not wait for the end of the load.
+  const refused = Promise.all(failing).then(() => new Promise<never>(() => {}));
+  const loading = runLoad(cluster, task, {
+    lastedMs: () => lastedMs,
+    regions: () => placement.regions,
+    signal: over.signal,
+    onOperation: (...operation) => recorder?.noteOperation(...operation),
+  });
+  const load = { ...(await Promise.race([loading, refused])), lastedMs };
+  recorder?.close();
+  over.abort();
+  elections.unsubscribe();
+  const { faults, prevented } = faultsOf(await Promise.all(failing), placement.regions, startMs);
+  const leaders = terms.map((term) => {
+    const region = regionOf(placement.regions.members, term.master);
+    return region === undefined ? term : { ...term, region };
+  });
+  return {
     ...load,
-    ...counts,
-    ...damage,
-    isUnusable,
-    sites,
+    failed: load.failures.length,
+    withoutServiceMs: longestOf(gapsOf(load)).ms,
+    needlessElections: needlessElections(deposedMs, faults),
     faults,
     prevented,
+    leaders,
+    recording: recorder?.recording() ?? null,
   };
-  return { run, recording: recorder?.recording() ?? null };
 }
 
 function damageOf(marks: readonly ReachedMark[], hasNodes: boolean): Pick<DesignRun, 'lostLeases' | 'notReadyNodes'> {
@@ -104,44 +143,23 @@ function damageOf(marks: readonly ReachedMark[], hasNodes: boolean): Pick<Design
   return hasNodes ? { lostLeases, notReadyNodes: nodes.size } : { lostLeases };
 }
 
-/** Calls back after each election, with the time at which the former leader was first known to lead no more. */
+/**
+ * Calls back after each election, with its winner and the time at which the former leader was first known to lead no
+ * more.
+ */
 function followElections(
   cluster: Cluster,
-  first: { readonly master: string; readonly term: number },
-  onElection: (deposedMs: number) => void,
+  first: Leader,
+  onElection: (master: string, deposedMs: number) => void,
 ): Subscription {
   let leader = first;
   let deposedMs: number | null = null;
   return cluster.inspection.replicaViews$.subscribe(({ master, role, term }) => {
     if (role !== 'leader' && master === leader.master) deposedMs ??= cluster.nowMs();
     if (role !== 'leader' || term <= leader.term) return;
-    onElection(deposedMs ?? cluster.nowMs());
+    onElection(master, deposedMs ?? cluster.nowMs());
     leader = { master, term };
     deposedMs = null;
-  });
-}
-
-/**
- * Runs the plans until the signal is aborted. The wait for the last replies takes longer in some designs, which must
- * not give them more faults. So a plan ends with the load, or else with the faults that are active then.
- */
-function runFaults(cluster: Cluster, { faults, lastedMs }: DesignTask, signal: AbortSignal): Promise<FaultReport>[] {
-  return faults.map((plan) => {
-    const over = new AbortController();
-    const active = new Set<number>();
-    let isLate = false;
-    const endIfIdle = (): void => void (isLate && active.size === 0 && over.abort());
-    const onFault = ({ number, untilMs }: FaultProgress): void => {
-      if (untilMs === null) active.add(number);
-      else active.delete(number);
-      endIfIdle();
-    };
-    cluster.inspection.clock.after(lastedMs, () => {
-      isLate = true;
-      endIfIdle();
-    });
-    signal.addEventListener('abort', () => over.abort());
-    return cluster.faults.run(plan, { signal: over.signal, onFault });
   });
 }
 
@@ -185,18 +203,4 @@ function canWrite(cluster: Cluster): Promise<boolean> {
     (await attempt(() => cluster.store.put('lab/survives', 'x'))).type === 'done';
   const { tickMs, raft } = cluster.inspection.options.timing;
   return poll(cluster, write, Boolean, Math.max(survivalMs, survivalTimeouts * tickMs * raft.electionTicks), retryMs);
-}
-
-function faultsOf({ faults }: FaultReport, startMs: number): readonly DesignFault[] {
-  return faults.flatMap(({ fault, targets, fromMs, untilMs, prevented }) =>
-    prevented === null ? [{ fault, targets, fromMs: fromMs - startMs, untilMs: untilMs - startMs }] : [],
-  );
-}
-
-function preventedOf({ faults }: FaultReport, plan: FaultPlan | undefined): readonly string[] {
-  const unreached = parseFaultPlan(plan).steps.filter(({ index }) => !faults.some(({ step }) => step === index));
-  return [
-    ...faults.flatMap(({ fault, prevented }) => (prevented === null ? [] : [`${fault}: ${prevented}`])),
-    ...unreached.map(({ fault, index }) => `${fault}: the load ended before steps[${index}] was due`),
-  ];
 }

@@ -80,13 +80,16 @@ export interface DesignOptions {
   readonly regions?: DesignRegions;
   /** The operation that each client runs in a loop. Default: create a ConfigMap through the API, without retries. */
   readonly workload?: OwnWorkload;
-  /** The number of clients in each region. Default: 10 in each. */
+  /** The number of clients in each region. Default: 10 in each, or 1 if `faults` hits each master or site in turn. */
   readonly clients?: Readonly<Record<string, number>>;
   /** Operations per second for each client. Default: 10. */
   readonly rate?: number;
   /** A client fails over to the next master after this time without a response. Default: 2,000. */
   readonly timeoutMs?: number;
-  /** The duration of the load, in cluster time. Faults end with it. Default: 10. */
+  /**
+   * The duration of the load, in cluster time. No fault begins later, but an outage is measured for up to a minute
+   * more. Default: 10, or until each master or site has had its turn.
+   */
   readonly seconds?: number;
   readonly faults?: FaultPlan;
   /** The number of runs of each design, each with a different seed. Default: 10. */

@@ -1,7 +1,7 @@
 /**
- * Records the roles, faults, messages and client calls of a cluster for the timeline chart (the "picture") in the lab's
- * reports. In simulation it only listens, so the run is the same as without it. On real threads it asks the replicas
- * for their roles, and knows their logs only from `noteLog`.
+ * Records the roles, locks, faults, messages and client calls of a cluster for the timeline chart (the "picture") in
+ * the lab's reports. In simulation it only listens, so the run is the same as without it. On real threads it asks the
+ * replicas for their roles, and knows their logs only from `noteLog`.
  */
 
 import { Subscription } from 'rxjs';
@@ -51,7 +51,6 @@ export class RunRecorder {
   readonly #subscription = new Subscription();
   readonly #cluster: ClusterView;
   readonly #startMs: number;
-  readonly #sites: ReadonlyMap<string, readonly string[]>;
   readonly #outages: MasterOutages;
   readonly #targets: FaultTargets | null;
   /** The actor whose state the lane of each master shows: its store, if it has one. */
@@ -69,7 +68,6 @@ export class RunRecorder {
     const { faults, universe, replicaViews$, events$, logs$ } = cluster;
     this.#cluster = cluster;
     this.#startMs = startMs;
-    this.#sites = cluster.sites();
     this.#outages = new MasterOutages(cluster);
     this.#targets = targets
       ? new FaultTargets((name, its) => this.#builder.lanes.noteTarget(name, this.#nowMs(), its))
@@ -84,6 +82,11 @@ export class RunRecorder {
     }
     this.#subscription.add(logs$.subscribe((entry) => this.#noteHealthCheck(entry)));
     this.#subscription.add(events$.subscribe((event) => this.#noteEvent(event)));
+    this.#subscription.add(
+      cluster.holders$.subscribe(({ title, holders }) =>
+        this.#builder.lanes.noteHolders(title, this.#nowMs(), holders),
+      ),
+    );
     if (clients) this.#listenToClients();
   }
 
@@ -109,7 +112,7 @@ export class RunRecorder {
   }
 
   recording(): Recording {
-    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#sites);
+    return this.#builder.recording(this.#endMs ?? this.#nowMs(), this.#cluster.sites());
   }
 
   /** Forgets all but the last `spanMs`. */
@@ -179,6 +182,7 @@ export class RunRecorder {
   }
 
   #noteFact(fact: StoredFact): void {
+    if (fact.type === 'lease') return this.#builder.lanes.noteHolders(fact.title, this.#nowMs(), fact.holders);
     if (fact.type === 'workload' && fact.object.kind === 'Pod')
       return this.#targets?.place(fact.object, fact.isDeleted);
     if (fact.type === 'workload') return this.#builder.lanes.noteWorkload(this.#nowMs(), fact.object, fact.isDeleted);

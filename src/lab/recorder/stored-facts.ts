@@ -1,10 +1,13 @@
 /**
- * Reads from the store what the timeline chart of a run shows: which master holds each elected role, the status of
- * workloads, and pods. `RunRecorder` watches them on real threads, and reads the replicas directly in simulation.
+ * Reads from the store what the timeline chart of a run shows: which master holds each elected role, who holds each
+ * Lease of the user, the status of workloads, and pods. `RunRecorder` watches them on real threads, and reads the
+ * replicas directly in simulation.
  */
+
 import { defer, filter, from, map, merge, mergeMap, type Observable, retry, startWith, switchMap } from 'rxjs';
 import type { ClusterView } from '../../cluster/inspection.ts';
 import { electionKeys } from '../../cluster/topology/names.ts';
+import { nodeLeaseNamespace } from '../../control-plane/apiserver/access/node-authorizer.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { textOf } from '../../store/client/store-client.ts';
 import { prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
@@ -14,11 +17,17 @@ import { prefixOf } from '../checks/core/view.ts';
 
 export type StoredFact =
   | { readonly type: 'holder'; readonly role: string; readonly master: string | null }
+  | { readonly type: 'lease'; readonly title: string; readonly holders: readonly string[] }
   | { readonly type: 'workload'; readonly object: KubernetesObject; readonly isDeleted: boolean };
 
 const workloads = ['deployments', 'statefulsets', 'daemonsets'];
 const prefixes = workloads.map((resource) => prefixOf({ group: 'apps', resource }));
 const podsPrefix = prefixOf({ group: '', resource: 'pods' });
+const leasesPrefix = prefixOf({ group: 'coordination.k8s.io', resource: 'leases' });
+/** The Leases of nodes are many, and no locks. */
+const leaseRange = { ...prefixRange(leasesPrefix), except: [prefixRange(`${leasesPrefix}${nodeLeaseNamespace}/`)] };
+/** The masters' own elections have the lanes of roles. */
+const ownLease = /^kube-system\/(kube-controller-manager|kube-scheduler|apiserver-\w+)$/;
 const roles = new Map<string, string>(Object.entries(electionKeys).map(([role, key]) => [key, role]));
 const retryMs = 500;
 
@@ -34,12 +43,13 @@ export function storedFacts$({ observer: { store, api } }: ClusterView, withPods
       ),
     ),
   );
-  const workloads$ = from(withPods ? [...workloads, 'pods'] : workloads).pipe(
-    mergeMap((resource) => api.watch(resource, { namespace: '' })),
+  const fieldSelector = `metadata.namespace!=${nodeLeaseNamespace}`;
+  const objects$ = from(['leases', ...workloads, ...(withPods ? ['pods'] : [])]).pipe(
+    mergeMap((resource) => api.watch(resource, { namespace: '', fieldSelector })),
     filter(({ type }) => type !== 'BOOKMARK'),
-    map(({ type, object }): StoredFact => ({ type: 'workload', object, isDeleted: type === 'DELETED' })),
+    map(({ type, object }) => objectFact(object, type === 'DELETED')),
   );
-  return merge(...[...holders, workloads$].map((facts$) => facts$.pipe(retry({ delay: retryMs }))));
+  return merge(...[...holders, objects$].map((facts$) => facts$.pipe(retry({ delay: retryMs }))));
 }
 
 /** Reads the facts from the replicas of a simulated cluster, which takes no message. */
@@ -57,7 +67,7 @@ export class FactReader {
     if (keyspace.revision <= this.#revision) return [];
     this.#revision = keyspace.revision;
     const former = this.#known;
-    const ranges = [...[...roles.keys()].map(singleKey), ...this.#prefixes.map(prefixRange)];
+    const ranges = [...[...roles.keys()].map(singleKey), ...this.#prefixes.map(prefixRange), leaseRange];
     const present: KeyValue[] = [];
     for (const range of ranges) keyspace.scan(range, keyspace.revision, (keyValue) => present.push(keyValue) > 0);
     this.#known = new Map(present.map((keyValue) => [keyValue.key, keyValue]));
@@ -70,5 +80,12 @@ export class FactReader {
 function factOf(keyValue: KeyValue, isDeleted: boolean): StoredFact {
   const role = roles.get(keyValue.key);
   if (role !== undefined) return { type: 'holder', role, master: isDeleted ? null : textOf(keyValue) };
-  return { type: 'workload', object: JSON.parse(textOf(keyValue)) as KubernetesObject, isDeleted };
+  return objectFact(JSON.parse(textOf(keyValue)) as KubernetesObject, isDeleted);
+}
+
+function objectFact(object: KubernetesObject, isDeleted: boolean): StoredFact {
+  if (object.kind !== 'Lease') return { type: 'workload', object, isDeleted };
+  const name = `${object.metadata.namespace}/${object.metadata.name}`;
+  const holder: string = isDeleted || ownLease.test(name) ? '' : (object.spec?.holderIdentity ?? '');
+  return { type: 'lease', title: `Lease ${name.replace(/^default\//, '')}`, holders: holder === '' ? [] : [holder] };
 }

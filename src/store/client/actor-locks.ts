@@ -31,6 +31,7 @@ import { argumentProblem, options as optionsOf, wholeNumber } from '../../base/a
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { Contender } from '../coordination/contender.ts';
 import { type Contest, electionContest, lockContest } from '../coordination/contest.ts';
+import type { HoldReport } from '../coordination/hold-report.ts';
 import type { FailedRequest } from '../coordination/lease-holder.ts';
 import { leaseTtlSecondsMax, leaseTtlSecondsMin } from '../replica/limits.ts';
 import type { Fence } from '../replica/recipes/election.ts';
@@ -81,6 +82,7 @@ export class ActorLocks {
   readonly #context: StreamContext<ActorLocksArgs>;
   readonly #stop$: Observable<unknown>;
   readonly #store: StoreClient;
+  readonly #report: (hold: HoldReport) => void;
   /** The number of locks and elections for which the actor has not sent the last request. */
   readonly #open$ = new BehaviorSubject(0);
   /** Releases outlive the subscriptions that cause them. */
@@ -88,7 +90,13 @@ export class ActorLocks {
   readonly #refused$ = new Subject<object>();
   #isStopping = false;
 
-  constructor(store: StoreClient, context: StreamContext<ActorLocksArgs>, stop$: Observable<unknown>) {
+  constructor(
+    store: StoreClient,
+    context: StreamContext<ActorLocksArgs>,
+    stop$: Observable<unknown>,
+    report: (hold: HoldReport) => void,
+  ) {
+    this.#report = report;
     this.#context = context;
     this.#stop$ = stop$;
     this.#store = store;
@@ -126,12 +134,17 @@ export class ActorLocks {
       const problem = argumentProblem('options', lockOptions, options);
       if (problem !== null) throw invalidRequest(`${contest.title}: ${problem}`);
       let ending: AbortController | null = null;
-      const end = (): void => ending?.abort(new Error(`the ${contest.title} is not held any more`));
+      const end = (): void => {
+        if (ending === null || ending.signal.aborted) return;
+        this.#report({ title: contest.title, isHeld: false });
+        ending.abort(new Error(`the ${contest.title} is not held any more`));
+      };
       return this.#fences$(contest, options?.ttlSeconds).pipe(
         map((fence) => {
           end();
           if (fence === null) return null;
           ending = new AbortController();
+          this.#report({ title: contest.title, isHeld: true });
           const writes = fencedWrites(this.#store, fence, contest.title, () => this.refuse(fence));
           return { fence, signal: ending.signal, ...writes };
         }),

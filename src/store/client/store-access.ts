@@ -2,12 +2,14 @@
  * Gives an actor that the user has spawned its access to the store and to locks. Each of the two connects when it is
  * first used.
  */
+
 import { defer, ignoreElements, map, merge, NEVER, type Observable, of, Subject } from 'rxjs';
 import type { StreamContext } from '../../runtime/actor/actor.ts';
 import { subscription } from '../../runtime/actor/messages.ts';
 import { askOutcome, sleep } from '../../runtime/spawned/actor-messenger.ts';
 import { markCallSite } from '../../runtime/spawned/call-sites.ts';
 import type { ServicesHost } from '../../runtime/spawned/services.ts';
+import { holdMessage } from '../coordination/hold-report.ts';
 import type { StoreRef } from '../protocol/store.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import type { StoreReply } from '../replica/store-request.ts';
@@ -25,13 +27,13 @@ export interface StoreAccessArgs extends ActorLocksArgs {
 
 export class StoreAccess {
   readonly #context: StreamContext<StoreAccessArgs>;
-  readonly #host: Pick<ServicesHost, 'keep'>;
+  readonly #host: ServicesHost;
   #stop$: Subject<void> | undefined;
   #locks: ActorLocks | undefined;
   #store: StoreClient | undefined;
   #replicas: readonly StoreRef[] = [];
 
-  constructor(context: StreamContext<StoreAccessArgs>, host: Pick<ServicesHost, 'keep'>) {
+  constructor(context: StreamContext<StoreAccessArgs>, host: ServicesHost) {
     this.#context = context;
     this.#host = host;
   }
@@ -39,7 +41,9 @@ export class StoreAccess {
   get locks(): ActorLocks {
     if (this.#locks !== undefined) return this.#locks;
     this.#stop$ = new Subject();
-    this.#locks = new ActorLocks(this.store, this.#context, this.#stop$);
+    this.#locks = new ActorLocks(this.store, this.#context, this.#stop$, (fields) =>
+      this.#host.emit({ type: 'log', level: 'debug', message: holdMessage, fields }),
+    );
     this.#host.keep(this.#locks.upkeep$);
     return this.#locks;
   }

@@ -65,16 +65,21 @@ export function choicesOf(action: PlannedAction): Targets {
   return 'targets' in action ? action.targets : [];
 }
 
+/** Replaces each target of an action. */
+export function withChoices(action: PlannedAction, replace: (choice: TargetChoice) => TargetChoice): PlannedAction {
+  const replaced = (targets: Targets): Targets => targets.map(replace);
+  if (action.type === 'partition') return { ...action, groups: action.groups.map(replaced) };
+  if (action.type === 'links')
+    return { ...action, targets: replaced(action.targets), to: action.to && replaced(action.to) };
+  return 'targets' in action ? { ...action, targets: replaced(action.targets) } : action;
+}
+
 /** Replaces the target `that member` by a name. */
 export function aimedAt(action: PlannedAction, member: string): PlannedAction {
-  const named = (targets: Targets): Targets =>
-    targets.map((each) =>
-      each.type === 'concerned' ? { type: 'name', name: each.part === '' ? member : `${member}/${each.part}` } : each,
-    );
   if (action.type === 'request') return { ...action, sender: member };
-  if (action.type === 'partition') return { ...action, groups: action.groups.map(named) };
-  if (action.type === 'links') return { ...action, targets: named(action.targets), to: action.to && named(action.to) };
-  return 'targets' in action ? { ...action, targets: named(action.targets) } : action;
+  return withChoices(action, (each) =>
+    each.type === 'concerned' ? { type: 'name', name: each.part === '' ? member : `${member}/${each.part}` } : each,
+  );
 }
 
 /** Returns the sides of a partition, such as `a | b, c`. */

@@ -43,6 +43,8 @@ export interface PlannedStep {
   readonly forMs: number | null;
   /** What ends the fault before that time, or null. */
   readonly until: Trigger | null;
+  /** The action of each fault, if the targets take turns. turns.ts adds it when the plan begins. */
+  readonly turns?: readonly PlannedAction[];
 }
 
 export interface PlannedFaults {
@@ -112,7 +114,19 @@ function parseStep(step: Values, index: number, names: readonly unknown[]): Plan
   const planned = action(values[fault] as never, values as never);
   if (values['when'] === undefined && choicesOf(planned).some(({ type }) => type === 'concerned'))
     throw new FaultPlanError(`${path}.when`, "the trigger that 'that member' refers to", 'nothing');
-  return { index, fault, action: planned, ...timingOf(values, path, index, names) };
+  const each = choicesOf(planned).filter(({ type }) => type === 'each');
+  if (each.length > 0) checkTurns(values, path, each.length);
+  // The number of turns is known only when the plan begins.
+  const timing = each.length > 0 ? { times: 1, ...values } : values;
+  return { index, fault, action: planned, ...timingOf(timing, path, index, names) };
+}
+
+function checkTurns(values: Values, path: string, targets: number): void {
+  if (targets > 1) throw new FaultPlanError(path, "only one target that begins with 'each'", String(targets));
+  if (values['every'] === undefined)
+    throw new FaultPlanError(`${path}.every`, "the time between the faults of a target with 'each'", 'nothing');
+  const other = ['times', 'when'].find((name) => values[name] !== undefined);
+  if (other !== undefined) throw new FaultPlanError(path, `${other} or a target with 'each'`, 'both');
 }
 
 function requireFields(values: Values, path: string, needs: Fields): void {

@@ -13,10 +13,10 @@ export type FaultDuration = string | number;
  * that is resolved when the fault begins: `leader`, `controllers leader`, `scheduler leader`, `follower`, `random
  * master`, `random node`, `every follower`, `every node`, `30% of nodes`, `majority of masters`. Each can be followed
  * by a component: `leader/store`. Nodes can be chosen by their labels: `random node with zone=a`. In `compare`, `site
- * eu` means all members of a region. `that member` is the member that triggered `when`. A list combines targets.
- * Single controllers are components, too: `controllers leader/controllers/job-controller`. `random actor` is a spawned
- * actor, and `random child` one of their descendants. `kill`, `pause` and the network faults also take pods, as in
- * `FaultPods`.
+ * eu` means all members and clients of a region. `each master` and `each site` get one fault after another, as far
+ * apart as `every` says. `that member` is the member that triggered `when`. A list combines targets. Single controllers
+ * are components, too: `controllers leader/controllers/job-controller`. `random actor` is a spawned actor, and `random
+ * child` one of their descendants. `kill`, `pause` and the network faults also take pods, as in `FaultPods`.
  */
 export type FaultTarget = string | readonly string[];
 

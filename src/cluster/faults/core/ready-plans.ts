@@ -10,6 +10,15 @@ export const readyFaultPlans = {
       { after: 'second', at: '2s', kill: 'master-2', for: '1s' },
     ],
   },
+  'each-failure': {
+    description: 'crashes and cuts off each master in turn, and then each site, for ten seconds each',
+    steps: [
+      { name: 'crashes', at: '2s', every: '20s', kill: 'each master', for: '10s' },
+      { name: 'cuts', after: 'crashes', at: '10s', every: '20s', isolate: 'each master', for: '10s' },
+      { name: 'sites', after: 'cuts', at: '10s', every: '20s', kill: 'each site', for: '10s' },
+      { after: 'sites', at: '10s', every: '20s', isolate: 'each site', for: '10s' },
+    ],
+  },
   'majority-lost': {
     description: 'kills a majority of the masters and restarts them; no writes are possible in between',
     steps: [{ at: '1s', kill: 'majority of masters', for: '5s' }],

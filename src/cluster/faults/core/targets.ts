@@ -22,6 +22,8 @@ export type TargetChoice =
   /** The member that the `when` of the step is about. */
   | { readonly type: 'concerned'; readonly part: string }
   | { readonly type: 'site'; readonly name: string }
+  /** One master or site after another, with a fault for each. See turns.ts. */
+  | { readonly type: 'each'; readonly of: 'master' | 'site'; readonly part: string }
   /**
    * Pods that are chosen by a selector. A pod that is named has the type `name` instead, because `pod/NAME` can also be
    * the child of a spawned actor `pod`.
@@ -59,7 +61,7 @@ export interface Membership {
   readonly labels: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** The names of the pods among which each choice of pods can choose. */
   readonly pods?: ReadonlyMap<PodChoice, readonly string[]>;
-  /** The members of each site. */
+  /** The members of each site, and the name of its clients if it has some. */
   readonly sites?: ReadonlyMap<string, readonly string[]>;
   /** The leaders. Null for a role without a leader. */
   readonly leaders: {
@@ -83,6 +85,7 @@ const labelledForm = new RegExp(
 );
 const concernedForm = new RegExp(`^that member${part}$`);
 const siteForm = /^site (\S+)$/;
+const eachForm = new RegExp(`^each (?:master${part}|(site))$`);
 const actorForm = /^actor (\S+)$/;
 const nameForm = new RegExp(`^${segment}(?:/${segment})*$`);
 
@@ -94,6 +97,7 @@ export const targetPattern = [
   labelledForm,
   concernedForm,
   siteForm,
+  eachForm,
   actorForm,
   nameForm,
 ]
@@ -132,6 +136,8 @@ export function readTarget(text: string): TargetChoice | undefined {
   if (concerned !== null) return { type: 'concerned', part: concerned[1] ?? '' };
   const [, site] = siteForm.exec(text) ?? [];
   if (site !== undefined) return { type: 'site', name: site };
+  const each = eachForm.exec(text);
+  if (each !== null) return { type: 'each', of: each[2] === undefined ? 'master' : 'site', part: each[1] ?? '' };
   const [, actor] = actorForm.exec(text) ?? [];
   if (actor !== undefined) return { type: 'actor', actor };
   const pods = readPodChoice(text);
@@ -169,7 +175,7 @@ function chooseOne(
   random: Random,
 ): readonly string[] {
   if (choice.type === 'name') return [choice.name];
-  if (choice.type === 'concerned') return [];
+  if (choice.type === 'concerned' || choice.type === 'each') return [];
   if (choice.type === 'site') return membership.sites?.get(choice.name) ?? [];
   if (choice.type === 'pods') {
     const all = membership.pods?.get(choice.pods) ?? [];
@@ -225,6 +231,7 @@ function reasonOf(choice: TargetChoice): string {
   if (choice.type === 'site') return `no member is in the site ${choice.name}`;
   if (choice.type === 'pods') return `there are no running ${describePods(choice.pods)} to choose from`;
   if (choice.type === 'actor') return `no actor ${choice.actor} was spawned`;
-  const labelled = choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
+  const labelled =
+    choice.type === 'each' || choice.labels === null ? '' : ` with ${formatLabelSelector(choice.labels)}`;
   return `there is no ${choice.of}${labelled} to choose from`;
 }

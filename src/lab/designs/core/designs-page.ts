@@ -7,12 +7,13 @@ import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';
 import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
 import { type Experiment, setupItems } from './experiment.ts';
-import { type DesignRow, rowOf } from './figures.ts';
+import { type DesignRow, type PhaseRow, rowOf } from './figures.ts';
 import { drawnRunsMax, latencyCharts } from './latency-charts.ts';
 import { intervalCharts, type Measure, quoted, resultSentence } from './measures.ts';
+import { type Phase, phases } from './phases.ts';
 import { inRegion } from './regions.ts';
 import type { DesignRun } from './run.ts';
-import { faultNotes, pageTables, tableLegend } from './table.ts';
+import { designTables, faultNotes, tableLegend } from './table.ts';
 
 const namesMax = 3;
 
@@ -22,14 +23,14 @@ export function designsPage(
   experiment: Experiment,
 ): ReportPage {
   const designs = rows.map(({ design }) => design);
-  const { outages, latencies, elections } = measuresOf(rows, runs);
+  const { outages, local, latencies, elections } = measuresOf(rows, runs);
   // Without trouble, the downtime is only the pause between two operations.
   const hasTrouble = runs.some(({ faults, failed }) => faults.length > 0 || failed > 0);
-  const tables = Object.entries(pageTables(rows)).map(([label, table]) => ({ type: 'table', label, table }) as const);
+  const tables = designTables(rows).map(({ label, table }) => ({ type: 'table', label, table }) as const);
   const figures: ReportSection = {
     title: 'Figures',
     blocks: [
-      intervalCharts([...outages, ...latencies, elections]),
+      intervalCharts([...outages, ...local, ...latencies.flat(), elections]),
       ...tables,
       { type: 'note', text: tableLegend(runs) },
     ],
@@ -43,7 +44,7 @@ export function designsPage(
   };
   return {
     title: questionOf(designs, faultNamesOf(experiment, runs)),
-    result: resultSentence([...(hasTrouble ? outages : []), ...latencies], 'run'),
+    result: resultSentence([...(hasTrouble ? outages : []), ...(latencies[0] ?? [])], 'run'),
     warnings: [...rows.flatMap(warningsOf), ...faultNotes(runs)],
     conditions: conditionsOf(designs, runs, experiment),
     sections: rows.length === 0 ? [] : [figures, course, ...firstRuns(designs, experiment)],
@@ -52,39 +53,53 @@ export function designsPage(
 
 const courseNote = `Each line is one run, up to the first ${drawnRunsMax}. An operation counts at the time when it ended. An indeterminate operation failed, but may have taken effect.`;
 
-function warningsOf({ design, unusableRuns, latency }: DesignRow): readonly string[] {
-  const unserved = Object.keys(latency).filter((region) => latency[region] === null);
+function warningsOf({ design, unusableRuns, withoutServiceIn }: DesignRow): readonly string[] {
+  const unserved = Object.keys(withoutServiceIn).filter((region) => withoutServiceIn[region]?.isAtLeast);
   return [
     ...(unusableRuns === 0 ? [] : [`${quoted(design)} had no leader at the end of ${countText(unusableRuns, 'run')}.`]),
     ...unserved.map(
       (region) =>
-        `${quoted(design)} is not ranked by latency${inRegion(region)}, because it had a run without a success.`,
+        `The downtime of ${quoted(design)}${inRegion(region)} is longer than shown, because it had not ended a minute after the load.`,
     ),
   ];
 }
 
-function measuresOf(
-  rows: readonly DesignRow[],
-  runs: readonly DesignRun[],
-): { readonly outages: readonly Measure[]; readonly latencies: readonly Measure[]; readonly elections: Measure } {
+interface Measures {
+  readonly outages: readonly Measure[];
+  /** The downtime in each region, if there are several. */
+  readonly local: readonly Measure[];
+  /** For each phase that has operations, the latency in each region. */
+  readonly latencies: readonly (readonly Measure[])[];
+  readonly elections: Measure;
+}
+
+function measuresOf(rows: readonly DesignRow[], runs: readonly DesignRun[]): Measures {
   const singles = groupBy(
     runs.map((run) => rowOf(run.design, [run])),
     ({ design }) => design,
   );
-  // A design has no latency unless each of its runs has one, as in the table.
   const measure = (name: string, unit: string, valueOf: (row: DesignRow) => number | undefined): Measure => {
     const samplesOf = (row: DesignRow): readonly number[] =>
-      valueOf(row) === undefined ? [] : (singles.get(row.design) ?? []).flatMap((single) => valueOf(single) ?? []);
+      (singles.get(row.design) ?? []).flatMap((single) => valueOf(single) ?? []);
     return { name, unit, setups: rows.map((row) => ({ name: row.design, samples: samplesOf(row) })) };
   };
+  const regions = Object.keys(rows[0]?.latency ?? {});
+  const hasFaults = runs.some(({ faults }) => faults.length > 0);
+  const latencyIn = (region: string, phase: Phase): Measure => {
+    const isMeant = (own: PhaseRow): boolean => own.region === region && own.phase === phase;
+    const name = `median latency${inRegion(region)}${hasFaults ? ` ${phase} the faults` : ''}`;
+    return measure(name, 'ms', (row) => row.phases.find(isMeant)?.latency?.p50.median);
+  };
+  const measured = phases.filter((phase) => rows.some((row) => row.phases.some((own) => own.phase === phase)));
   return {
     outages: [
       measure('downtime', 'ms', ({ withoutService }) => withoutService.median),
       measure('failure count', 'failed operations per run', ({ failed }) => failed.median),
     ],
-    latencies: Object.keys(rows[0]?.latency ?? {}).map((region) =>
-      measure(`median latency${inRegion(region)}`, 'ms', ({ latency }) => latency[region]?.p50.median),
+    local: (regions.length > 1 ? regions : []).map((region) =>
+      measure(`downtime${inRegion(region)}`, 'ms', ({ withoutServiceIn }) => withoutServiceIn[region]?.median),
     ),
+    latencies: measured.map((phase) => regions.map((region) => latencyIn(region, phase))),
     elections: measure('spurious elections', 'elections per run', (row) => row.needlessElections.median),
   };
 }

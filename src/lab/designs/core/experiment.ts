@@ -126,7 +126,7 @@ interface Load {
   readonly workload?: unknown;
   readonly rate: number;
   readonly timeoutMs: number;
-  readonly lastedMs: number;
+  readonly lastedMs: number | null;
   readonly regions: Regions;
 }
 
@@ -137,11 +137,12 @@ export function loadTexts({ clients, workload, rate, timeoutMs, lastedMs, region
   );
   const work = workload === undefined ? 'creates ConfigMaps' : 'runs a custom workload';
   const pace = rate === Infinity ? 'without pauses' : `at ${rate} per second`;
+  const time = lastedMs === null ? 'until the last fault is over' : `for ${durationText(lastedMs)}`;
   const trips = Object.entries(regions.roundTripMs).flatMap(([from, row]) =>
     Object.entries(row).map(([to, ms]) => `${from}–${to} ${ms} ms`),
   );
   return [
-    `${listText(groups)}, for ${durationText(lastedMs)}. Each ${work} ${pace}, with a timeout of ${durationText(timeoutMs)}.`,
+    `${listText(groups)}, ${time}. Each ${work} ${pace}, with a timeout of ${durationText(timeoutMs)}.`,
     ...(trips.length === 0 ? [] : [`Round trips: ${trips.join(', ')}.`]),
   ];
 }

@@ -91,6 +91,23 @@ export function distribute(
   return Object.fromEntries(sites.map((site) => [site, membersIn(site)]));
 }
 
+/**
+ * Places a master that has joined in the region that has the fewest of `present`, among those that have had a master.
+ * So it goes where the master was that it replaces.
+ */
+export function withJoined(regions: Regions, master: string, present: readonly string[]): Regions {
+  const countIn = (region: string): number =>
+    present.filter((name) => regionOf(regions.members, name) === region).length;
+  const used = Object.keys(regions.members).filter((region) => regions.members[region]?.some(isMasterName));
+  const [emptiest] = used.toSorted((one, other) => countIn(one) - countIn(other));
+  if (emptiest === undefined || regionOf(regions.members, master) !== undefined) return regions;
+  return { ...regions, members: { ...regions.members, [emptiest]: [...(regions.members[emptiest] ?? []), master] } };
+}
+
+function isMasterName(name: string): boolean {
+  return name.startsWith('master-');
+}
+
 /** Returns the rules that delay the links between regions. */
 export function regionLinks(regions: Regions): readonly FaultRule[] {
   const assigned = Object.entries(regions.members).flatMap(([region, own]) => own.map((name) => ({ region, name })));
@@ -112,7 +129,7 @@ export function regionNames({ roundTripMs }: DesignRegions): readonly string[] {
   return [...new Set(Object.entries(roundTripMs).flatMap(([left, row]) => [left, ...Object.keys(row)]))];
 }
 
-function regionOf(members: Regions['members'], member: string): string | undefined {
+export function regionOf(members: Regions['members'], member: string): string | undefined {
   return Object.keys(members).find((region) => members[region]?.includes(member));
 }
 

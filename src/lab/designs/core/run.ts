@@ -15,6 +15,8 @@ export interface Operation {
 /** An operation that failed. If it is indeterminate, it may have had an effect. */
 export interface FailedOperation extends Operation {
   readonly isUnclear: boolean;
+  /** The region of its client. */
+  readonly region: string;
 }
 
 /** A region with masters. */
@@ -29,7 +31,14 @@ export interface MasterSite {
 }
 
 /** A fault during the load. The times count from the start of the load. */
-export type DesignFault = Pick<InjectedFault, 'targets' | 'fromMs' | 'untilMs'> & { readonly fault: string };
+export interface DesignFault extends Pick<InjectedFault, 'targets' | 'fromMs' | 'untilMs'> {
+  /** Its kind, such as `kill`. */
+  readonly fault: string;
+  /** The words of its step, such as `kill leader` or `isolate site eu`. */
+  readonly name: string;
+  /** Set if its step hits each master or each site in turn. */
+  readonly isTurn?: true;
+}
 
 export interface DesignRun {
   readonly design: string;
@@ -38,6 +47,11 @@ export interface DesignRun {
   readonly profile?: string;
   /** The length of the load, in milliseconds. */
   readonly lastedMs: number;
+  /**
+   * When the last client stopped. After `lastedMs`, the clients of each region go on until one more operation has
+   * succeeded, for up to a minute.
+   */
+  readonly untilMs?: number;
   /** The successful operations by client region, in order of completion. */
   readonly operations: Readonly<Record<string, readonly Operation[]>>;
   /** The number of operations that failed. */
@@ -59,6 +73,8 @@ export interface DesignRun {
   /** The number of masters that could be killed, one after another, while writes still succeeded. */
   readonly survives: number;
   readonly faults: readonly DesignFault[];
+  /** The first leader of the store and each later one, with its region if there are regions. */
+  readonly leaders?: readonly { readonly atMs: number; readonly master: string; readonly region?: string }[];
   /** The faults that were not injected or had no effect, each as its kind and the reason. */
   readonly prevented?: readonly string[];
 }
@@ -101,24 +117,14 @@ export function masterSites(
   });
 }
 
-/** Returns the times between the successes of all clients. */
-export function gapsOf({ operations, lastedMs }: Pick<DesignRun, 'operations' | 'lastedMs'>): [number, number][] {
-  const all = Object.values(operations).flat();
-  const ends = all.map(({ atMs, ms }) => Math.min(atMs + ms, lastedMs));
-  // No operation can succeed before the shortest latency has passed, so that time is no outage.
-  const firstMs = all.length === 0 ? 0 : all.reduce((least, { ms }) => Math.min(least, ms), lastedMs);
-  const moments = [firstMs, ...ends.toSorted((one, other) => one - other), lastedMs];
-  return moments.slice(1).map((untilMs, index) => [moments[index] ?? 0, untilMs]);
-}
-
 /** Returns the operations that were due while a client waited for this one, and that it could not begin in time. */
 export function missedOperations(
   { atMs, ms }: Operation,
   hasSucceeded: boolean,
-  { rate, timeoutMs, lastedMs }: { readonly rate: number; readonly timeoutMs: number; readonly lastedMs: number },
-): readonly FailedOperation[] {
+  { rate, timeoutMs }: { readonly rate: number; readonly timeoutMs: number },
+): readonly Operation[] {
   if (rate === Infinity || (hasSucceeded && ms <= timeoutMs)) return [];
   const everyMs = 1_000 / rate;
-  const length = Math.floor(Math.min(ms, lastedMs - atMs) / everyMs) - 1;
-  return Array.from({ length }, (_, index) => ({ atMs: atMs + (index + 1) * everyMs, ms: 0, isUnclear: false }));
+  const length = Math.floor(ms / everyMs) - 1;
+  return Array.from({ length }, (_, index) => ({ atMs: atMs + (index + 1) * everyMs, ms: 0 }));
 }

@@ -1,67 +1,139 @@
 /**
- * Builds the table of `compare`, with a row for each design (a named set of cluster options), for both the text and the
- * HTML report.
+ * Builds the tables of `compare` for both the text and the HTML report. They have rows for each design (a named set of
+ * cluster options), for each of its faults, and for each region and phase of its load.
  */
 import { groupBy } from '../../common/core/collections.ts';
 import { type Column, countText, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
 import { confidentSamples } from '../../reports/core/statistics.ts';
-import type { DesignRow, Figure, LatencyFigures } from './figures.ts';
-import { inRegion } from './regions.ts';
-import { type DesignRun } from './run.ts';
+import type { DesignRow, DowntimeFigures, FaultRow, Figure, PhaseRow } from './figures.ts';
+import { inRegion, onlyRegion } from './regions.ts';
+import type { DesignRun } from './run.ts';
 
-type Columns = readonly Column<DesignRow>[];
-
-const name: Column<DesignRow> = ['Design', (row) => row.design];
-const downtime: Columns = [
-  ['Downtime', ({ withoutService }) => `${figureText(withoutService, 2, 1_000)} s`],
-  ['Max downtime', ({ withoutService }) => secondsText(withoutService.worst, 2)],
-];
-const messages: Column<DesignRow> = ['Messages/write', ({ messagesPerWrite }) => figureText(messagesPerWrite)];
-const failures: Columns = [
-  ['Tolerates', survivalText],
-  ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
-  ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
-  ['Lost Leases', ({ lostLeases }) => figureText(lostLeases, 0)],
-  ['NotReady nodes', ({ notReadyNodes }) => (notReadyNodes === null ? 'no nodes' : figureText(notReadyNodes, 0))],
-];
-
-export function designsTable(rows: readonly DesignRow[]): Table {
-  const profile: Column<DesignRow> = ['Profile', (row) => row.profile ?? ''];
-  const profiles = new Set(rows.map((row) => row.profile)).size > 1 ? [profile] : [];
-  const latencies = latencyColumns(rows, '');
-  return tableOf(rows, [name, ...profiles, ...latencies, ...downtime, messages, ...failures, ...siteColumns(rows)]);
+export interface LabelledTable {
+  readonly label: string;
+  readonly table: Table;
+  /** The number of columns at the left that say which row this is. */
+  readonly keys: number;
 }
 
-/** Returns the figures in two tables, because one is too wide for a page. */
-export function pageTables(rows: readonly DesignRow[]): Readonly<Record<'Availability' | 'Performance', Table>> {
-  return {
-    Availability: tableOf(rows, [name, ...downtime, ...failures, ...siteColumns(rows)]),
-    Performance: tableOf(rows, [name, ...latencyColumns(rows, ', p50 / p99 (ms)'), messages]),
-  };
+type OfDesign<Row> = Row & Pick<DesignRow, 'design'>;
+
+const name: Column<Pick<DesignRow, 'design'>> = ['Design', ({ design }) => design];
+/** A cell lists this many moves of the leader. */
+const movesShown = 2;
+
+/** Leaves out the tables that would have no rows. */
+export function designTables(rows: readonly DesignRow[]): readonly LabelledTable[] {
+  const regions = Object.keys(rows[0]?.latency ?? {});
+  const faults = rows.flatMap(({ design, faults: own }) => own.map((fault) => ({ design, ...fault })));
+  const phases = rows.flatMap(({ design, phases: own }) => own.map((phase) => ({ design, ...phase })));
+  return [
+    { label: 'Availability', keys: 1, table: availabilityTable(rows, regions) },
+    { label: 'Faults', keys: 2, table: faultsTable(faults, regions) },
+    { label: 'Operations', ...phasesTable(phases, faults.length > 0) },
+    { label: 'Properties', keys: 1, table: propertiesTable(rows) },
+  ].filter(({ table }) => table.length > 1);
 }
 
-function latencyColumns(rows: readonly DesignRow[], unit: string): Columns {
-  return Object.keys(rows[0]?.latency ?? {}).map((region) => [
-    `Latency${inRegion(region)}${unit}`,
-    ({ latency }) => latencyText(latency[region] ?? null),
+function availabilityTable(rows: readonly DesignRow[], regions: readonly string[]): Table {
+  return tableOf<DesignRow>(rows, [
+    name,
+    ...downtimeColumns(regions, (downtime) => figureText(downtime, 2, 1_000)),
+    ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
+    ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
+    ['Lost Leases', ({ lostLeases }) => figureText(lostLeases, 0)],
+    ...when<DesignRow>(
+      rows.some(({ notReadyNodes }) => notReadyNodes !== null),
+      ['NotReady nodes', ({ notReadyNodes }) => (notReadyNodes === null ? 'no nodes' : figureText(notReadyNodes, 0))],
+    ),
   ]);
 }
 
-function siteColumns(rows: readonly DesignRow[]): Columns {
-  if (rows.every(({ sites }) => sites.length === 0)) return [];
-  return [
-    ['Masters in', ({ sites }) => sites.map((site) => `${site.name} ${site.masters}`).join(', ')],
-    [
-      'Sites that may fail',
-      ({ sites }) => sites.flatMap((site) => (site.mayFail ? site.name : [])).join(' or ') || 'none',
-    ],
+/** There are many rows, so they have no intervals. */
+function faultsTable(faults: readonly OfDesign<FaultRow>[], regions: readonly string[]): Table {
+  return tableOf<OfDesign<FaultRow>>(faults, [
+    name,
+    ['Fault', (fault) => fault.name],
+    ...downtimeColumns(regions, ({ median }) => (median / 1_000).toFixed(2)),
+    ['Leader', leadersText],
+  ]);
+}
+
+function downtimeColumns(
+  regions: readonly string[],
+  numberOf: (downtime: Figure) => string,
+): readonly Column<DowntimeFigures>[] {
+  const bound = (isAtLeast: boolean): string => (isAtLeast ? 'at least ' : '');
+  const textOf = (downtime: DowntimeFigures['withoutService'] | undefined): string =>
+    downtime === undefined ? '-' : `${bound(downtime.isAtLeast)}${numberOf(downtime)} s`;
+  const ofRegion = (region: string): Column<DowntimeFigures> => [
+    `In ${region}`,
+    ({ withoutServiceIn }) => textOf(withoutServiceIn[region]),
   ];
+  return [
+    ['Downtime', ({ withoutService }) => textOf(withoutService)],
+    ['Max', ({ withoutService: { worst, isAtLeast } }) => `${bound(isAtLeast)}${secondsText(worst, 2)}`],
+    ...(regions.length > 1 ? regions.map(ofRegion) : []),
+  ];
+}
+
+/** With regions, a master's number matters less than its region. */
+function leadersText({ leaders }: FaultRow): string {
+  const placeOf = (leader: string): string => leader.replace(/^\S+ in /, '');
+  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'stayed' : `${placeOf(from)} to ${placeOf(to)}`));
+  const counted = Array.from(groups, ([text, own]) => ({
+    text,
+    times: own.reduce((sum, { times }) => sum + times, 0),
+  }));
+  const texts = counted
+    .toSorted((one, other) => other.times - one.times)
+    .map(({ text, times }) => (counted.length === 1 ? text : `${text} (${times})`));
+  return [...texts.slice(0, movesShown), ...(texts.length > movesShown ? ['...'] : [])].join(', ');
+}
+
+function phasesTable(phases: readonly OfDesign<PhaseRow>[], hasFaults: boolean): Omit<LabelledTable, 'label'> {
+  const hasRegions = phases.some(({ region }) => region !== onlyRegion);
+  const keys = [
+    name,
+    ...when<PhaseRow>(hasRegions, ['Clients', ({ region }) => inRegion(region).trim()]),
+    ...when<PhaseRow>(hasFaults, ['Phase', ({ phase }) => phase]),
+  ];
+  const table = tableOf<OfDesign<PhaseRow>>(phases, [
+    ...keys,
+    ['Latency p50 (ms)', ({ latency }) => (latency === null ? '-' : figureText(latency.p50))],
+    ['p99 (ms)', ({ latency }) => (latency === null ? '-' : figureText(latency.p99))],
+    ['Succeeded', ({ succeeded }) => figureText(succeeded, 0)],
+    ['Failed', ({ failed }) => figureText(failed, 0)],
+  ]);
+  return { keys: keys.length, table };
+}
+
+function propertiesTable(rows: readonly DesignRow[]): Table {
+  const mayFail = ({ sites }: DesignRow): string =>
+    sites.flatMap((site) => (site.mayFail ? site.name : [])).join(' or ');
+  return tableOf<DesignRow>(rows, [
+    name,
+    ...when<DesignRow>(new Set(rows.map((row) => row.profile)).size > 1, ['Profile', (row) => row.profile ?? '']),
+    ['Messages/write', ({ messagesPerWrite }) => figureText(messagesPerWrite)],
+    ['Tolerates', survivalText],
+    ...when<DesignRow>(
+      rows.some(({ sites }) => sites.length > 0),
+      ['Masters in', ({ sites }) => sites.map((site) => `${site.name} ${site.masters}`).join(', ')],
+      ['Sites that may fail', (row) => mayFail(row) || 'none'],
+    ),
+  ]);
+}
+
+function when<Row>(areShown: boolean, ...columns: readonly Column<Row>[]): readonly Column<Row>[] {
+  return areShown ? columns : [];
 }
 
 /** Explains the figures and their intervals. */
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
-  const figures = `Latency: p50 / p99 in milliseconds. Downtime: the longest gap between successful operations. Medians of ${countText(seeds, 'run')}.`;
+  const hasRegions = Object.keys(runs[0]?.operations ?? {}).length > 1;
+  const own = hasRegions ? ' "In" a region, it counts only the clients there.' : '';
+  const figures = `Downtime is the longest gap between successful operations of any clients.${own} Figures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
   if (seeds < confidentSamples)
     return `${figures}\nIn brackets: the range of the runs. A 95% confidence interval needs at least ${confidentSamples} seeds.`;
@@ -71,7 +143,9 @@ export function tableLegend(runs: readonly DesignRun[]): string {
 /** Returns warnings about runs that did not get the same faults, and about faults that were not injected. */
 export function faultNotes(runs: readonly DesignRun[]): readonly string[] {
   const designs = [...groupBy(runs, ({ design }) => design)];
-  const kindsOf = ({ faults }: DesignRun): string => String(faults.map(({ fault }) => fault).toSorted());
+  // A larger design has more turns.
+  const kindsOf = ({ faults }: DesignRun): string =>
+    String(faults.flatMap(({ fault, isTurn }) => (isTurn === true ? [] : fault)).toSorted());
   const counts = designs.map(([design, own]) => {
     const lengths = own.map(({ faults }) => faults.length);
     return `${design} got ${[...new Set([Math.min(...lengths), Math.max(...lengths)])].join(' to ')}`;
@@ -89,10 +163,6 @@ export function faultNotes(runs: readonly DesignRun[]): readonly string[] {
 function survivalText({ survives, unusableRuns }: DesignRow): string {
   if (unusableRuns > 0) return `no leader in ${countText(unusableRuns, 'run')}`;
   return survives === 0 ? 'no master down' : `${countText(survives, 'master')} down`;
-}
-
-function latencyText(figures: LatencyFigures | null): string {
-  return figures === null ? '-' : `${figureText(figures.p50)} / ${figureText(figures.p99)}`;
 }
 
 /** Leaves out an interval whose ends look the same. */

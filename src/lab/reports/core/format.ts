@@ -18,8 +18,28 @@ export function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>
   return [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cellOf]) => cellOf(row)))];
 }
 
-export function tableText([titles = [], ...rows]: Table): string {
-  return alignedColumns([titles.map((title) => title.toUpperCase()), ...rows]);
+/** The width of the text of reports. */
+const columnsMax = 120;
+
+/** A table that is too wide continues below. Each part begins with the first `keys` columns, which name the rows. */
+export function tableText(table: Table, keys: number): string {
+  const [titles = [], ...rows] = table;
+  const textUpTo = (end: number): string =>
+    alignedColumns([titles.map((title) => title.toUpperCase()), ...rows].map((row) => row.slice(0, end)));
+  const fits = (end: number): boolean => end <= keys + 1 || textUpTo(end).split('\n').every(isShort);
+  const end = titles.findLastIndex((_, index) => fits(index + 1)) + 1;
+  if (end === titles.length) return textUpTo(end);
+  const rest = table.map((row) => row.toSpliced(keys, end - keys));
+  return `${textUpTo(end)}\n\n${tableText(rest, keys)}`;
+}
+
+function isShort(line: string): boolean {
+  return line.length <= columnsMax;
+}
+
+/** Breaks the lines that are too long for a report at their spaces. */
+export function paragraphText(text: string): string {
+  return text.replace(new RegExp(`(?=.{${columnsMax + 1}})(.{1,${columnsMax}}) `, 'g'), '$1\n');
 }
 
 /** Returns a line of CSV for each row. Numbers have up to three decimals. */

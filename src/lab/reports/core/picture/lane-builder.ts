@@ -1,14 +1,18 @@
 /**
  * Collects lanes for the timeline chart of a run. A lane is one horizontal row that shows the state of something over
- * time: an API server, the load balancer, an elected role, a workload, or a pod or node with faults. A state's `look`
- * selects its colour. `RecordingBuilder` has the lanes of masters and clients.
+ * time: an API server, the load balancer, an elected role, a lock, a workload, or a pod or node with faults. A state's
+ * `look` selects its colour. `RecordingBuilder` has the lanes of masters and clients.
  */
+
 import type { KubernetesObject } from '../../../../kubernetes/api/kubernetes-object.ts';
+import { listText } from '../format.ts';
 import { rounded } from '../statistics.ts';
 import { type Lane, type LaneState, laneTypes, type Outage } from './recording.ts';
 
-/** The picture has the workloads that changed most often, of the first ones that it has seen. */
-const workloadsShown = 4;
+/** The picture has the locks and workloads that changed most often, of the first ones that it has seen. */
+const lanesShown: Partial<Record<Lane['type'], number>> = { lock: 12, workload: 4 };
+/** The lane of a lock ends after this many changes. */
+const holdsMax = 20_000;
 const lanesMax = 200;
 
 export class LaneBuilder {
@@ -40,6 +44,22 @@ export class LaneBuilder {
     if (holder === null || outage === 'absent') return this.#note('role', role, { atMs, look: 'down', text: 'nobody' });
     const text = outage === null ? holder : `${holder}, ${outage}`;
     this.#note('role', role, { atMs, look: outage ?? 'leader', text, short: outage ?? holder.replace('master-', 'm') });
+  }
+
+  /** Takes all who believe that they hold a lock, a leadership or a Lease. Its first holder adds its lane. */
+  noteHolders(title: string, atMs: number, holders: readonly string[]): void {
+    const free = { look: 'free', text: 'nobody' } as const;
+    const count = this.#lanes.get(title)?.states.length ?? 0;
+    if (count >= holdsMax) return this.#note('lock', title, { atMs, look: 'absent', text: 'not recorded' });
+    if (holders.length === 0) return count === 0 ? undefined : this.#note('lock', title, { atMs, ...free });
+    if (count === 0 && atMs > 0) this.#note('lock', title, { atMs: 0, ...free });
+    const look = holders.length === 1 ? 'held' : 'contested';
+    this.#note('lock', title, {
+      atMs,
+      look,
+      text: listText(holders),
+      ...(look === 'contested' && { short: `${holders.length} holders` }),
+    });
   }
 
   /** Takes a Deployment, a StatefulSet or a DaemonSet. The numbers are those that kubectl shows. */
@@ -79,16 +99,16 @@ export class LaneBuilder {
       const own = [...this.#lanes.values()].filter((lane) => lane.type === type);
       if (type === 'apiserver' && !this.#showsApiServers) return [];
       if (type === 'role') return own.toSorted((one, other) => one.name.localeCompare(other.name));
-      if (type !== 'workload') return own;
-      const busiest = own.toSorted((one, other) => other.states.length - one.states.length);
-      const shown = new Set(busiest.slice(0, workloadsShown));
+      const rank = ({ states }: Lane): number => (states.some(isContested) ? Number.MAX_VALUE : states.length);
+      const busiest = own.toSorted((one, other) => rank(other) - rank(one));
+      const shown = new Set(busiest.slice(0, lanesShown[type]));
       return own.filter((lane) => shown.has(lane));
     });
   }
 
   #note(type: Lane['type'], name: string, state: LaneState, key = name): void {
-    const isLeftOut =
-      state.look === 'absent' || ((type === 'workload' || type === 'target') && this.#lanes.size >= lanesMax);
+    const isOfUser = type === 'lock' || type === 'workload' || type === 'target';
+    const isLeftOut = state.look === 'absent' || (isOfUser && this.#lanes.size >= lanesMax);
     if (isLeftOut && !this.#lanes.has(key)) return;
     const lane = this.#lanes.get(key) ?? { type, name, states: [] };
     this.#lanes.set(key, lane);
@@ -96,6 +116,10 @@ export class LaneBuilder {
     if (last?.look !== state.look || last.text !== state.text)
       lane.states.push({ ...state, atMs: rounded(state.atMs) });
   }
+}
+
+function isContested({ look }: LaneState): boolean {
+  return look === 'contested';
 }
 
 function lookOf(working: number, wanted: number): LaneState['look'] {

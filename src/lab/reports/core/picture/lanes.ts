@@ -118,8 +118,12 @@ function roleStates(states: readonly MasterState[]): readonly LabelledState[] {
   });
 }
 
+/** Of the states that begin at one pixel, only the last one of each look gets a bar. Several holders are on top. */
 function stateBars(states: readonly LabelledState[], lastedMs: number, { x, right }: Frame): readonly Shape[] {
-  return states.flatMap(({ atMs, look, text, medium = text, short = text }, index) => {
+  const drawn = new Map(states.map((state, index) => [`${state.look} ${Math.round(x(state.atMs))}`, { state, index }]));
+  const layerOf = ({ look }: LabelledState): number => Number(look === 'contested');
+  const inOrder = [...drawn.values()].toSorted((one, other) => layerOf(one.state) - layerOf(other.state));
+  return inOrder.flatMap(({ state: { atMs, look, text, medium = text, short = text }, index }) => {
     if (look === 'absent') return [];
     const left = Math.min(x(atMs), right - 1);
     const width = rounded(Math.max(1, x(states[index + 1]?.atMs ?? lastedMs) - left - 1));

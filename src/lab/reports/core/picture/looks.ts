@@ -22,6 +22,9 @@ const looks = {
   degraded: ['box', 'degraded', { fill: '#f5cf8e' }],
   paused: ['box', 'paused', { fill: '#e9dfb4' }],
   down: ['box', 'down', { fill: grey }],
+  held: ['box', 'held', { fill: '#9fd0ef' }],
+  free: ['box', 'no holder', { fill: '#e4e7eb' }],
+  contested: ['box', 'several believe that they hold it', { fill: '#a33c00' }],
   fault: ['box', 'fault', { fill: red, 'fill-opacity': 0.28 }],
   done: ['box', 'succeeded', { fill: green }],
   failed: ['box', 'failed', { fill: red }],
@@ -52,7 +55,7 @@ export function attributesOf(look: Look): Shape['attributes'] {
 
 /** Returns the colour of text on a mark. */
 export function inkOn(look: Look): string {
-  return look === 'leader' || look === 'down' ? '#fff' : '#1b1f24';
+  return look === 'leader' || look === 'down' || look === 'contested' ? '#fff' : '#1b1f24';
 }
 
 const legendRowHeight = 19;

@@ -68,13 +68,13 @@ interface RecordedMaster {
 /** What a lane shows from a time on. `short` replaces the text in a narrow bar. */
 export interface LaneState {
   readonly atMs: number;
-  readonly look: MasterRole | 'degraded';
+  readonly look: MasterRole | 'degraded' | 'held' | 'free' | 'contested';
   readonly text: string;
   readonly short?: string;
 }
 
 /** The kinds of lanes between those of masters and clients, in their order. */
-export const laneTypes = ['apiserver', 'balancer', 'role', 'workload', 'target'] as const;
+export const laneTypes = ['apiserver', 'balancer', 'role', 'lock', 'workload', 'target'] as const;
 
 export interface Lane {
   readonly type: (typeof laneTypes)[number];
